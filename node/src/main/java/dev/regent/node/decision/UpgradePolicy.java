@@ -22,6 +22,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,9 @@ import java.util.Optional;
  * version.
  */
 final class UpgradePolicy {
+  /** In place of an order's number, for the look for writes after PostgreSQL has shut down. */
+  private static final long LAST_LOOK = 0;
+
   private UpgradePolicy() {}
 
   /** Begins to prepare an upgrade, while clients are served. */
@@ -200,14 +204,19 @@ final class UpgradePolicy {
       return context.decline(event.replyId(), "the cluster state is being changed", true).to(phase);
     }
     if (event.found()) {
-      long bytes =
-          context.facts().data().position().lsn().bytesAfter(phase.promotion().switchLsn());
-      String reason =
-          "clients may have written since the upgrade: %d MB of WAL would be lost on the way back"
-              .formatted(Math.ceilDiv(bytes, 1L << 20));
-      return context.decline(event.replyId(), reason, false).to(phase);
+      return context.decline(event.replyId(), loss(phase, context), false).to(phase);
     }
     return leave(phase, UpgradeStep.LOOKING_BACK, event.replyId(), context);
+  }
+
+  /** The history begins with the upgrade, unless it is so long that its beginning was dropped. */
+  private static String loss(Primary phase, DecisionContext context) {
+    List<PromotionRecord> history = phase.committed().history();
+    long bytes = context.facts().data().position().lsn().bytesAfter(history.getFirst().switchLsn());
+    return "clients may have written since the upgrade: %d MB of WAL%s would be lost on the way back"
+        .formatted(
+            Math.ceilDiv(bytes, 1L << 20),
+            history.size() < context.rules().promotions() ? "" : " or more");
   }
 
   /**
@@ -220,7 +229,7 @@ final class UpgradePolicy {
     boolean sure = step == UpgradeStep.GOING_BACK;
     context.warn("going back to the version before the upgrade: blocking client connections");
     return context
-        .accept(replyId, "%s takes over with the data from before the upgrade".formatted(holder))
+        .accept(replyId, takesOver(phase))
         .emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false))
         .emit(sure ? new Effect.Kill() : new Effect.Stop())
         .to(
@@ -238,6 +247,10 @@ final class UpgradePolicy {
                 DemotionPolicy.deadline(context)));
   }
 
+  private static String takesOver(Primary phase) {
+    return keeper(phase).orElseThrow() + " takes over with the data from before the upgrade";
+  }
+
   /** S15: looks again once nobody can write any more. */
   private static Phase lookingBack(Upgrading phase, Event event, DecisionContext context) {
     boolean unclean = event instanceof Event.Stopped stopped && stopped.end().isEmpty();
@@ -248,13 +261,17 @@ final class UpgradePolicy {
       return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
     }
     if (event instanceof Event.Stopped) {
-      return context.emit(new Effect.LookForWrites(0)).to(phase);
+      return context.emit(new Effect.LookForWrites(LAST_LOOK)).to(phase);
     }
-    return event instanceof Event.LookedForWrites
-        ? phase
+    if (!(event instanceof Event.LookedForWrites looked)) {
+      return phase;
+    }
+    // A repeated order has had a look of its own, while clients could still write.
+    return looked.replyId() != LAST_LOOK
+        ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
+        : phase
             .ended()
-            .update(ClusterStateUpdate.begin(phase.clusterState().backInFormerSystem(), context))
-        : phase;
+            .update(ClusterStateUpdate.begin(phase.clusterState().backInFormerSystem(), context));
   }
 
   private static Phase goingBack(Upgrading before, Event event, DecisionContext context) {

@@ -254,6 +254,34 @@ class UpgradePolicyTest {
   }
 
   @Test
+  void s15TheLookOfARepeatedOrderIsNotTheLastOne() {
+    TestNode node = lookingForWrites().on(new Event.Ordered(new Order.UndoUpgrade(false), 8));
+    node.on(new Event.LookedForWrites(7, false)).on(new Event.LookedForWrites(8, false));
+    assertThat(node.phase(Upgrading.class).clusterState().systemId()).contains(NEW_SYSTEM);
+    assertThat(node.effects())
+        .containsExactly(
+            new Effect.Reply(
+                8,
+                new Answer.Accepted("pg-slave takes over with the data from before the upgrade")));
+    node.on(new Event.Stopped(Optional.of(END)));
+    assertThat(node.effects()).containsExactly(new Effect.LookForWrites(0));
+  }
+
+  @Test
+  void s15TheLossCountsFromTheUpgrade_notFromTheLatestPromotion() {
+    ClusterState now =
+        after()
+            .succeededBy(epoch(3), SLAVE, NOBODY)
+            .withPromotion(new PromotionRecord(epoch(3), SLAVE, 4, lsn("0/B200000")), 200);
+    TestNode primary = TestNode.primary(Fixtures.pair(SLAVE), now).holds(SLAVES_UPGRADED);
+    primary.on(Fixtures.primarySees("0/B200000")).on(new Event.LookedForWrites(7, true));
+    assertThat(primary.effects(Effect.Reply.class))
+        .singleElement()
+        .asString()
+        .contains("since the upgrade: 50 MB of WAL would be lost");
+  }
+
+  @Test
   void s15AWriteOfTheLastMomentStays() {
     TestNode node = lookingBack().on(new Event.Stopped(Optional.of(END)));
     node.on(new Event.LookedForWrites(0, true));

@@ -120,8 +120,11 @@ final class Operators {
     order(new Order.Upgrade(18, limit / Scheduler.MILLI));
   }
 
+  /** The command repeats its order when the look for writes takes long. */
   void undoUpgrade() {
     order(new Order.UndoUpgrade(false));
+    scheduler.after(
+        scheduler.between(0, 50 * Scheduler.MILLI), () -> order(new Order.UndoUpgrade(false)));
   }
 
   void finishUpgrade() {

@@ -158,12 +158,10 @@ final class Directories {
   }
 
   void lookForWrites(long replyId) {
+    boolean written = !server.hasDirectory() || server.directory().isWritten();
     node.later(
-        scheduler.around(5 * Scheduler.MILLI),
-        () ->
-            node.tell(
-                new Event.LookedForWrites(
-                    replyId, !server.hasDirectory() || server.directory().isWritten())));
+        scheduler.around(100 * Scheduler.MILLI),
+        () -> node.tell(new Event.LookedForWrites(replyId, written)));
   }
 
   private String system() {
