@@ -35,6 +35,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs PostgreSQL as a child process, and connects to it by JDBC on its own socket. Owns the data
@@ -42,6 +44,8 @@ import java.util.function.Function;
  * PostgresComponents}; this class adds a deadline to each call and cancels superseded orders.
  */
 public final class JdbcPostgres implements Postgres {
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcPostgres.class);
+
   private static final Duration SHORT = Duration.ofSeconds(10);
 
   /**
@@ -680,11 +684,16 @@ public final class JdbcPostgres implements Postgres {
             components.textIndexes.keep();
             components.afterUpgrade.keep();
             var unused =
-                Calls.run(
-                    "deleting the replaced data",
-                    AS_LONG_AS_IT_TAKES,
-                    components.folder.side::deleteReplaced);
+                Calls.run("deleting the replaced data", AS_LONG_AS_IT_TAKES, this::deleteReplaced);
           }
         });
+  }
+
+  private void deleteReplaced() {
+    try {
+      components.folder.side.deleteReplaced();
+    } catch (IOException e) {
+      LOG.warn("the data that an upgrade has replaced still takes room: {}", e.toString());
+    }
   }
 }

@@ -18,6 +18,7 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,44 @@ class MajorUpgradeIT {
         assertThat(text(two, "select count(*) from t")).isEqualTo("1001");
         assertThatThrownBy(() -> two.ask("go back", two.postgres.useFormer()))
             .hasMessageContaining("still runs");
+      }
+    }
+  }
+
+  @Test
+  void aLogicalSlotGoesOn_andExtensionsAndStatisticsAreBroughtUpToDate() throws Exception {
+    Map<String, String> logical = Map.of("wal_level", "logical");
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder, logical).asFirstPrimary()) {
+      try (Session session = one.superuser()) {
+        session.run("set search_path = public");
+        session.run("create extension citext");
+        session.run("create table t with (autovacuum_enabled = off) as select 'a'::citext as name");
+        session.run("select pg_create_logical_replication_slot('reader', 'test_decoding')");
+      }
+
+      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.stop());
+      one.ask("upgrade", one.postgres.upgrade(NEXT));
+      one.ask("use", one.postgres.useUpgraded());
+      one.ask("start", one.postgres.start());
+      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.postgres.admitInside(true);
+      one.ask("keep", one.postgres.keepSlots());
+      assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
+          .isTrue();
+
+      try (Session session = one.superuser()) {
+        assertThat(session.text("select extversion from pg_extension where extname = 'citext'"))
+            .as("PostgreSQL 17 has 1.6")
+            .isEqualTo("1.8");
+        assertThat(session.text("select count(*) from pg_stats where tablename = 't'"))
+            .isEqualTo("1");
+        session.run("insert into public.t values ('written since')");
+        assertThat(
+                session.text(
+                    "select string_agg(data, ' ') from pg_logical_slot_get_changes('reader', null, null)"))
+            .contains("INSERT: name[public.citext]:'written since'");
       }
     }
   }
