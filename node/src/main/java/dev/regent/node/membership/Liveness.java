@@ -37,7 +37,9 @@ public final class Liveness {
   /** Evaluates a request from a member. */
   public void heard(MemberId from, Request request) {
     if (request instanceof Request.Heartbeat heartbeat) {
-      detector(from, it -> it.heartbeat(heartbeat.leaseNanos(), System.nanoTime()));
+      // An arbiter gets every second one only.
+      long lease = mayTakeOver ? heartbeat.leaseNanos() : 2 * heartbeat.leaseNanos();
+      detector(from, it -> it.heartbeat(lease, System.nanoTime()));
       if (mayTakeOver) {
         lookAfter(heartbeat.leaseNanos() / 4 * 3);
       }

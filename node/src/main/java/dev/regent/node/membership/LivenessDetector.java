@@ -14,7 +14,7 @@ import scala.jdk.javaapi.OptionConverters;
 
 /**
  * The failure detector of the gossip ring; Pekko creates one for each other member. Members answer
- * the ring once a second, which is too slow to notice a primary's failure. So a primary is also
+ * the ring every few seconds, which is too slow to notice a primary's failure. So a primary is also
  * expected to send its heartbeats to the witnesses, several times a second.
  */
 public final class LivenessDetector implements FailureDetector {

@@ -135,6 +135,18 @@ class ElectionPolicyTest {
     assertThat(node.effects()).isEmpty();
   }
 
+  /** Long without a primary, silent witnesses are given seconds: they may be busy. */
+  @Test
+  void aSplitVoteIsBegunAnewSoon_howeverLongThereHasBeenNoPrimary() {
+    TestNode node = slaveOfThree(TRIO).later(Duration.ofMinutes(1)).on(MASTER_LOST);
+    node.granted(SLAVE, 2, TRIO).granted(THIRD, 2, TRIO).granted(SLAVE, 2, TRIO);
+    node.passes(Duration.ofSeconds(1));
+    assertThat(node.phase()).isInstanceOf(Phase.Candidate.class);
+    node.refused(THIRD, 2, TRIO, Refusal.PROMISED);
+    node.passes(Fixtures.TICK);
+    assertThat(node.phase()).isInstanceOf(Standby.class);
+  }
+
   @Test
   void s3ATriggerFileIsARequestThatGoesThroughTheVote() {
     TestNode node = slave().on(new Event.PromotionRequested());

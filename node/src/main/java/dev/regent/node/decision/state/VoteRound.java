@@ -219,7 +219,9 @@ public record VoteRound(
           case COLLECTING -> {
             Set<MemberId> left = context.rules().members();
             left.removeAll(refusals.keySet());
-            yield !hasMajority(left, context);
+            // After a refusal the vote may be split, and the silent ones dead.
+            yield !hasMajority(left, context)
+                || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
           }
           case ELECTED -> context.facts().witnesses().promise().isAfter(epoch);
         };
