@@ -30,6 +30,12 @@ final class TwoSitesIT {
   void eachSiteDies_andComesBack(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY).addSite();
     types(cluster, BLOCKS.get(0));
+    cluster.await(
+        "its lag is known", now -> now.row(THERE).flatMap(MemberRow::lagBytes).isPresent());
+    for (String command : List.of("status", "doctor")) {
+      assertThat(cluster.tryExec(ARBITER, "regent", command).output())
+          .containsPattern("site b: pg-slave-new follows, \\S+ behind");
+    }
 
     theOtherSiteDies_andNobodyNotices(cluster);
     aPlannedChangeThere_andBack_andAFailoverHere_loseNothing(cluster);

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * the same diagnosis.
  */
 public final class Diagnosis {
+  /** Several segments of WAL: one that is fed by the archive is always a segment behind. */
+  private static final long FAR_MEGABYTES = 100;
+
   private final ClusterStatus status;
   private final Optional<MemberRow> primary;
   private final Optional<Finding> outage;
@@ -203,12 +206,28 @@ public final class Diagnosis {
                       + " whether its replay is paused")
               .on(List.of(member.member())));
     }
+    if (isFarBehind(member)) {
+      found.add(
+          Finding.of(
+                  Tone.WARNING,
+                  "is more than %d MB behind, in another site".formatted(FAR_MEGABYTES),
+                  "so much would be lost with the primary's site",
+                  "see the line between the sites, and its disk; it is cloned anew once the primary"
+                      + " no longer keeps its WAL")
+              .on(List.of(member.member())));
+    }
     member
         .trouble()
         .map(Troubles::finding)
         .map(finding -> finding.on(List.of(member.member())))
         .ifPresent(found::add);
     return found.build();
+  }
+
+  private boolean isFarBehind(MemberRow member) {
+    return status.isRemote(member)
+        && member.replayDelayMillis().isEmpty()
+        && member.lagBytes().filter(bytes -> bytes > FAR_MEGABYTES << 20).isPresent();
   }
 
   private static boolean isHindered(MemberRow primary) {

@@ -82,6 +82,14 @@ final class Situation {
               standby(M, "following pg-slave-new"),
               standby(S, "following pg-slave-new"),
               arbiter(A)),
+          three(
+              primary(M),
+              standby(S),
+              MemberRowBuilder.from(standby(C, "following pg-master"))
+                  .site("b")
+                  .lagBytes(Optional.of(1L << 30))
+                  .build(),
+              arbiter(A)),
           three(primary(M), silent(standby(S), LONG), arbiter(A)),
           three(primary(M), standby(S), silent(arbiter(A), 2)),
           trouble("disk almost full: 60 MB are free in /var/lib/regent"),

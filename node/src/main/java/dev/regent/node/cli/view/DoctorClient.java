@@ -33,6 +33,7 @@ final class DoctorClient {
   private final MemberClient<Report> client;
   private final List<Answer> answers = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
+  private final List<String> sites = new ArrayList<>();
 
   DoctorClient(MemberHttp members) {
     this.statusClient = members.status(DEADLINE);
@@ -53,6 +54,11 @@ final class DoctorClient {
     return FindingText.merged(findings);
   }
 
+  /** How far each other site was behind when the members were examined. */
+  List<String> sites() {
+    return sites;
+  }
+
   /**
    * Adds what the status names, except for members that do not answer, which are asked here, too,
    * and for what nobody can mend: other findings have its cause.
@@ -60,6 +66,7 @@ final class DoctorClient {
   private void ofTheCluster(Map<String, String> addresses) {
     if (MemberAddresses.first(statusClient, addresses)
         instanceof MemberClient.Answer.Told<ClusterStatus>(String text, ClusterStatus status)) {
+      sites.addAll(new Sites(status).lags());
       status.findings().stream()
           .filter(finding -> !finding.remedy().isBlank())
           .filter(

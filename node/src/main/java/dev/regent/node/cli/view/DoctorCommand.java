@@ -58,7 +58,11 @@ public final class DoctorCommand extends ConfiguredCommand {
     }
     NodeSettings settings = legibleSettings();
     Map<String, String> members = MemberAddresses.ofMembers(settings);
-    List<Finding> findings = new DoctorClient(MemberHttp.of(settings)).examine(members);
+    DoctorClient doctor = new DoctorClient(MemberHttp.of(settings));
+    List<Finding> findings = doctor.examine(members);
+    if (!json) {
+      doctor.sites().forEach(spec.commandLine().getOut()::println);
+    }
     return tell(findings, String.join(", ", members.keySet()));
   }
 
