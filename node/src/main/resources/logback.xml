@@ -11,6 +11,7 @@
 
   <!-- Nobody waits for standard output: see LogQueue. -->
   <appender name="queue" class="ch.qos.logback.classic.AsyncAppender">
+    <filter class="dev.regent.node.runtime.ClusterLog$Mark"/>
     <neverBlock>true</neverBlock>
     <discardingThreshold>0</discardingThreshold>
     <queueSize>1000</queueSize>

@@ -39,7 +39,7 @@ final class Watchers implements Coordinator.Observer {
   private final History history;
   private final ChangeRecorder changes;
   private final Systemd systemd;
-  private final Executor thread = Background.thread("changes", 10, () -> {});
+  private final Executor thread = new Background(10, () -> {});
   private final LaterObserver others =
       new LaterObserver(
           this::tell,

@@ -31,12 +31,12 @@ public final class History {
 
   private final MemberId member;
   private final HistoryFile file;
-  private final Executor writer = Background.thread("history", MOST_WAITING, () -> {});
+  private final Executor writer = new Background(MOST_WAITING, () -> {});
 
   /**
    * A separate thread, so that a disk that hangs can itself be recorded and reported as a change.
    */
-  private final Executor disk = Background.thread("history-disk", MOST_WAITING, () -> {});
+  private final Executor disk = new Background(MOST_WAITING, () -> {});
 
   // Used by the writer's thread only.
   private final List<Predicate<Entry>> followers = new ArrayList<>();

@@ -42,8 +42,7 @@ public final class Hooks {
   private record Hook(String target, Executor runner) {}
 
   private static Executor runner(String kind) {
-    return Background.thread(
-        "hook-" + kind,
+    return new Background(
         MOST_WAITING,
         () ->
             LOG.warn(

@@ -19,7 +19,7 @@ public final class Systemd {
   private static final long DEADLINE_SECONDS = 10;
 
   private final boolean isStartedBySystemd;
-  private final Executor thread = Background.thread("systemd", MOST_WAITING, () -> {});
+  private final Executor thread = new Background(MOST_WAITING, () -> {});
 
   private Systemd(boolean isStartedBySystemd) {
     this.isStartedBySystemd = isStartedBySystemd;

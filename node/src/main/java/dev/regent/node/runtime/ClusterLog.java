@@ -1,5 +1,8 @@
 package dev.regent.node.runtime;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.MDC;
 
 /**
@@ -11,10 +14,12 @@ public record ClusterLog(String cluster) {
   /** The name in logback.xml. */
   private static final String KEY = "cluster";
 
+  private static final ThreadLocal<ClusterLog> CURRENT =
+      ThreadLocal.withInitial(() -> new ClusterLog(""));
+
   /** The cluster that the current thread logs about. */
   public static ClusterLog current() {
-    String cluster = MDC.get(KEY);
-    return new ClusterLog(cluster == null ? "" : cluster);
+    return CURRENT.get();
   }
 
   /** Has a task log under the cluster's name. */
@@ -22,17 +27,27 @@ public record ClusterLog(String cluster) {
     return cluster.isEmpty()
         ? task
         : () -> {
-          String before = MDC.get(KEY);
-          MDC.put(KEY, cluster);
+          ClusterLog before = CURRENT.get();
+          CURRENT.set(this);
           try {
             task.run();
           } finally {
-            if (before == null) {
-              MDC.remove(KEY);
-            } else {
-              MDC.put(KEY, before);
-            }
+            CURRENT.set(before);
           }
         };
+  }
+
+  /** Gives each line the name anew, since an actor that has logged empties its thread's MDC. */
+  public static final class Mark extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent line) {
+      String cluster = current().cluster();
+      if (cluster.isEmpty()) {
+        MDC.remove(KEY);
+      } else {
+        MDC.put(KEY, cluster);
+      }
+      return FilterReply.NEUTRAL;
+    }
   }
 }

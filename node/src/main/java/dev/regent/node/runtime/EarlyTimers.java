@@ -17,6 +17,9 @@ final class EarlyTimers {
   /** Shorter delays are exact. */
   private static final long SHORTEST_NANOS = 200_000_000;
 
+  /** Longer ones end at a multiple of this, so that those of many clusters end together. */
+  private static final long STEP_NANOS = SHORTEST_NANOS / 20;
+
   private final ScheduledExecutorService thread;
   private final ConcurrentSkipListSet<Timer> waiting = new ConcurrentSkipListSet<>();
   private final AtomicLong number = new AtomicLong();
@@ -64,11 +67,15 @@ final class EarlyTimers {
    */
   Runnable schedule(long delayNanos, Runnable task) {
     boolean exact = delayNanos < SHORTEST_NANOS;
-    Timer timer = new Timer(System.nanoTime() + (exact ? delayNanos : delayNanos / 5 * 4), task);
+    long now = System.nanoTime();
+    Timer timer = new Timer(now + (exact ? delayNanos : delayNanos / 5 * 4), task);
     waiting.add(timer);
+    long latest = delayNanos / 20 * 21;
     timer.latest =
         thread.schedule(
-            timer::fire, exact ? delayNanos : delayNanos / 20 * 21, TimeUnit.NANOSECONDS);
+            timer::fire,
+            exact ? delayNanos : latest - Math.floorMod(now + latest, STEP_NANOS),
+            TimeUnit.NANOSECONDS);
     return timer::cancel;
   }
 

@@ -129,12 +129,16 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
     return 1000;
   }
 
-  /** Runs what Pekko wants to run at shutdown, due or not. */
+  /**
+   * Runs what Pekko wants to run at shutdown, due or not. Repeated tasks end: one that is due in a
+   * day would keep its whole actor system in memory until then.
+   */
   @Override
   public void close() {
     closed = true;
     waiting.stream()
         .filter(it -> it.task instanceof Scheduler.TaskRunOnClose && it.end())
         .forEach(it -> it.task.run());
+    waiting.stream().filter(it -> it.repeated).forEach(Task::end);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -96,6 +97,16 @@ class EventLoopTest {
             });
     assertThat(next()).isEqualTo("actors");
     assertThat(EventLoop.timers().getCorePoolSize()).isOne();
+  }
+
+  @Test
+  void repeatedTasksEndWithTheirSystem() throws Exception {
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(LONG, LONG, () -> heard.add("late"), system.executionContext());
+    close();
+    assertThat(EventLoop.timers().getQueue())
+        .noneMatch(timer -> ((Delayed) timer).getDelay(TimeUnit.HOURS) > LONG.toHours());
   }
 
   @Test

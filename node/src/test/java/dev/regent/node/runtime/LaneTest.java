@@ -74,6 +74,10 @@ class LaneTest {
         () -> {
           throw new IllegalStateException("meant");
         });
+    one.execute(
+        () -> {
+          throw new StackOverflowError("meant");
+        });
     assertThat(in(one).get(1, TimeUnit.MINUTES)).isEqualTo("one");
   }
 }

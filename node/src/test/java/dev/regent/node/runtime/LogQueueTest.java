@@ -2,16 +2,21 @@ package dev.regent.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.slf4j.MDC;
 
 class LogQueueTest {
   /** {nobody reads standard output} => nobody waits; {it is read again} => the first is there. */
@@ -42,6 +47,34 @@ class LogQueueTest {
         .contains(
             ": line 0\n", ": a | 2026 \uFFFD[31mb | java.io.IOException: why | ", ": line 99\n")
         .doesNotContain(": line 9999\n");
+  }
+
+  @Test
+  void aLineNamesItsCluster_thoughAnActorHasEmptiedTheMdc() throws Exception {
+    LoggerContext context = new LoggerContext();
+    context.setMDCAdapter(MDC.getMDCAdapter());
+    JoranConfigurator configurator = new JoranConfigurator();
+    configurator.setContext(context);
+    configurator.doConfigure(LogQueue.class.getResource("/logback.xml"));
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    AsyncAppender queue = (AsyncAppender) context.getLogger("ROOT").getAppender("queue");
+    queue.detachAndStopAllAppenders();
+    context.getLogger("ROOT").addAppender(lines);
+
+    new ClusterLog("acme")
+        .wrap(
+            () -> {
+              MDC.clear();
+              context.getLogger("dev.regent").info("of a cluster");
+            })
+        .run();
+    context.getLogger("dev.regent").info("of the process");
+    context.stop();
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getMDCPropertyMap)
+        .containsExactly(Map.of("cluster", "acme"), Map.of());
   }
 
   private static final class Hanging extends OutputStream {
