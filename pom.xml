@@ -36,6 +36,7 @@
     <jackson-annotations.version>2.21</jackson-annotations.version>
     <!-- The rest of Jackson, of the same release. -->
     <jackson.version>2.21.6</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
     <postgresql.version>42.7.14</postgresql.version>
     <saslprep.version>2.2</saslprep.version>
     <!-- As pgjdbc brings it: javac warns of annotations in its classes that it cannot find. -->
@@ -120,6 +121,11 @@
         <groupId>com.fasterxml.jackson.datatype</groupId>
         <artifactId>jackson-datatype-jdk8</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-handler</artifactId>
+        <version>${netty.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

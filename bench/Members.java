@@ -1,9 +1,7 @@
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.certificates.Authority;
-import dev.regent.node.decision.state.Effect;
 import dev.regent.node.decision.state.Event;
-import dev.regent.node.heartbeat.Heartbeat;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.membership.Membership;
 import dev.regent.node.membership.RingListener;
@@ -13,6 +11,7 @@ import dev.regent.node.messaging.PendingReplies;
 import dev.regent.node.messaging.RequestRouter;
 import dev.regent.node.messaging.ScatterGather;
 import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.tls.CredentialsFolder;
 import dev.regent.node.tls.MemberTls;
 import dev.regent.node.witness.Witness;
@@ -36,26 +35,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * The data members of many clusters without their databases: they vote, send heartbeats and gossip
- * as real ones do, so that an arbiter cannot tell the difference.
+ * The data members of many clusters without their databases. The arbiter gets from them what it
+ * gets from real ones, as often: heartbeats, gossip, and the questions of a candidate.
  *
- * <p>Arguments: the arbiter's folder, how many clusters, the first port. Prints {@code ready} when
- * all clusters have a primary; then each line that it reads has all primaries fall silent, and it
- * prints after how many milliseconds the arbiter has elected the others: the median, and the last.
+ * <p>Arguments: the arbiter's folder, the number of the first cluster and of the last, and {@code
+ * pekko}, {@code shared} or {@code no-gossip}: see bench/fleet. Prints {@code ready} when all clusters have a primary
+ * and a whole ring. Each line that it reads has all primaries fall silent; then it prints {@code
+ * elected} and for each cluster the milliseconds from the last heartbeat until the arbiter has
+ * recorded the successor.
  */
 class Members {
+  static final int FIRST_PORT = 20_000;
   static final int PORTS = 9;
+  /** So many clusters start at the same time. */
+  static final int STARTING = 60;
+  static final Duration HEARTBEAT = Duration.ofMillis(250);
   static final Duration LEASE = Duration.ofMillis(900);
   static final MemberId ARBITER = new MemberId("arbiter");
+  static final ExecutorService CANDIDATES = Executors.newVirtualThreadPerTaskExecutor();
+  static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
+
+  static boolean gossip;
 
   static Member member(String name, Member.Role role, int port) {
     return new Member(new MemberId(name), role, "127.0.0.1", port, port + 1, 5432, port + 2, 0, role == Member.Role.DATA, false);
@@ -72,15 +90,19 @@ class Members {
   static final class Sham implements Witnesses, RingListener {
     final CurrentMembers members;
     final CompletableFuture<ActorRef<ScatterGather.Command>> asking = new CompletableFuture<>();
-    final CompletableFuture<ActorRef<Heartbeat.Command>> heartbeat = new CompletableFuture<>();
+    final CompletableFuture<Peers> peers = new CompletableFuture<>();
     final CompletableFuture<ActorRef<Witness.Command>> witness = new CompletableFuture<>();
     final ActorSystem<Void> system;
+    volatile ActorSystem<?> ring;
+    volatile Future<?> heartbeats;
+    volatile long lastHeartbeat = System.nanoTime();
+    volatile boolean inquiries = true;
+    long sequence;
 
-    Sham(Path folder, String cluster, Member me, MemberList all) throws Exception {
+    Sham(Path folder, String cluster, Member me, MemberList all, Config transport) throws Exception {
       members = new CurrentMembers(me, all);
       var tls = new MemberTls(CredentialsFolder.open(folder.resolve("tls-" + me.name())), me.name(), members::memberList);
-      var systems =
-          new ActorSystems(me, Optional.of(tls), dev.regent.node.runtime.EventLoop.context(), ActorSystems.resource("shared.conf"));
+      var systems = new ActorSystems(me, Optional.of(tls), EventLoop.context(), transport);
       Config defaults = ConfigFactory.parseString("regent.listen = 127.0.0.1").withFallback(ConfigFactory.defaultReference());
       Behavior<Void> root =
           Behaviors.setup(
@@ -100,14 +122,16 @@ class Members {
             var voter = context.spawn(Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");
             witness.complete(voter);
             asking.complete(context.spawn(ScatterGather.create(peers), "scatter-gather"));
-            heartbeat.complete(
-                context.spawn(
-                    Heartbeat.create(peers, Duration.ofMillis(250), LEASE, Duration.ofMinutes(5), context.getSelf()), "heartbeat"));
+            this.peers.complete(peers);
             context.spawn(
                 RequestRouter.create(
                     peers,
                     new RequestRouter.Recipients(
-                        (from, request, reply) -> voter.tell(new Witness.Asked(from, request, reply)),
+                        (from, request, reply) -> {
+                          if (inquiries || !(request instanceof Request.Inquire)) {
+                            voter.tell(new Witness.Asked(from, request, reply));
+                          }
+                        },
                         context.getSelf(),
                         new PendingReplies(peers),
                         noted -> {},
@@ -115,8 +139,10 @@ class Members {
                         (from, request) -> {},
                         () -> {})),
                 "request-router");
-            context.spawn(
-                Membership.create(systems, Duration.ofSeconds(1), Duration.ofSeconds(60), members, this, this), "membership");
+            if (gossip) {
+              context.spawn(
+                  Membership.create(systems, Duration.ofSeconds(1), Duration.ofSeconds(60), members, this, this), "membership");
+            }
             return Behaviors.ignore();
           });
     }
@@ -155,30 +181,56 @@ class Members {
     }
 
     @Override
-    public void started(ActorSystem<?> ring) {}
+    public void started(ActorSystem<?> ring) {
+      this.ring = ring;
+    }
 
     @Override
     public void stopping() {}
 
-    /** Asks the arbiter until it votes for this member, as a candidate does. */
-    void elect(long epoch) throws InterruptedException {
-      for (Request request : List.of(new Request.PreVote(new Epoch(epoch)), new Request.RequestVote(new Epoch(epoch)))) {
-        while (!(ask(Set.of(ARBITER), request).toCompletableFuture().join().get(ARBITER) instanceof Answer.VoteGranted)) {
-          Thread.sleep(25);
-        }
+    boolean isInWholeRing() {
+      if (ring == null) {
+        return false;
+      }
+      var state = Cluster.get(ring).state();
+      return state.unreachable().isEmpty() && state.members().count(it -> it.status() == org.apache.pekko.cluster.MemberStatus.up()) == 3;
+    }
+
+    /** Asks as a candidate does: after three quarters of the lease, and for the vote only when its own witness would vote. */
+    void takeOver(Epoch epoch, long silentSince) throws InterruptedException {
+      Thread.sleep(Duration.ofNanos(silentSince + LEASE.toNanos() / 4 * 3 - System.nanoTime()));
+      insist(new Request.PreVote(epoch), Answer.VoteGranted.class);
+      Thread.sleep(Duration.ofNanos(silentSince + LEASE.toNanos() - System.nanoTime()));
+      insist(new Request.RequestVote(epoch), Answer.VoteGranted.class);
+      ClusterState state = ClusterState.founding(epoch, members.me(), Voters.of(members.memberList().names()));
+      insist(new Request.RecordClusterState(state), Answer.ClusterStateRecorded.class);
+    }
+
+    void insist(Request request, Class<? extends Answer> wanted) throws InterruptedException {
+      while (!wanted.isInstance(ask(Set.of(ARBITER), request).toCompletableFuture().join().get(ARBITER))) {
+        Thread.sleep(25);
       }
     }
 
-    /** Records itself as the primary, and sends heartbeats from now on. */
-    void lead(long epoch) {
-      Voters voters = Voters.of(members.memberList().names());
-      ClusterState state = ClusterState.founding(new Epoch(epoch), members.me(), voters);
-      ask(members.members(), new Request.RecordClusterState(state)).toCompletableFuture().join();
-      heartbeat.join().tell(new Heartbeat.Begin(new Effect.SendHeartbeats(new Epoch(epoch), 1, voters)));
+    /** Every second heartbeat is for the arbiter, too. */
+    void lead(Epoch epoch) {
+      Runnable beat =
+          () -> {
+            lastHeartbeat = System.nanoTime();
+            if (++sequence % 2 == 0) {
+              peers.join().send(ARBITER, new Request.Heartbeat(epoch, 1, sequence, LEASE.toNanos()), sequence, system.ignoreRef());
+            }
+          };
+      sequence = ThreadLocalRandom.current().nextInt(2);
+      long period = HEARTBEAT.toNanos();
+      // At one of 50 moments of the period: this process has to wake less often.
+      long first = ThreadLocalRandom.current().nextInt(50) * period / 50 + period - Math.floorMod(System.nanoTime(), period);
+      heartbeats = TIMER.scheduleAtFixedRate(beat, first, period, TimeUnit.NANOSECONDS);
     }
   }
 
-  static Sham[] cluster(Path folder, int number, int port) throws Exception {
+  static Sham[] cluster(Path folder, int number, Config transport) throws Exception {
+    int port = FIRST_PORT + number * PORTS;
     String name = "c-%04d".formatted(number);
     List<Member> members =
         List.of(
@@ -194,48 +246,63 @@ class Members {
         "regent {\n  cluster = %s\n  listen = \"127.0.0.1\"\n  management.host = \"127.0.0.1\"\n  members = [\n    %s\n  ]\n}\n"
             .formatted(name, members.stream().map(Members::line).collect(Collectors.joining("\n    "))));
     MemberList all = new MemberList(members);
-    return new Sham[] {new Sham(home, name, members.get(0), all), new Sham(home, name, members.get(1), all)};
+    return new Sham[] {new Sham(home, name, members.get(0), all, transport), new Sham(home, name, members.get(1), all, transport)};
   }
 
   public static void main(String... arguments) throws Exception {
-    Path folder = Path.of(arguments[0]);
-    int count = Integer.parseInt(arguments[1]);
-    int port = Integer.parseInt(arguments[2]);
+    gossip = !arguments[3].equals("no-gossip");
+    // With the transport of an arbiter of many clusters they keep their own pace of gossip.
+    Config transport =
+        arguments[3].equals("pekko") ? ConfigFactory.empty() : ActorSystems.resource("shared.conf").withoutPath("pekko.cluster");
     List<Sham[]> clusters = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      clusters.add(cluster(folder, i + 1, port + i * PORTS));
+    Semaphore starting = new Semaphore(STARTING);
+    for (int number = Integer.parseInt(arguments[1]); number <= Integer.parseInt(arguments[2]); number++) {
+      starting.acquire();
+      Sham[] cluster = cluster(Path.of(arguments[0]), number, transport);
+      clusters.add(cluster);
+      CANDIDATES.submit(() -> begin(cluster, starting));
     }
-    long epoch = 1;
-    elect(clusters, 0, epoch);
+    starting.acquire(STARTING);
     System.out.println("ready");
-    while (System.in.read() >= 0) {
-      int old = (int) ((epoch - 1) % 2);
-      long begin = System.nanoTime();
-      clusters.forEach(cluster -> cluster[old].heartbeat.join().tell(new Heartbeat.End()));
-      List<Long> took = elect(clusters, 1 - old, ++epoch).stream().map(at -> (at - begin) / 1_000_000).sorted().toList();
-      System.out.println("elected " + took.get(took.size() / 2) + " " + took.getLast());
+    for (long epoch = 2; System.in.read() >= 0; epoch++) {
+      long whole = clusters.stream().filter(Members::isWhole).count();
+      if (whole < clusters.size()) {
+        System.out.printf("only %d of %d rings are whole%n", whole, clusters.size());
+      }
+      System.out.println("elected " + replacePrimaries(clusters, epoch));
     }
     System.exit(0);
   }
 
-  /** When each was elected. */
-  static List<Long> elect(List<Sham[]> clusters, int candidate, long epoch) {
-    List<CompletableFuture<Long>> elected = new ArrayList<>();
-    for (Sham[] cluster : clusters) {
-      elected.add(
-          CompletableFuture.supplyAsync(
-              () -> {
-                try {
-                  cluster[candidate].elect(epoch);
-                  long at = System.nanoTime();
-                  cluster[candidate].lead(epoch);
-                  return at;
-                } catch (InterruptedException e) {
-                  throw new IllegalStateException(e);
-                }
-              },
-              Thread::startVirtualThread));
+  static boolean isWhole(Sham[] cluster) {
+    return !gossip || (cluster[0].isInWholeRing() && cluster[1].isInWholeRing());
+  }
+
+  static boolean begin(Sham[] cluster, Semaphore starting) throws InterruptedException {
+    while (!isWhole(cluster)) {
+      Thread.sleep(500);
     }
-    return elected.stream().map(CompletableFuture::join).toList();
+    cluster[0].takeOver(new Epoch(1), cluster[1].lastHeartbeat);
+    cluster[0].lead(new Epoch(1));
+    // The arbiter would else form one ring after the other for members that answer, and never join.
+    cluster[0].inquiries = cluster[1].inquiries = gossip;
+    starting.release();
+    return true;
+  }
+
+  static String replacePrimaries(List<Sham[]> clusters, long epoch) throws Exception {
+    int old = (int) (epoch % 2);
+    TIMER.submit(() -> clusters.forEach(cluster -> cluster[old].heartbeats.cancel(false))).get();
+    List<Callable<Long>> elections = new ArrayList<>();
+    for (Sham[] cluster : clusters) {
+      elections.add(
+          () -> {
+            cluster[1 - old].takeOver(new Epoch(epoch), cluster[old].lastHeartbeat);
+            long nanos = System.nanoTime() - cluster[old].lastHeartbeat;
+            cluster[1 - old].lead(new Epoch(epoch));
+            return nanos / 1_000_000;
+          });
+    }
+    return CANDIDATES.invokeAll(elections).stream().map(each -> each.resultNow().toString()).collect(Collectors.joining(" "));
   }
 }

@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,12 @@ final class Fleet {
   /** How long a status is shown again: pages and Prometheus ask often. */
   private static final long FRESH_NANOS = 2_000_000_000L;
 
+  /** For longer where there are many, so that whoever looks takes little of the thread. */
+  private static final long FRESH_NANOS_EACH = 10_000_000;
+
+  /** Asked all at once, the last clusters' answers would be read too late to count. */
+  private static final long BETWEEN_QUESTIONS_NANOS = 1_000_000;
+
   private static final long FINDINGS_NANOS = 60_000_000_000L;
 
   private static final long STATUS_SECONDS = 3;
@@ -65,7 +72,7 @@ final class Fleet {
   private final ClusterFolder folder;
   private final Load load = new Load(EventLoop::processorNanos);
   private FleetStatus status = FleetStatus.NOTHING;
-  private long statusAt = System.nanoTime() - FRESH_NANOS;
+  private long statusAt = System.nanoTime() - FINDINGS_NANOS;
   private final ExecutorService starts =
       Executors.newFixedThreadPool(STARTS, Thread.ofPlatform().daemon().name("start").factory());
   private final SortedMap<String, Seat> seats = new TreeMap<>();
@@ -156,7 +163,7 @@ final class Fleet {
 
   /** How all clusters are, as their arbiters see them. Blocks for some seconds at most. */
   private synchronized FleetStatus status() {
-    if (System.nanoTime() - statusAt < FRESH_NANOS) {
+    if (System.nanoTime() - statusAt < Math.max(FRESH_NANOS, all().size() * FRESH_NANOS_EACH)) {
       return status;
     }
     Map<String, String> troubles;
@@ -174,6 +181,7 @@ final class Fleet {
     for (Seat seat : all()) {
       troubles.remove(seat.cluster().name());
       asked.add(line(seat));
+      LockSupport.parkNanos(BETWEEN_QUESTIONS_NANOS);
     }
     List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
     troubles.forEach((name, reason) -> lines.add(Lines.withoutArbiter(name, reason)));

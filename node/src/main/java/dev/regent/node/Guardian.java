@@ -193,7 +193,8 @@ final class Guardian {
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
                 status,
-                ring::heard,
+                // One late moment of a shared arbiter would have it miss all primaries at once.
+                node.surroundings().shared() ? (from, request) -> {} : ring::heard,
                 watchers.tally()::countRejected)),
         "request-router",
         MailboxSelector.bounded(MOST_REQUESTS));

@@ -16,6 +16,7 @@ import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -201,6 +202,7 @@ final class FleetIT {
       Process process = start(second);
       allStart();
       awaitFleet(arbiter, "all clusters are well", fleet -> isWell(fleet, CLUSTERS));
+      allAreShown(arbiter);
       anArbiterIsLost(process);
       allPrimariesAreKilled(arbiter);
       start(second);
@@ -222,6 +224,29 @@ final class FleetIT {
       }
     }
     clusters.forEach(cluster -> cluster.awaitRedundant(TIMEOUT));
+  }
+
+  /** In a terminal, on the page, and for Prometheus. */
+  private void allAreShown(Arbiter arbiter) throws IOException {
+    Process status = program(Redirect.PIPE, "status", "--all", arbiter.page()).start();
+    processes.add(status);
+    assertThat(text(status.getInputStream())).contains("customer-0 ", "customer-1 ", " safe ");
+    assertThat(get(arbiter, "")).contains("page/fleet.js");
+    assertThat(get(arbiter, "page/fleet.js")).contains("regent/clusters");
+    assertThat(get(arbiter, "metrics"))
+        .contains(
+            "regent_cluster_writable{cluster=\"customer-0\"} 1.0",
+            "regent_cluster_safe{cluster=\"customer-1\"} 1.0");
+  }
+
+  private static String get(Arbiter arbiter, String path) throws IOException {
+    return text(URI.create("http://%s/%s".formatted(arbiter.page(), path)).toURL().openStream());
+  }
+
+  private static String text(InputStream in) throws IOException {
+    try (in) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private void awaitVoters(int voters) {
@@ -320,7 +345,7 @@ final class FleetIT {
                 "--host=" + ELSEWHERE)
             .start();
     processes.add(move);
-    String said = new String(move.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String said = text(move.getInputStream());
 
     assertThat(said.lines()).hasSize(CLUSTERS).allMatch(line -> line.contains(" has moved, in "));
     assertThat(fleet(from).clusters()).isEmpty();

@@ -9,29 +9,29 @@ import java.util.Map;
  */
 enum Resource {
   /** The thread that runs the actors of all clusters, in thousandths of its time. */
-  TIME("processor time", 8, 2, 0.6, "give some of them to another arbiter"),
+  TIME("processor time", 8, 1, 0.6, "give some of them to another arbiter"),
 
   /** The heap after a garbage collection, in MiB. Beyond its share, collections take longer. */
   HEAP(
       "memory of the Java process",
-      18,
-      3,
+      22,
+      1,
       0.8,
       "give the process more (-Xmx), or some of them to another arbiter"),
 
   /** The whole process's share of the machine or the container, in MiB. */
   MEMORY(
       "memory of the machine",
-      165,
-      4,
+      200,
+      2,
       0.8,
       "give the machine more, or some of them to another arbiter"),
 
   /** Open files and connections. */
   FILES(
       "open files",
-      100,
-      17,
+      110,
+      18,
       0.8,
       "allow the process more (LimitNOFILE), or give some of them to another arbiter");
 

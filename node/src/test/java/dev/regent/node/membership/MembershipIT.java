@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.tls.TestCertificates;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Member;
@@ -34,14 +35,20 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real ring systems on loopback ports, in one JVM; the witnesses are {@link FakeWitnesses}'s. */
+@ParameterizedClass(name = "b and c are arbiters of many clusters: {0}")
+@ValueSource(booleans = {false, true})
 @Execution(ExecutionMode.CONCURRENT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration NEVER = Duration.ofMinutes(10);
 
+  @Parameter private boolean shared;
   @TempDir private Path folder;
   private final List<MemberId> members = List.of(A, B, C);
   private final List<Member> addresses = addresses(members);
@@ -163,7 +170,13 @@ class MembershipIT {
           member,
           testKit.spawn(
               Membership.create(
-                  new ActorSystems(address, Optional.of(certificates.member(address, all))),
+                  new ActorSystems(
+                      address,
+                      Optional.of(certificates.member(address, all)),
+                      EventLoop.context(),
+                      shared && !member.equals(A)
+                          ? ActorSystems.resource("shared.conf")
+                          : ConfigFactory.empty()),
                   Duration.ZERO,
                   downAfter,
                   new CurrentMembers(address, all),

@@ -3,14 +3,9 @@ package dev.regent.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.runtime.ActorSystems;
-import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Member;
-import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberBuilder;
-import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.net.Socket;
 import java.net.SocketException;
@@ -20,40 +15,23 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Kill;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The control systems of members and of strangers, on loopback. */
-class ActorSystemsIT {
-  private static final int ATTEMPTS = 600;
-  private static final int PAUSE_MILLIS = 100;
+class ActorSystemsIT extends ControlSystems {
   private static final int COMPRESSION_MILLIS = 100;
 
   @TempDir private Path folder;
-  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-  private final List<ActorSystem<String>> systems = new ArrayList<>();
-
-  @AfterEach
-  void terminate() {
-    systems.forEach(ActorSystem::terminate);
-    systems.forEach(system -> system.getWhenTerminated().toCompletableFuture().join());
-  }
 
   @Test
   void membersHearMembersOnly() throws Exception {
@@ -148,9 +126,9 @@ class ActorSystemsIT {
     start(called, Optional.empty());
     ActorSystem<String> caller = start(member("caller"), Optional.empty());
     assertThat(firstWord(attempt -> tell(caller, called, "connected"))).isEqualTo("connected");
-    String path = "pekko://regent@%s:%d/user".formatted(called.host(), called.port());
     ActorRef listener =
-        Adapter.toClassic(ActorRefResolver.get(caller).<String>resolveActorRef(path));
+        Adapter.toClassic(
+            ActorRefResolver.get(caller).<String>resolveActorRef(path(called, "user")));
     listener.tell(PoisonPill.getInstance(), ActorRef.noSender());
     listener.tell(Kill.getInstance(), ActorRef.noSender());
     tell(caller, called, "still there");
@@ -179,61 +157,12 @@ class ActorSystemsIT {
     }
   }
 
-  /** What is heard first while these attempts are made. */
-  private String firstWord(IntConsumer attempt) throws InterruptedException {
-    for (int i = 0; i < ATTEMPTS; i++) {
-      attempt.accept(i);
-      String word = heard.poll(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-      if (word != null) {
-        return word;
-      }
-    }
-    throw new AssertionError("nothing was heard");
-  }
-
-  /** Passes over earlier ones that were said again. */
-  private void awaitWord(String word) throws InterruptedException {
-    String next = "";
-    while (!word.equals(next)) {
-      next = heard.poll(1, TimeUnit.MINUTES);
-      assertThat(next).as("before " + word).isNotNull();
-    }
-  }
-
-  private static void tell(ActorSystem<String> from, Member to, String word) {
-    tell(from, to, "user", word);
-  }
-
-  private static void tell(ActorSystem<String> from, Member to, String path, String word) {
-    ActorRefResolver.get(from)
-        .<String>resolveActorRef(
-            "pekko://regent@%s:%d/%s".formatted(to.hostInAddress(), to.port(), path))
-        .tell(word);
-  }
-
   private ActorSystem<String> start(Member me, Optional<MemberTls> tls) {
-    ActorSystems factory = new ActorSystems(me, tls.map(provider -> provider));
-    Config soon =
+    return start(
+        me,
+        tls,
         ConfigFactory.parseString(
             "pekko.remote.artery.advanced.compression.actor-refs.advertisement-interval = %d ms"
-                .formatted(COMPRESSION_MILLIS));
-    Config config =
-        factory.config("control.conf", me.port(), soon.withFallback(ConfigFactory.load()));
-    ActorSystem<String> system = factory.start(listener(), "regent", config);
-    systems.add(system);
-    return system;
-  }
-
-  private Behavior<String> listener() {
-    return Behaviors.receiveMessage(
-        word -> {
-          heard.add(word);
-          return Behaviors.same();
-        });
-  }
-
-  private static Member member(String name) {
-    return new Member(
-        new MemberId(name), Role.ARBITER, "127.0.0.1", FreePorts.choose(), 1, 1, 1, 0, true, false);
+                .formatted(COMPRESSION_MILLIS)));
   }
 }

@@ -1,0 +1,93 @@
+package dev.regent.node.transport;
+
+import dev.regent.node.runtime.OncePerMinute;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.pekko.remote.RemoteTransportException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An actor system's port, with a limited number of connections: neither strangers nor a cluster's
+ * own members use up what other clusters need. Its state belongs to the network's thread.
+ */
+final class Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
+
+  private final Network network;
+  private final Supplier<FrameReader> readers;
+  private final Map<Channel, FrameReader> connections = new LinkedHashMap<>();
+  private final OncePerMinute<Integer> complaints = new OncePerMinute<>();
+  private final Channel port;
+
+  /** Opens the port. Blocks. Throws when it is taken. */
+  Listener(Network network, InetSocketAddress address, Supplier<FrameReader> readers) {
+    this.network = network;
+    this.readers = readers;
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(Network.THREAD)
+            .channel(NioServerSocketChannel.class)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new RemoteTransportException(
+          "port %d of %s cannot be opened: %s"
+              .formatted(address.getPort(), address.getHostString(), bound.cause().getMessage()),
+          bound.cause());
+    }
+    port = bound.channel();
+  }
+
+  private void accept(SocketChannel channel) {
+    if (connections.size() >= Network.MOST_CONNECTIONS) {
+      makeRoom(channel.localAddress().getPort());
+    }
+    FrameReader reader = readers.get();
+    connections.put(channel, reader);
+    channel.closeFuture().addListener(closed -> connections.remove(channel));
+    InetSocketAddress from = channel.remoteAddress();
+    network.prepare(
+        channel, tls -> tls.createServerSSLEngine(from.getHostString(), from.getPort()), reader);
+  }
+
+  /** Closes the oldest connection that has brought nothing, or else the oldest of all. */
+  private void makeRoom(int number) {
+    Channel least =
+        connections.entrySet().stream()
+            .min(Comparator.comparing(each -> each.getValue().hasBegun()))
+            .orElseThrow()
+            .getKey();
+    connections.remove(least);
+    Network.cut(least);
+    if (complaints.isDue(number, System.nanoTime())) {
+      LOG.warn(
+          "more than {} connections to port {}: closing the oldest ones",
+          Network.MOST_CONNECTIONS,
+          number);
+    }
+  }
+
+  /** Closes the port and its connections. */
+  void close() {
+    Network.cut(port);
+    List.copyOf(connections.keySet()).forEach(Network::cut);
+  }
+}

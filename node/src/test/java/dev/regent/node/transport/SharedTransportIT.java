@@ -1,0 +1,293 @@
+package dev.regent.node.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.tls.ControlSystems;
+import dev.regent.node.tls.MemberTls;
+import dev.regent.node.tls.TestCertificates;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberBuilder;
+import dev.regent.protocol.values.MemberList;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Kill;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.Option;
+
+/** An arbiter with the shared transport, and a member with Pekko's own. */
+class SharedTransportIT extends ControlSystems {
+  /** Words are written as the messages of members are. */
+  private static final Config WORDS =
+      ConfigFactory.parseString(
+          "pekko.actor.serialization-bindings {\"java.lang.String\" = jackson-cbor}");
+
+  private static final Config SHARED = ActorSystems.resource("shared.conf").withFallback(WORDS);
+
+  /** It would wait for an hour for an arbiter that does not acknowledge its end. */
+  private static final Config PEKKO =
+      ConfigFactory.parseString(
+              """
+          pekko.remote.artery.advanced.shutdown-flush-timeout = 1 hour
+          pekko.remote.artery.advanced.compression.actor-refs {max = 256, advertisement-interval = 100 ms}
+          """)
+          .withFallback(WORDS);
+
+  private static final Config IMPATIENT =
+      PEKKO.withoutPath("pekko.remote.artery.advanced.shutdown-flush-timeout");
+
+  @TempDir private Path folder;
+  private Member arbiter = member("arbiter");
+  private Member member = member("member");
+  private int conversations;
+
+  private Optional<MemberTls> tls(Member me) {
+    return Optional.of(
+        new TestCertificates(folder.resolve("ours"))
+            .member(me, new MemberList(List.of(arbiter, member))));
+  }
+
+  private ActorSystem<String> startArbiter() {
+    return start(arbiter, tls(arbiter), SHARED);
+  }
+
+  private ActorSystem<String> startMember() {
+    return start(member, tls(member), IMPATIENT);
+  }
+
+  /** Repeats a new word until it arrives. */
+  private void reaches(ActorSystem<String> from, Member to) throws InterruptedException {
+    String word = "word " + ++conversations;
+    while (!firstWord(attempt -> tell(from, to, word)).equals(word)) {
+      Thread.onSpinWait(); // An earlier one has been said again.
+    }
+  }
+
+  private static void end(ActorSystem<?> system) throws Exception {
+    ActorSystems.terminate(system).toCompletableFuture().get(1, TimeUnit.MINUTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "::1", "LocalHost"})
+  void eachReachesTheOther_whateverTheirHostIsCalled(String host) throws Exception {
+    arbiter = MemberBuilder.from(arbiter).host(host).build();
+    member = MemberBuilder.from(member).host(host).build();
+    ActorSystem<String> shared = startArbiter();
+    reaches(startMember(), arbiter);
+    reaches(shared, member);
+  }
+
+  @Test
+  void aLongMessageArrivesWhole_inPlainTextToo() throws Exception {
+    ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
+    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    reaches(shared, member);
+    reaches(pekko, arbiter);
+    tell(pekko, arbiter, "a".repeat(60_000));
+    awaitWord("a".repeat(60_000));
+    tell(shared, member, "b".repeat(60_000));
+    awaitWord("b".repeat(60_000));
+  }
+
+  @Test
+  void eitherMayEndAndComeBack() throws Exception {
+    ActorSystem<String> shared = startArbiter();
+    ActorSystem<String> pekko = start(member, tls(member), PEKKO);
+    reaches(pekko, arbiter);
+    reaches(shared, member);
+
+    pekko.terminate();
+    pekko.getWhenTerminated().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    pekko = startMember();
+    reaches(shared, member);
+    reaches(pekko, arbiter);
+
+    end(shared);
+    shared = startArbiter();
+    reaches(pekko, arbiter);
+    reaches(shared, member);
+  }
+
+  /** The member has agreed with its former arbiter on short names for actors. */
+  @Test
+  void itTakesThePlaceOfAnArbiterWithPekkosTransport() throws Exception {
+    ActorSystem<String> former = start(arbiter, tls(arbiter), IMPATIENT);
+    ActorSystem<String> pekko = startMember();
+    for (int i = 0; i < 20; i++) {
+      reaches(pekko, arbiter);
+      reaches(former, member);
+    }
+    end(former);
+
+    reaches(startArbiter(), member);
+    reaches(pekko, arbiter);
+  }
+
+  @Test
+  void strangersAreNotHeard() throws Exception {
+    startArbiter();
+    ActorSystem<String> plain = start(member("plain"), Optional.empty(), SHARED);
+    MemberTls others =
+        new TestCertificates(folder.resolve("others"))
+            .member(member, new MemberList(List.of(arbiter, member)));
+    ActorSystem<String> foreign = start(member("foreign"), Optional.of(others), SHARED);
+    ActorSystem<String> ours = startMember();
+
+    String word =
+        firstWord(
+            attempt -> {
+              tell(plain, arbiter, "plain");
+              tell(foreign, arbiter, "foreign");
+              if (attempt > 10) { // Until then only the strangers have tried.
+                tell(ours, arbiter, "ours");
+              }
+            });
+    assertThat(word).isEqualTo("ours");
+  }
+
+  @Test
+  void strangersThatSayNothing_takeNoMembersConnection() throws Exception {
+    start(arbiter, Optional.empty(), SHARED);
+    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    reaches(pekko, arbiter);
+    List<Socket> strangers = new ArrayList<>();
+    try {
+      for (int i = 0; i < 2 * Network.MOST_CONNECTIONS; i++) {
+        strangers.add(new Socket(arbiter.host(), arbiter.port()));
+      }
+      assertClosed(strangers.get(Network.MOST_CONNECTIONS - 1));
+      tell(pekko, arbiter, "said once");
+      awaitWord("said once");
+    } finally {
+      for (Socket each : strangers) {
+        each.close();
+      }
+    }
+  }
+
+  /** Another protocol; frames that are too long, of negative length, too short, of version 1. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "474554202f",
+        "414b4b4101 01000400",
+        "414b4b4101 ffffffff",
+        "414b4b4101 02000000 0000",
+        "414b4b4101 02000000 0100"
+      })
+  void nonsenseEndsItsConnectionAndNoOther(String bytes) throws Exception {
+    start(arbiter, Optional.empty(), SHARED);
+    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    reaches(pekko, arbiter);
+    try (Socket stranger = new Socket(arbiter.host(), arbiter.port())) {
+      stranger.getOutputStream().write(HexFormat.of().parseHex(bytes.replace(" ", "")));
+      assertClosed(stranger);
+    }
+    tell(pekko, arbiter, "said once");
+    awaitWord("said once");
+  }
+
+  /** Packed with LZ4 it would have 2 GB; the others have a serializer that no member uses. */
+  @ParameterizedTest
+  @CsvSource({"33, java.lang.String, 87d96df67ffffff000", "20, '', 6e6f", "17, j, 00"})
+  void whatNoMemberSendsIsDropped(int serializer, String manifest, String bytes) throws Exception {
+    ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
+    String user = path(arbiter, "user");
+    ByteBuffer payload = ByteBuffer.wrap(HexFormat.of().parseHex(bytes));
+    try (Socket socket = new Socket(arbiter.host(), arbiter.port())) {
+      OutputStream out = socket.getOutputStream();
+      out.write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
+      out.write(new Frame(1, serializer, "", user, manifest, payload).bytes());
+      out.write(new Codec(extended(shared), (a, b, c) -> true).write("after it", "", user));
+      assertThat(firstWord(attempt -> {})).isEqualTo("after it");
+    }
+  }
+
+  private static void assertClosed(Socket socket) throws Exception {
+    socket.setSoTimeout(60_000);
+    assertThat(socket.getInputStream().read()).isEqualTo(-1);
+  }
+
+  @Test
+  void noMemberEndsAnActor_andOneThatComesLateIsHeard() throws Exception {
+    ActorSystem<String> shared = startArbiter();
+    ActorSystem<String> pekko = startMember();
+    reaches(pekko, arbiter);
+    ActorRef guardian =
+        Adapter.toClassic(
+            ActorRefResolver.get(pekko).<String>resolveActorRef(path(arbiter, "user")));
+    guardian.tell(PoisonPill.getInstance(), ActorRef.noSender());
+    guardian.tell(Kill.getInstance(), ActorRef.noSender());
+    tell(pekko, arbiter, "system/late", "lost");
+    tell(pekko, arbiter, "still there");
+    awaitWord("still there");
+
+    shared.systemActorOf(listener(), "late", Props.empty());
+    tell(pekko, arbiter, "system/late", "found");
+    awaitWord("found");
+  }
+
+  /** So a member learns that the ring has removed it while it was away. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whoIsQuarantinedIsToldSo(boolean byArbiter) throws Exception {
+    ActorSystem<String> shared = startArbiter();
+    ActorSystem<String> pekko = startMember();
+    reaches(pekko, arbiter);
+    ActorSystem<String> judge = byArbiter ? shared : pekko;
+    ActorSystem<String> banned = byArbiter ? pekko : shared;
+    var told =
+        banned.systemActorOf(
+            Behaviors.<ThisActorSystemQuarantinedEvent>receiveMessage(
+                event -> {
+                  banned.tell("quarantined");
+                  return Behaviors.same();
+                }),
+            "told",
+            Props.empty());
+    Adapter.toClassic(banned)
+        .eventStream()
+        .subscribe(Adapter.toClassic(told), ThisActorSystemQuarantinedEvent.class);
+
+    ((RemoteActorRefProvider) extended(judge).provider())
+        .quarantine(banned.address(), Option.apply(extended(banned).uid()), "removed");
+    tell(banned, byArbiter ? arbiter : member, "unheard");
+    awaitWord("quarantined");
+  }
+
+  private static ExtendedActorSystem extended(ActorSystem<?> system) {
+    return (ExtendedActorSystem) Adapter.toClassic(system);
+  }
+
+  @Test
+  void aPortThatIsTakenIsNamed() {
+    startArbiter();
+    assertThatThrownBy(this::startArbiter)
+        .hasMessageContainingAll("port " + arbiter.port(), "already in use");
+  }
+}
