@@ -137,12 +137,23 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
                     .toList());
   }
 
+  @Override
+  public CompletionStage<Answer> give(Order order) {
+    return send(order)
+        .thenApply(
+            answer -> {
+              if (answer instanceof Answer.Accepted) {
+                answers.ordered();
+              }
+              return answer;
+            });
+  }
+
   /**
    * Sends an order to the member that it names, otherwise to the recorded primary. Without a
    * primary, an order to resume goes to the standbys, because an election can end a pause.
    */
-  @Override
-  public CompletionStage<Answer> give(Order order) {
+  private CompletionStage<Answer> send(Order order) {
     if (order instanceof Order.ForcePromotion(var member, var off, long generation)) {
       return askNamed(member, order);
     }

@@ -19,16 +19,30 @@ public final class LastAnswers {
   /** So long the last answer stands for one that is missing. */
   private static final Duration GOOD_FOR = Duration.ofSeconds(3);
 
+  /** No member is waited for so long, so what is heard later was asked for after an order. */
+  private static final Duration UNDER_WAY = Duration.ofSeconds(1);
+
   private record Heard(MemberStatus status, long at) {}
 
   private final LongSupplier clock;
   private final Map<MemberId, Heard> last = new HashMap<>();
   private final Map<MemberId, Long> silentSince = new HashMap<>();
   private Set<MemberId> lost = Set.of();
+  private long outdatedUntil;
 
   /** By that clock, in nanoseconds. */
   public LastAnswers(LongSupplier clock) {
     this.clock = clock;
+    this.outdatedUntil = clock.getAsLong();
+  }
+
+  /**
+   * An order was accepted. Whoever waits for its end would take an earlier answer for a sign that
+   * it was cancelled.
+   */
+  public synchronized void ordered() {
+    last.clear();
+    outdatedUntil = clock.getAsLong() + UNDER_WAY.toNanos();
   }
 
   /** Gossip has lost these members, and no others. */
@@ -43,7 +57,9 @@ public final class LastAnswers {
     long now = clock.getAsLong();
     Set<MemberId> missing = new HashSet<>(all);
     for (MemberStatus status : fresh) {
-      last.put(status.member(), new Heard(status, now));
+      if (now - outdatedUntil >= 0) {
+        last.put(status.member(), new Heard(status, now));
+      }
       silentSince.remove(status.member());
       missing.remove(status.member());
     }

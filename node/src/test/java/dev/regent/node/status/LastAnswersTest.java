@@ -37,6 +37,18 @@ class LastAnswersTest {
         .isEqualTo(Map.of(P, Duration.ofSeconds(3)));
   }
 
+  /** {a primary that hands over answers late} => it does not seem to serve as before. */
+  @Test
+  void noAnswerFromBeforeAnOrderStandsForALaterOne() {
+    after(0, PRIMARY, STANDBY, Statuses.arbiter());
+    answers.ordered();
+    after(0, PRIMARY, STANDBY); // These were asked for before.
+    assertThat(after(1, STANDBY, Statuses.arbiter()).members()).doesNotContain(PRIMARY);
+
+    after(1, PRIMARY, STANDBY, Statuses.arbiter());
+    assertThat(after(1, STANDBY, Statuses.arbiter()).members()).contains(PRIMARY);
+  }
+
   @Test
   void whoeverGossipHasLostIsSilentSinceThen() {
     after(0, PRIMARY, STANDBY, Statuses.arbiter());
