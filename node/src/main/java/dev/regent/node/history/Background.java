@@ -64,7 +64,7 @@ public final class Background implements Executor {
     for (Runnable task = next(); task != null; task = next()) {
       try {
         task.run();
-      } catch (RuntimeException e) { // The other tasks are not to blame.
+      } catch (RuntimeException | Error e) { // The other tasks are not to blame.
         LOG.error("a task failed", e);
       }
     }

@@ -29,4 +29,15 @@ class BackgroundTest {
     last.get(1, TimeUnit.MINUTES);
     assertThat(done).containsExactly("skipped", "first", "second");
   }
+
+  @Test
+  void goesOnAfterAnError() throws Exception {
+    Background background = new Background(2, () -> {});
+    background.execute(
+        () -> {
+          throw new NoClassDefFoundError("meant");
+        });
+    var next = CompletableFuture.supplyAsync(() -> "ran", background);
+    assertThat(next.get(1, TimeUnit.MINUTES)).isEqualTo("ran");
+  }
 }
