@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,9 @@ final class TwoSitesIT {
   private static final List<String> BLOCKS =
       TypedPage.read(Path.of("../docs/operations.md")).blocks("A copy in another site");
 
+  private static final Pattern FOLLOWS =
+      Pattern.compile("site b: pg-slave-new follows, \\S+ behind");
+
   private static final Member[] HERE = {PG_MASTER, PG_SLAVE, ARBITER};
   private static final Member THERE = PG_SLAVE_NEW;
 
@@ -33,8 +37,12 @@ final class TwoSitesIT {
     cluster.await(
         "its lag is known", now -> now.row(THERE).flatMap(MemberRow::lagBytes).isPresent());
     for (String command : List.of("status", "doctor")) {
-      assertThat(cluster.tryExec(ARBITER, "regent", command).output())
-          .containsPattern("site b: pg-slave-new follows, \\S+ behind");
+      cluster
+          .waiting()
+          .until(
+              "regent %s names the lag".formatted(command),
+              Cluster.TIMEOUT,
+              () -> FOLLOWS.matcher(cluster.tryExec(ARBITER, "regent", command).output()).find());
     }
 
     theOtherSiteDies_andNobodyNotices(cluster);

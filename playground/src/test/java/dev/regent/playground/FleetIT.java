@@ -28,7 +28,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -181,9 +183,13 @@ final class FleetIT {
   }
 
   private static boolean isWell(FleetStatus fleet, int clusters) {
-    return fleet.clusters().size() == clusters
-        && fleet.clusters().stream()
-            .allMatch(line -> line.primary().isPresent() && line.commits().equals("safe"));
+    return fleet.clusters().size() == clusters && well(fleet) == clusters;
+  }
+
+  private static long well(FleetStatus fleet) {
+    return fleet.clusters().stream()
+        .filter(line -> line.primary().isPresent() && line.commits().equals("safe"))
+        .count();
   }
 
   @Test
@@ -227,16 +233,31 @@ final class FleetIT {
   }
 
   /** In a terminal, on the page, and for Prometheus. */
-  private void allAreShown(Arbiter arbiter) throws IOException {
-    Process status = program(Redirect.PIPE, "status", "--all", arbiter.page()).start();
-    processes.add(status);
-    assertThat(text(status.getInputStream())).contains("customer-0 ", "customer-1 ", " safe ");
+  private void allAreShown(Arbiter arbiter) throws Exception {
+    awaitText(() -> statusOfAll(arbiter), "customer-0 ", "customer-1 ", " safe ");
     assertThat(get(arbiter, "")).contains("page/fleet.js");
     assertThat(get(arbiter, "page/fleet.js")).contains("regent/clusters");
-    assertThat(get(arbiter, "metrics"))
-        .contains(
-            "regent_cluster_writable{cluster=\"customer-0\"} 1.0",
-            "regent_cluster_safe{cluster=\"customer-1\"} 1.0");
+    awaitText(
+        () -> get(arbiter, "metrics"),
+        "regent_cluster_writable{cluster=\"customer-0\"} 1.0",
+        "regent_cluster_safe{cluster=\"customer-1\"} 1.0");
+  }
+
+  private String statusOfAll(Arbiter arbiter) throws IOException {
+    Process status = program(Redirect.PIPE, "status", "--all", arbiter.page()).start();
+    processes.add(status);
+    return text(status.getInputStream());
+  }
+
+  /** A primary that answers late is shown as silent for a moment. */
+  private static void awaitText(Callable<String> source, String... parts) throws Exception {
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    String text = source.call();
+    while (!Stream.of(parts).allMatch(text::contains) && System.nanoTime() - end < 0) {
+      Pause.of(Duration.ofSeconds(1));
+      text = source.call();
+    }
+    assertThat(text).contains(parts);
   }
 
   private static String get(Arbiter arbiter, String path) throws IOException {
@@ -311,7 +332,10 @@ final class FleetIT {
     Files.copy(first, arbiter.folder().resolve("twice.conf"));
     Files.writeString(arbiter.folder().resolve("wrong.conf"), "regent {members = 1}");
     FleetStatus now =
-        awaitFleet(arbiter, "two are refused", fleet -> fleet.clusters().size() == CLUSTERS + 2);
+        awaitFleet(
+            arbiter,
+            "two are refused",
+            fleet -> fleet.clusters().size() == CLUSTERS + 2 && well(fleet) == CLUSTERS);
     assertThat(now.clusters())
         .filteredOn(line -> line.primary().isEmpty())
         .extracting(Line::cluster)
@@ -348,8 +372,8 @@ final class FleetIT {
     String said = text(move.getInputStream());
 
     assertThat(said.lines()).hasSize(CLUSTERS).allMatch(line -> line.contains(" has moved, in "));
-    assertThat(fleet(from).clusters()).isEmpty();
-    assertThat(isWell(fleet(to), CLUSTERS)).isTrue();
+    awaitFleet(from, "none is left", fleet -> fleet.clusters().isEmpty());
+    awaitFleet(to, "all are well there", fleet -> isWell(fleet, CLUSTERS));
     awaitVoters(4);
   }
 }

@@ -171,7 +171,7 @@ final class OrdersIT {
     try (Load load = trial.write()) {
       old.kill();
       trial.await("the standby has missed it", now -> notices(now, before));
-      assertThat(operator.types("status").out()).contains("The cluster is paused");
+      assertThat(operator.types("status").out()).contains("the cluster is paused");
       assertThat(trial.cluster().status().epoch()).isEqualTo(before.epoch());
 
       Outcome resumed = operator.types("resume");

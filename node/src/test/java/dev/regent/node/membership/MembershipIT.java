@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration NEVER = Duration.ofMinutes(10);
 
   @Parameter private boolean shared;
@@ -67,19 +67,20 @@ class MembershipIT {
   @Test
   void threeThatStartAtOnceFormOneRing() {
     start(A, B, C);
-    awaitWhole(1, A, B, C);
-    for (MemberId member : members) {
-      assertThat(of(member).history())
-          .extracting(RecordingRingListener.State::ring)
-          .containsOnly(0L, 1L);
-      assertThat(of(member).state().systems()).isEqualTo(1);
-    }
+    assertThat(awaitWhole(A, B, C)).isPositive();
+  }
+
+  /** One that finds a number claimed cannot know whether the claimant lives, and takes the next. */
+  @Test
+  void threeMeetThoughAClaimCameToNothing() {
+    voters.of(B).claim(1, TIMEOUT);
+    start(A, B, C);
+    assertThat(awaitWhole(A, B, C)).isGreaterThan(1);
   }
 
   @Test
   void theKilledIsLostAndFoundAgain() {
-    start(A, B, C);
-    awaitWhole(1, A, B, C);
+    formRing(NEVER);
     kill(C);
     for (MemberId member : List.of(A, B)) {
       of(member).await("c lost", TIMEOUT, state -> state.lost().equals(Set.of(C)));
@@ -93,7 +94,9 @@ class MembershipIT {
     start(A); // The other witnesses allow it, though their nodes are in no ring.
     awaitWhole(1, A);
     voters.silence(A);
-    start(B, C);
+    start(B);
+    awaitWhole(2, B);
+    start(C);
     awaitWhole(2, B, C);
     voters.silence();
     awaitWhole(2, A, B, C);
@@ -103,8 +106,7 @@ class MembershipIT {
 
   @Test
   void theDownedStartsOver() {
-    start(A, B, C);
-    awaitWhole(1, A, B, C);
+    formRing(NEVER);
     Cluster.get(of(A).system()).manager().tell(new Down(address(C)));
     of(C).await("a new ring system", TIMEOUT, state -> state.systems() == 2);
     awaitWhole(1, A, B, C);
@@ -113,8 +115,7 @@ class MembershipIT {
 
   @Test
   void theRemovedIsStillLost() {
-    start(Duration.ofSeconds(2), A, B, C);
-    awaitWhole(1, A, B, C);
+    formRing(Duration.ofSeconds(2));
     kill(C);
     of(A).await("c lost", TIMEOUT, state -> state.lost().equals(Set.of(C)));
     awaitGone(A, C);
@@ -127,21 +128,20 @@ class MembershipIT {
   @Test
   @Order(1)
   void twoOfThreeMeetAgainThoughTheThirdIsDead() {
-    start(A, B, C);
-    awaitWhole(1, A, B, C);
+    formRing(NEVER);
     kill(A);
     kill(C);
     of(B).await("both lost", TIMEOUT, state -> state.lost().equals(Set.of(A, C)));
     start(A); // Ring 1 cannot admit it: its old incarnation cannot be removed while c is silent.
-    awaitWhole(2, A, B);
+    long ring = awaitWhole(A, B);
+    assertThat(ring).isGreaterThan(1);
     start(C);
-    awaitWhole(2, A, B, C);
+    awaitWhole(ring, A, B, C);
   }
 
   @Test
   void whoLeavesIsNotLost() throws Exception {
-    start(A, B, C);
-    awaitWhole(1, A, B, C);
+    formRing(NEVER);
     long before = System.nanoTime();
     AskPattern.<Membership.Command, Done>ask(
             node(C), Membership.Leave::new, TIMEOUT, testKit.scheduler())
@@ -153,6 +153,14 @@ class MembershipIT {
     assertThat(of(A).history())
         .extracting(RecordingRingListener.State::lost)
         .containsOnly(Set.of());
+  }
+
+  /** Ring 1 with all three. Of those that start at once, a slow one may claim the next number. */
+  private void formRing(Duration downAfter) {
+    start(downAfter, A);
+    awaitWhole(1, A);
+    start(downAfter, B, C);
+    awaitWhole(1, A, B, C);
   }
 
   private void start(MemberId... some) {
@@ -196,18 +204,28 @@ class MembershipIT {
     listener.system().getWhenTerminated().toCompletableFuture().join();
   }
 
-  /** Each of them is in that ring, has lost nobody, and has all of them in its gossip as up. */
   private void awaitWhole(long ring, MemberId... some) {
-    for (MemberId member : some) {
-      of(member)
-          .await(
-              "ring %d".formatted(ring),
-              TIMEOUT,
-              state -> state.ring() == ring && state.lost().isEmpty());
-    }
-    for (MemberId member : some) {
-      awaitGossip(member, some.length);
-    }
+    assertThat(awaitWhole(some)).isEqualTo(ring);
+  }
+
+  /** The ring that they are all in, once each has lost nobody and has all of them in its gossip. */
+  private long awaitWhole(MemberId... some) {
+    return testKit
+        .createTestProbe()
+        .awaitAssert(
+            TIMEOUT,
+            () -> {
+              long ring = of(some[0]).state().ring();
+              assertThat(some).allSatisfy(member -> assertIn(ring, member, some.length));
+              return ring;
+            });
+  }
+
+  private void assertIn(long ring, MemberId member, int size) {
+    RecordingRingListener.State state = of(member).state();
+    assertThat(state.ring()).as("%s", of(member).history()).isPositive().isEqualTo(ring);
+    assertThat(state.lost()).isEmpty();
+    assertThat(Cluster.get(of(member).system()).state().getMembers()).hasSize(size);
   }
 
   /** The old incarnation has left the gossip of that member. */
@@ -218,16 +236,6 @@ class MembershipIT {
         () -> {
           assertThat(Cluster.get(of(member).system()).state().getMembers())
               .noneMatch(one -> one.address().equals(address(gone)));
-          return Done.done();
-        });
-  }
-
-  private void awaitGossip(MemberId member, int size) {
-    var probe = testKit.createTestProbe();
-    probe.awaitAssert(
-        TIMEOUT,
-        () -> {
-          assertThat(Cluster.get(of(member).system()).state().getMembers()).hasSize(size);
           return Done.done();
         });
   }

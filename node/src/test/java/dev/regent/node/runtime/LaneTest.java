@@ -33,6 +33,8 @@ class LaneTest {
   @Test
   void aClusterWithMuchToDoDoesNotHoldUpAnother() throws Exception {
     CountDownLatch flood = new CountDownLatch(FLOOD);
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    one.execute(queued::join);
     for (int i = 0; i < FLOOD; i++) {
       one.execute(
           () -> {
@@ -43,8 +45,9 @@ class LaneTest {
             flood.countDown();
           });
     }
-    assertThat(in(other).get(1, TimeUnit.MINUTES)).isEqualTo("other");
-    assertThat(flood.getCount()).isPositive();
+    CompletableFuture<Long> left = CompletableFuture.supplyAsync(flood::getCount, other);
+    queued.complete(null);
+    assertThat(left.get(1, TimeUnit.MINUTES)).isPositive();
     assertThat(flood.await(1, TimeUnit.MINUTES)).isTrue();
   }
 

@@ -98,7 +98,7 @@ class MajorUpgradeIT {
 
   @Test
   void aLogicalSlotGoesOn_andExtensionsAndStatisticsAreBroughtUpToDate() throws Exception {
-    Map<String, String> logical = Map.of("wal_level", "logical");
+    Map<String, String> logical = Map.of("wal_level", "logical", "autovacuum", "off");
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder, logical).asFirstPrimary()) {
       try (Session session = one.superuser()) {
         session.run("set search_path = public");
