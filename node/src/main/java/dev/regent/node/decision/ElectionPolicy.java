@@ -59,9 +59,15 @@ final class ElectionPolicy {
         && voteRound.bound().filter(bound -> OldPrimary.isAwaited(bound, context)).isEmpty()) {
       return won(base, voteRound, context);
     }
-    return voteRound.hasFailed(context)
+    return voteRound.isGivenUp(context) || hasAskedTooFew(voteRound, context)
         ? backOff(base, retryDelay(voteRound, context), context)
         : new Candidate(base, voteRound);
+  }
+
+  /** Whether the members have just changed: the vote of a new one may be needed. */
+  private static boolean hasAskedTooFew(VoteRound voteRound, DecisionContext context) {
+    return voteRound.stage() != VoteRound.Stage.ELECTED
+        && context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
   }
 
   private static long retryDelay(VoteRound voteRound, DecisionContext context) {

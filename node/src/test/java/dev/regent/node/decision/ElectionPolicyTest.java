@@ -130,7 +130,7 @@ class ElectionPolicyTest {
     assertThat(node.asked())
         .as("nothing was promised, so they are asked again: the hold ends at any moment")
         .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, ARBITER));
-    node.passes(Duration.ofMillis(380));
+    node.passes(Duration.ofMillis(380)).refused(ARBITER, 1, PAIR, reason);
     assertThat(node.phase()).isInstanceOf(Standby.class);
     assertThat(node.effects()).isEmpty();
   }
@@ -154,7 +154,7 @@ class ElectionPolicyTest {
         .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, SLAVE, ARBITER));
     node.refused(ARBITER, 1, PAIR, Refusal.REACHES_PRIMARY);
     node.refused(MASTER, 1, PAIR, Refusal.REACHES_PRIMARY);
-    node.passes(Duration.ofMillis(420));
+    node.passes(Duration.ofMillis(420)).refused(ARBITER, 1, PAIR, Refusal.REACHES_PRIMARY);
     assertThat(node.phase()).isInstanceOf(Standby.class);
     node.passes(Duration.ofMillis(500));
     assertThat(node.asked()).as("one vote round, no more").isEmpty();
@@ -532,10 +532,44 @@ class ElectionPolicyTest {
 
   @Test
   void aStageThatTakesTooLongIsGivenUp() {
-    TestNode node = slave().on(MASTER_LOST).passes(Duration.ofMillis(420));
+    TestNode node = slave().on(MASTER_LOST).passes(Duration.ofSeconds(3));
     assertThat(node.phase()).isInstanceOf(Standby.class);
     node.passes(Duration.ofMillis(200), MASTER_LOST);
     assertThat(node.phase()).isInstanceOf(Candidate.class);
+  }
+
+  @Test
+  void theLateAnswersOfABusyArbiterCount() {
+    TestNode node = slave().on(MASTER_LOST).granted(SLAVE, 2, PAIR);
+    node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR).granted(SLAVE, 2, PAIR);
+    node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR);
+    assertThat(node.phase()).isInstanceOf(Elected.class);
+  }
+
+  @Test
+  void nobodyIsAskedAgainBeforeTheOwnWitnessMayVote() {
+    TestNode node = refusedByItself();
+    node.passes(Duration.ofMillis(260));
+    assertThat(node.asked()).as("the hold is 2 %% longer than the lease").isEmpty();
+    node.passes(Fixtures.TICK);
+    assertThat(node.asked())
+        .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, SLAVE, ARBITER));
+  }
+
+  @Test
+  void aResignationEndsThatWait() {
+    TestNode node = refusedByItself().passes(Duration.ofMillis(40));
+    node.on(
+        new Event.WitnessReported(epoch(1), Optional.of(PAIR), Optional.of(HANDED_OVER), epoch(0)));
+    assertThat(node.asked())
+        .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, SLAVE, ARBITER));
+  }
+
+  /** A candidate after three quarters of a lease of one second. */
+  private static TestNode refusedByItself() {
+    TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), LEASE.toNanos()));
+    node.later(Duration.ofMillis(750)).on(MASTER_LOST);
+    return node.refused(SLAVE, 1, PAIR, Refusal.REACHES_PRIMARY);
   }
 
   @Test

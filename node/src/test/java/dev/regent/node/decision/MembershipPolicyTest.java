@@ -129,6 +129,15 @@ class MembershipPolicyTest {
   }
 
   @Test
+  void aCandidateThatLearnsOfANewVoterAsksItToo() {
+    Event lost = new Event.GossipObserved(Set.of(MASTER));
+    TestNode node = TestNode.standby(Fixtures.pair(SLAVE), PAIR).on(lost).granted(SLAVE, 2, PAIR);
+    node.granted(ARBITER, 2, PAIR.withVoters(ALL).withMemberList(FOUR));
+    node.passes(Duration.ofMillis(200));
+    assertThat(node.effects(Effect.Ask.class)).anyMatch(asked -> asked.to().contains(THIRD));
+  }
+
+  @Test
   void anArbiterMovesAsLongAsTheOthersAreEnough() {
     TestNode node = ordered(pair(), new Order.Move(ARBITER, "elsewhere"));
     ClusterState next = proposed(node).orElseThrow();

@@ -59,7 +59,9 @@ class ExhaustiveSearchTest {
                 .map(root -> Journey.of(root, three)),
             Stream.of(Root.ELECTED, Root.HANDING_OVER)
                 .map(root -> Journey.of(root, two.withoutFence())),
-            Stream.of(Root.HANDING_OVER).map(root -> Journey.of(root, two.asynchronous())))
+            Stream.of(Root.HANDING_OVER).map(root -> Journey.of(root, two.asynchronous())),
+            // Time enough for a candidate to give up on silent witnesses.
+            Stream.of(Journey.of(Root.HANDING_OVER, two.allowing(Set.of(Fault.CUT), 1, 0, 3))))
         .flatMap(each -> each)
         .filter(journey -> ONE.isEmpty() || ONE.get().equals(journey.name()));
   }

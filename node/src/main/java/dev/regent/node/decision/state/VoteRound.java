@@ -50,6 +50,12 @@ public record VoteRound(
   /** How long one stage may take. Votes take milliseconds if a majority is reachable. */
   private static final long STAGE_NANOS = 400_000_000;
 
+  /**
+   * How long a candidate waits for witnesses while none has refused. An arbiter that many clusters
+   * ask at once answers late, and a new round would throw its answer away.
+   */
+  private static final long BUSY_NANOS = 3_000_000_000L;
+
   private static final long LONGEST_STAGE_NANOS = 10_000_000_000L;
 
   /**
@@ -169,7 +175,7 @@ public record VoteRound(
    */
   public VoteRound again(DecisionContext context) {
     boolean due = mayAskAgain(context) && context.now() < until;
-    if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due) {
+    if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
       return this;
     }
     Set<MemberId> unconvinced = new HashSet<>(context.rules().members());
@@ -180,6 +186,14 @@ public record VoteRound(
         .refusals(Map.of())
         .askedAt(context.now())
         .build();
+  }
+
+  /** Whether this member's own witness would refuse again. Without it the others are no help. */
+  private boolean isHeld(DecisionContext context) {
+    WitnessKnowledge own = context.facts().witnesses();
+    return refusals.get(context.me()) == Refusal.REACHES_PRIMARY
+        && context.now() - own.heardAt() < Request.Heartbeat.hold(own.lease())
+        && !context.facts().hasResigned(own.heardUnder());
   }
 
   /** Whether a witness that refused may answer differently by now. */
@@ -212,20 +226,29 @@ public record VoteRound(
 
   /** Whether this round can no longer succeed, or has timed out. */
   public boolean hasFailed(DecisionContext context) {
-    boolean lost =
-        switch (stage) {
-          case ASKING_WOULD_YOU -> context.facts().witnesses().promise().compareTo(epoch) >= 0;
-          case PROMISING -> !refusals.isEmpty();
-          case COLLECTING -> {
-            Set<MemberId> left = context.rules().members();
-            left.removeAll(refusals.keySet());
-            // After a refusal the vote may be split, and the silent ones dead.
-            yield !hasMajority(left, context)
-                || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
-          }
-          case ELECTED -> context.facts().witnesses().promise().isAfter(epoch);
-        };
-    return lost || (stage != Stage.ELECTED && context.now() > until);
+    return isLost(context) || (stage != Stage.ELECTED && context.now() > until);
+  }
+
+  /** Whether a candidate gives this round up. It has more patience with silent witnesses. */
+  public boolean isGivenUp(DecisionContext context) {
+    boolean unopposed = refusals.isEmpty() && !context.facts().witnesses().promise().isAfter(epoch);
+    boolean mayBeBusy = unopposed && context.now() - askedAt < BUSY_NANOS;
+    return mayBeBusy ? isLost(context) : hasFailed(context);
+  }
+
+  private boolean isLost(DecisionContext context) {
+    return switch (stage) {
+      case ASKING_WOULD_YOU -> context.facts().witnesses().promise().compareTo(epoch) >= 0;
+      case PROMISING -> !refusals.isEmpty();
+      case COLLECTING -> {
+        Set<MemberId> left = context.rules().members();
+        left.removeAll(refusals.keySet());
+        // After a refusal the vote may be split, and the silent ones dead.
+        yield !hasMajority(left, context)
+            || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
+      }
+      case ELECTED -> context.facts().witnesses().promise().isAfter(epoch);
+    };
   }
 
   /**
