@@ -17,6 +17,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a member does after its start: it creates a new cluster, or joins the existing one as a
@@ -31,6 +32,9 @@ final class StartPolicy {
   private static final long INQUIRY_NANOS = 250_000_000;
   private static final long SILENCE_NANOS = 1_000_000_000;
 
+  /** So long after a lease's end an arbiter asks nothing: the others have better things to do. */
+  private static final long ELECTION_NANOS = 2_000_000_000L;
+
   /** Enough for a second attempt to connect. */
   private static final long OTHER_SITES_NANOS = 3_000_000_000L;
 
@@ -38,10 +42,18 @@ final class StartPolicy {
     if (context.facts().stopping()) {
       return context.emit(new Effect.Exit(0, "the arbiter was asked to stop")).to(phase);
     }
-    boolean silence = context.now() > context.facts().witnesses().leaseEnd(context.rules().lease());
-    if (silence && context.now() - phase.inquiredAt() > SILENCE_NANOS) {
+    long leaseEnd = context.facts().witnesses().leaseEnd(context.rules().lease());
+    boolean silence = context.now() - leaseEnd > ELECTION_NANOS;
+    if (context.now() - phase.inquiredAt() <= SILENCE_NANOS) {
+      return phase;
+    }
+    if (silence) {
       context.ask(context.rules().others(), new Request.Inquire()); // The members may have changed.
-      return new Arbiter(context.now());
+      return new Arbiter(context.now(), true);
+    }
+    if (phase.inquiring()) {
+      context.ask(Set.of(), new Request.Inquire()); // Else a dead member is asked without end.
+      return new Arbiter(phase.inquiredAt(), false);
     }
     return phase;
   }
@@ -65,7 +77,7 @@ final class StartPolicy {
       return phase; // S2: without a record of its own a member does nothing.
     }
     if (context.rules().isArbiter() && !MembershipPolicy.isOut(context)) {
-      return context.log("arbiter is ready to vote").to(new Arbiter(context.now()));
+      return context.log("arbiter is ready to vote").to(new Arbiter(context.now(), true));
     }
     return facts.data().directory().isEmpty()
             || MembershipPolicy.isOut(context) // A removed member waits until it is added again.

@@ -62,6 +62,7 @@ public final class RetryingRequest {
                 askAgain(AGAIN, timers);
                 yield in(Optional.of(next), next.to(), peers, replyTo, timers, coordinator);
               }
+              case Again late when waiting.isEmpty() -> Behaviors.same();
               case Again(Duration after) -> {
                 question.ifPresent(asked -> send(asked, waiting, peers, replyTo));
                 askAgain(after.equals(LONGEST) ? LONGEST : after.multipliedBy(2), timers);

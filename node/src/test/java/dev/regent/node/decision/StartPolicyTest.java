@@ -212,17 +212,28 @@ class StartPolicyTest {
     assertThat(node.phase()).isInstanceOf(Arbiter.class);
     Event heard = Fixtures.heartbeat(MASTER, epoch(1));
     node.passes(LEASE.multipliedBy(10), heard);
-    assertThat(node.effects()).isEmpty();
+    assertStopsAsking(node);
   }
 
   /** It may have missed who is a member now, and take the primary for a stranger. */
   @Test
   void anArbiterThatHearsNoPrimaryAsksTheOthers() {
     TestNode node = started(ARBITER).on(TestNode.witnessed(clusterState(1, 4, MASTER, NOBODY)));
+    node.passes(LEASE.multipliedBy(2));
+    assertStopsAsking(node); // An election may be under way.
     node.passes(LEASE.multipliedBy(5));
     assertThat(node.effects())
         .hasSizeBetween(2, 5)
         .allSatisfy(effect -> assertThat(((Effect.Ask) effect).to()).containsOnly(MASTER, SLAVE));
+
+    node.passes(LEASE.multipliedBy(5), Fixtures.heartbeat(MASTER, epoch(1)));
+    assertStopsAsking(node);
+  }
+
+  private static void assertStopsAsking(TestNode node) {
+    assertThat(node.effects())
+        .singleElement()
+        .satisfies(effect -> assertThat(((Effect.Ask) effect).to()).isEmpty());
   }
 
   @Test

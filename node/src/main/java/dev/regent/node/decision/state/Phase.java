@@ -61,8 +61,12 @@ public sealed interface Phase {
     }
   }
 
-  /** An arbiter whose witness has a record. It votes, but decides nothing. */
-  record Arbiter(long inquiredAt) implements WithoutServer {}
+  /**
+   * An arbiter whose witness has a record. It votes, but decides nothing.
+   *
+   * @param inquiring whether it has asked the others since it last heard a primary
+   */
+  record Arbiter(long inquiredAt, boolean inquiring) implements WithoutServer {}
 
   /** The state of the local PostgreSQL of a member that is not the primary. */
   enum ServerState {
