@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the page draws as curves, for whoever opens it after the alarm. Kept in memory only. */
 public final class LastHour {
@@ -39,6 +42,14 @@ public final class LastHour {
     while (points.getFirst().at < at - HOUR_MILLIS) {
       points.removeFirst();
     }
+  }
+
+  /** How many bytes each member was behind in the newest status, where that was known. */
+  public synchronized Map<String, Long> lags() {
+    return Stream.ofNullable(points.peekLast())
+        .flatMap(point -> point.members().stream())
+        .filter(row -> row.lagBytes().isPresent())
+        .collect(Collectors.toMap(Row::member, row -> row.lagBytes().orElseThrow()));
   }
 
   /** The oldest first. */

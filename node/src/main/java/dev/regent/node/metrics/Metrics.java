@@ -20,8 +20,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -84,21 +86,29 @@ public final class Metrics {
    * Adds how far other sites are behind.
    *
    * @param siteOf the site of a member; empty if only one is configured
+   * @param lastSeen how many bytes each member was behind at the last look at the status: for those
+   *     that a standby or the archive feeds
    */
-  public Metrics withSites(UnaryOperator<String> siteOf) {
+  public Metrics withSites(UnaryOperator<String> siteOf, Supplier<Map<String, Long>> lastSeen) {
     gauge(
         "regent_site_lag_bytes",
         "WAL that no standby in another site has confirmed, as the primary sees it.",
         gauge -> {
-          String own = siteOf.apply(member.get().status().member().name());
-          standbys().stream()
-              .filter(standby -> !siteOf.apply(standby.member().name()).equals(own))
-              .collect(
-                  Collectors.toMap(
-                      standby -> siteOf.apply(standby.member().name()),
-                      MemberStatus.Standby::lagBytes,
-                      Math::min))
-              .forEach((site, lag) -> gauge.call((double) lag, site));
+          MemberStatus status = member.get().status();
+          Map<String, Long> lags = new HashMap<>();
+          if (status.role().equals("primary")) {
+            lastSeen.get().forEach((name, lag) -> lags.merge(siteOf.apply(name), lag, Math::min));
+            lags.remove(""); // Of members that were removed since.
+          }
+          lags.putAll(
+              status.standbys().stream()
+                  .collect(
+                      Collectors.toMap(
+                          standby -> siteOf.apply(standby.member().name()),
+                          MemberStatus.Standby::lagBytes,
+                          Math::min)));
+          lags.remove(siteOf.apply(status.member().name()));
+          lags.forEach((site, lag) -> gauge.call((double) lag, site));
         },
         "site");
     return this;

@@ -41,7 +41,9 @@ class MetricsTest {
             () -> Observations.primary(true),
             () -> CompletableFuture.completedFuture(USAGE),
             tally);
-    metrics.withSites(member -> member.equals("s") ? "b" : "");
+    metrics.withSites(
+        member -> Map.of("s", "b", "archived", "c").getOrDefault(member, ""),
+        () -> Map.of("s", 1L, "archived", 900L));
 
     try (Pages pages = Pages.open(new MetricsRoutes(metrics).routes())) {
       HttpResponse<String> page = pages.get("/metrics");
@@ -58,6 +60,7 @@ class MetricsTest {
               "regent_heartbeat_round_trip_seconds 0.002",
               "regent_standby_lag_bytes{standby=\"s\"} 72.0",
               "regent_site_lag_bytes{site=\"b\"} 72.0",
+              "regent_site_lag_bytes{site=\"c\"} 900.0",
               "regent_standby_lag_seconds{standby=\"s\"} 0.25",
               "regent_promotions_total{cause=\"silent\",kind=\"failover\"} 1.0",
               "regent_promotion_stage_seconds_sum{stage=\"voted\"} 0.02",
