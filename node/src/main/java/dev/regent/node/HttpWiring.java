@@ -26,6 +26,7 @@ import dev.regent.node.management.UpgradeRoutes;
 import dev.regent.node.management.health.HealthRoutes;
 import dev.regent.node.management.health.PoolerRoutes;
 import dev.regent.node.management.port.HttpPort;
+import dev.regent.node.management.port.SharedSockets;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.metrics.Metrics;
 import dev.regent.node.postgres.api.WalUsage;
@@ -92,16 +93,20 @@ final class HttpWiring {
     Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
         () -> routes(ring, pages).handler(system);
     boolean shared = node.surroundings().shared();
+    NodeSettings.Management at = settings.management();
     var unused =
         ManagementServer.open(
-            settings.management(),
+            system,
+            at.port(),
             () ->
                 new HttpPort(
-                    system,
-                    // Nobody may ever ask the arbiter of this cluster, and its routes need memory.
-                    shared ? new FirstRequest(answers) : answers.get(),
-                    encryption(),
-                    DEADLINE),
+                        system,
+                        // Nobody may ever ask the arbiter of this cluster, and its routes need
+                        // memory.
+                        shared ? new FirstRequest(answers) : answers.get(),
+                        encryption(),
+                        DEADLINE)
+                    .bind(shared ? SharedSockets.system() : system, at.host(), at.port()),
             OPENING_DELAY);
     if (!shared) { // There the process asks all clusters in turn.
       system
@@ -172,7 +177,8 @@ final class HttpWiring {
   private Metrics metrics() {
     Metrics metrics = new Metrics(watchers.state()::observe, this::walUsage, watchers.tally());
     metrics.withFindings(findings::count);
-    metrics.withSites(member -> node.currentMembers().memberList().siteOf(new MemberId(member)));
+    metrics.withSites(
+        member -> node.currentMembers().memberList().siteOf(new MemberId(member)), hour::lags);
     node.credentials()
         .ifPresent(folder -> metrics.withCertificate(() -> folder.current().expire()));
     return metrics;

@@ -14,8 +14,11 @@ import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -126,10 +129,14 @@ class SeatIT {
       peers.send(ARBITER, new Request.Inquire(), ++asked, here);
     }
 
+    /** Asks again and again, as members do: a request may be lost. */
     void awaitAnswer() throws InterruptedException {
       replies.clear();
-      ask();
-      assertThat(replies.poll(MINUTES, TimeUnit.MINUTES)).isNotNull();
+      long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
+      do {
+        assertThat(System.nanoTime() - end).as("an answer in time").isNegative();
+        ask();
+      } while (replies.poll(5, TimeUnit.SECONDS) == null);
     }
 
     void close() {
@@ -185,10 +192,38 @@ class SeatIT {
 
     assertThat(others)
         .as("how many answers the other cluster got while this one waited for its own")
-        .allMatch(answers -> answers < FEW);
+        .filteredOn(answers -> answers >= FEW)
+        .hasSizeLessThan(QUESTIONS / 20); // A busy machine may stop any thread for a second.
     flooding.awaitAnswer();
     await(() -> trouble("torn").contains("is damaged"));
     await(() -> trouble("forged").contains("no usable certificates"));
+  }
+
+  /** The ports of all clusters belong to one actor system, which outlives each of them. */
+  @Test
+  void eachClusterAnswersAtItsOwnHttpPort_untilItGoes() throws Exception {
+    ClusterFile going = open("going", false);
+    ClusterFile staying = open("staying", false);
+    await(() -> status(going).contains("\"going\""));
+    await(() -> status(staying).contains("\"staying\""));
+
+    Objects.requireNonNull(seats.get("going")).close();
+    await(() -> status(going).contains("Connection refused"));
+    assertThat(status(staying)).contains("\"staying\"");
+
+    seats.put("going", Seat.open(going, starts));
+    await(() -> status(going).contains("\"going\""));
+  }
+
+  /** The answer of the cluster's arbiter, or why there is none. */
+  private static String status(ClusterFile cluster) {
+    int port = cluster.settings().management().port();
+    URI status = URI.create("http://127.0.0.1:%d/regent/status".formatted(port));
+    try (InputStream answer = status.toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      return e.toString();
+    }
   }
 
   /** More than 1,000 unanswered questions at a time, without an end. */

@@ -9,13 +9,13 @@ import java.util.Map;
  */
 enum Resource {
   /** The thread that runs the actors of all clusters, in thousandths of its time. */
-  TIME("processor time", 8, 1, 0.6, "give some of them to another arbiter"),
+  TIME("processor time", 8, 0.2, 0.6, "give some of them to another arbiter"),
 
   /** The heap after a garbage collection, in MiB. Beyond its share, collections take longer. */
   HEAP(
       "memory of the Java process",
       22,
-      1,
+      0.7,
       0.8,
       "give the process more (-Xmx), or some of them to another arbiter"),
 
@@ -23,7 +23,7 @@ enum Resource {
   MEMORY(
       "memory of the machine",
       200,
-      2,
+      1.2,
       0.8,
       "give the machine more, or some of them to another arbiter"),
 
@@ -31,13 +31,13 @@ enum Resource {
   FILES(
       "open files",
       110,
-      18,
-      0.8,
+      16,
+      0.9,
       "allow the process more (LimitNOFILE), or give some of them to another arbiter");
 
   private final String words;
   private final int base;
-  private final int each;
+  private final double each;
   private final double most;
   private final String remedy;
 
@@ -48,7 +48,7 @@ enum Resource {
    * @param each how much a cluster uses at least; {@code bench/fleet} measures both
    * @param most the share that may be in use
    */
-  Resource(String words, int base, int each, double most, String remedy) {
+  Resource(String words, int base, double each, double most, String remedy) {
     this.words = words;
     this.base = base;
     this.each = each;

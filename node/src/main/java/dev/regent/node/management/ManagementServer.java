@@ -1,13 +1,13 @@
 package dev.regent.node.management;
 
-import dev.regent.node.management.port.HttpPort;
-import dev.regent.node.settings.NodeSettings.Management;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,23 +25,34 @@ public final class ManagementServer {
   /**
    * Serves until the actor system ends. Tries again until the port can be had.
    *
-   * @param port made when it opens: that takes processor time
+   * @param bind opens the port, and makes what it needs only then: that takes processor time
    * @param after witnesses and PostgreSQL need it first when a node starts
    */
   public static CompletionStage<Tcp.ServerBinding> open(
-      Management address, Supplier<HttpPort> port, Duration after) {
+      ClassicActorSystemProvider system,
+      int port,
+      Supplier<CompletionStage<Tcp.ServerBinding>> bind,
+      Duration after) {
     Executor then = CompletableFuture.delayedExecutor(after.toMillis(), TimeUnit.MILLISECONDS);
-    return CompletableFuture.supplyAsync(
-            () -> port.get().bind(address.host(), address.port()), then)
-        .thenCompose(binding -> binding)
+    return CompletableFuture.supplyAsync(() -> hasEnded(system), then)
+        .thenCompose(
+            ended ->
+                ended ? CompletableFuture.failedStage(new CancellationException()) : bind.get())
         .exceptionallyCompose(
             failure -> {
+              if (hasEnded(system)) {
+                return CompletableFuture.failedStage(failure);
+              }
               LOG.error(
                   "port {} for status and health checks cannot be opened, trying again every {} s: {}",
-                  address.port(),
+                  port,
                   AGAIN.toSeconds(),
                   String.valueOf(failure.getMessage()));
-              return open(address, port, AGAIN);
+              return open(system, port, bind, AGAIN);
             });
+  }
+
+  private static boolean hasEnded(ClassicActorSystemProvider system) {
+    return system.classicSystem().getWhenTerminated().toCompletableFuture().isDone();
   }
 }

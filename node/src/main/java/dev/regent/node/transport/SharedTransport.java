@@ -3,6 +3,7 @@ package dev.regent.node.transport;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.OncePerMinute;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,7 @@ public final class SharedTransport extends RemoteTransport {
   private final Map<String, ActorRef> actors = new ConcurrentHashMap<>();
   private final Map<Address, Long> systems = new ConcurrentHashMap<>();
   private final Map<Long, Address> quarantined = new ConcurrentHashMap<>();
+  private final Collection<Frame> waiting = ConcurrentHashMap.newKeySet();
   private final OncePerMinute<Address> complaints = new OncePerMinute<>();
 
   /** For a provider whose local part has started. */
@@ -155,8 +157,16 @@ public final class SharedTransport extends RemoteTransport {
         .toArray();
   }
 
+  /** Members repeat a request that is not answered soon, which a busy arbiter needs least. */
   private void receive(Frame frame) {
-    network.actors().execute(() -> codec.read(frame).ifPresent(message -> receive(frame, message)));
+    if (waiting.add(frame)) {
+      network.actors().execute(() -> read(frame));
+    }
+  }
+
+  private void read(Frame frame) {
+    waiting.remove(frame);
+    codec.read(frame).ifPresent(message -> receive(frame, message));
   }
 
   private void receive(Frame frame, Object message) {

@@ -187,10 +187,10 @@ class ClusterFolderTest {
     assertThat(Load.excess(uses)).isEmpty();
     // 30 clusters use 8 thousandths each, and may use 600.
     assertThat(Resource.room(uses, 30)).isEqualTo(new Resource.Room(44, Resource.TIME));
-    assertThat(Resource.atMost(uses)).isEqualTo(new Resource.Room(778, Resource.HEAP));
+    assertThat(Resource.atMost(uses)).isEqualTo(new Resource.Room(1111, Resource.HEAP));
 
     for (Resource each : Resource.values()) {
-      assertThat(Load.excess(Map.of(each, new Use(90, 100))))
+      assertThat(Load.excess(Map.of(each, new Use(91, 100))))
           .hasValueSatisfying(it -> assertThat(it).contains(each.words()));
     }
   }

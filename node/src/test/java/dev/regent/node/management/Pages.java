@@ -3,16 +3,12 @@ package dev.regent.node.management;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.management.port.HttpPort;
-import dev.regent.node.settings.NodeSettings.Management;
-import dev.regent.node.settings.NodeSettings.Management.Reading;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -54,10 +50,8 @@ public final class Pages implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
     return new Pages(
         system,
-        ManagementServer.open(
-                new Management("127.0.0.1", 0, Path.of("none"), Reading.OPEN, Map.of()),
-                () -> new HttpPort(system, routes.handler(system), tls, patience),
-                Duration.ZERO)
+        new HttpPort(system, routes.handler(system), tls, patience)
+            .bind(system, "127.0.0.1", 0)
             .toCompletableFuture()
             .get(20, TimeUnit.SECONDS)
             .localAddress()

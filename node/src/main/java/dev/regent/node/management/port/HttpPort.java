@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -35,7 +36,8 @@ import org.apache.pekko.util.ByteString;
  * Connection}.
  */
 public final class HttpPort {
-  private static final Attributes DISPATCHER = ActorAttributes.dispatcher("management-dispatcher");
+  private static final String THREAD = "management-dispatcher";
+  private static final Attributes DISPATCHER = ActorAttributes.dispatcher(THREAD);
 
   private static final int BACKLOG = 100;
 
@@ -67,13 +69,32 @@ public final class HttpPort {
     this.patience = patience;
   }
 
-  /** Opens it until the actor system ends. */
-  public CompletionStage<Tcp.ServerBinding> bind(String host, int port) {
-    return Tcp.get(system)
-        .bind(host, port, BACKLOG, List.of(), false, Optional.of(IDLE))
-        .to(Sink.foreach(this::accept))
-        .withAttributes(DISPATCHER)
-        .run(system);
+  /**
+   * Opens it until the actor system ends.
+   *
+   * @param sockets owns the port and its connections; may be the system that answers
+   */
+  public CompletionStage<Tcp.ServerBinding> bind(
+      ClassicActorSystemProvider sockets, String host, int port) {
+    boolean own = sockets.classicSystem().equals(system.classicSystem());
+    CompletionStage<Tcp.ServerBinding> bound =
+        Tcp.get(sockets)
+            .bind(host, port, BACKLOG, List.of(), false, Optional.of(IDLE))
+            .to(Sink.foreachAsync(1, this::acceptInTurn))
+            .withAttributes(own ? DISPATCHER : Attributes.none())
+            .run(sockets);
+    if (!own) {
+      bound.thenAcceptBoth(system.classicSystem().getWhenTerminated(), (it, end) -> it.unbind());
+    }
+    return bound;
+  }
+
+  /**
+   * While this member's thread is busy, further connections wait in the kernel and cost no file.
+   */
+  private CompletionStage<Void> acceptInTurn(Tcp.IncomingConnection incoming) {
+    return CompletableFuture.runAsync(
+        () -> accept(incoming), system.classicSystem().dispatchers().lookup(THREAD));
   }
 
   private void accept(Tcp.IncomingConnection incoming) {
