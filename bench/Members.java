@@ -1,6 +1,7 @@
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.certificates.Authority;
+import dev.regent.node.decision.state.Effect;
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.membership.Membership;
@@ -9,6 +10,7 @@ import dev.regent.node.membership.Witnesses;
 import dev.regent.node.messaging.Peers;
 import dev.regent.node.messaging.PendingReplies;
 import dev.regent.node.messaging.RequestRouter;
+import dev.regent.node.messaging.RetryingRequest;
 import dev.regent.node.messaging.ScatterGather;
 import dev.regent.node.runtime.ActorSystems;
 import dev.regent.node.runtime.EventLoop;
@@ -35,16 +37,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -56,8 +61,8 @@ import org.apache.pekko.cluster.typed.Cluster;
  * The data members of many clusters without their databases. The arbiter gets from them what it
  * gets from real ones, as often: heartbeats, gossip, and the questions of a candidate.
  *
- * <p>Arguments: the arbiter's folder, the number of the first cluster and of the last, and {@code
- * pekko}, {@code shared} or {@code no-gossip}: see bench/fleet. Prints {@code ready} when all clusters have a primary
+ * <p>Arguments: the arbiter's folder, the number of clusters, in how many of them the members
+ * gossip, and the transport of those, {@code pekko} or {@code shared}: see bench/fleet. Prints {@code ready} when all clusters have a primary
  * and a whole ring. Each line that it reads has all primaries fall silent; then it prints {@code
  * elected} and for each cluster the milliseconds from the last heartbeat until the arbiter has
  * recorded the successor.
@@ -69,11 +74,11 @@ class Members {
   static final int STARTING = 60;
   static final Duration HEARTBEAT = Duration.ofMillis(250);
   static final Duration LEASE = Duration.ofMillis(900);
+  /** Between two questions to a witness that has refused: the second look at the deadlines. */
+  static final Duration AGAIN = Duration.ofMillis(40);
   static final MemberId ARBITER = new MemberId("arbiter");
   static final ExecutorService CANDIDATES = Executors.newVirtualThreadPerTaskExecutor();
   static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
-
-  static boolean gossip;
 
   static Member member(String name, Member.Role role, int port) {
     return new Member(new MemberId(name), role, "127.0.0.1", port, port + 1, 5432, port + 2, 0, role == Member.Role.DATA, false);
@@ -89,17 +94,26 @@ class Members {
   /** A data member without data. */
   static final class Sham implements Witnesses, RingListener {
     final CurrentMembers members;
+    final boolean gossip;
     final CompletableFuture<ActorRef<ScatterGather.Command>> asking = new CompletableFuture<>();
     final CompletableFuture<Peers> peers = new CompletableFuture<>();
     final CompletableFuture<ActorRef<Witness.Command>> witness = new CompletableFuture<>();
+    final CompletableFuture<ActorRef<RetryingRequest.Command>> requests = new CompletableFuture<>();
+    final BlockingQueue<Event.Answered> answers = new LinkedBlockingQueue<>();
+    /** The highest one that a member of its cluster has asked for. */
+    final AtomicLong epochs;
     final ActorSystem<Void> system;
     volatile ActorSystem<?> ring;
     volatile Future<?> heartbeats;
     volatile long lastHeartbeat = System.nanoTime();
     volatile boolean inquiries = true;
     long sequence;
+    long round;
 
-    Sham(Path folder, String cluster, Member me, MemberList all, Config transport) throws Exception {
+    Sham(Path folder, String cluster, Member me, MemberList all, Config transport, boolean gossip, AtomicLong epochs)
+        throws Exception {
+      this.gossip = gossip;
+      this.epochs = epochs;
       members = new CurrentMembers(me, all);
       var tls = new MemberTls(CredentialsFolder.open(folder.resolve("tls-" + me.name())), me.name(), members::memberList);
       var systems = new ActorSystems(me, Optional.of(tls), EventLoop.context(), transport);
@@ -122,6 +136,7 @@ class Members {
             var voter = context.spawn(Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");
             witness.complete(voter);
             asking.complete(context.spawn(ScatterGather.create(peers), "scatter-gather"));
+            requests.complete(context.spawn(RetryingRequest.create(peers, context.getSelf()), "retrying-request"));
             this.peers.complete(peers);
             context.spawn(
                 RequestRouter.create(
@@ -143,7 +158,13 @@ class Members {
               context.spawn(
                   Membership.create(systems, Duration.ofSeconds(1), Duration.ofSeconds(60), members, this, this), "membership");
             }
-            return Behaviors.ignore();
+            return Behaviors.receiveMessage(
+                event -> {
+                  if (event instanceof Event.Answered answered) {
+                    answers.add(answered);
+                  }
+                  return Behaviors.same();
+                });
           });
     }
 
@@ -196,24 +217,50 @@ class Members {
       return state.unreachable().isEmpty() && state.members().count(it -> it.status() == org.apache.pekko.cluster.MemberStatus.up()) == 3;
     }
 
-    /** Asks as a candidate does: after three quarters of the lease, and for the vote only when its own witness would vote. */
-    void takeOver(Epoch epoch, long silentSince) throws InterruptedException {
+    /**
+     * Asks as a candidate does in {@code VoteRound}: after three quarters of the lease, for the vote only when its own witness
+     * would vote, and all over again if an answer takes too long.
+     */
+    void takeOver(long silentSince) throws InterruptedException {
       Thread.sleep(Duration.ofNanos(silentSince + LEASE.toNanos() / 4 * 3 - System.nanoTime()));
-      insist(new Request.PreVote(epoch), Answer.VoteGranted.class);
-      Thread.sleep(Duration.ofNanos(silentSince + LEASE.toNanos() - System.nanoTime()));
-      insist(new Request.RequestVote(epoch), Answer.VoteGranted.class);
-      ClusterState state = ClusterState.founding(epoch, members.me(), Voters.of(members.memberList().names()));
-      insist(new Request.RecordClusterState(state), Answer.ClusterStateRecorded.class);
-    }
-
-    void insist(Request request, Class<? extends Answer> wanted) throws InterruptedException {
-      while (!wanted.isInstance(ask(Set.of(ARBITER), request).toCompletableFuture().join().get(ARBITER))) {
-        Thread.sleep(25);
+      while (!isElected(silentSince + Request.Heartbeat.hold(LEASE.toNanos()))) {
+        Thread.sleep(AGAIN);
+      }
+      ClusterState state = ClusterState.founding(new Epoch(epochs.get()), members.me(), Voters.of(members.memberList().names()));
+      if (!(ask(new Request.RecordClusterState(state), Duration.ofMinutes(1).toNanos()) instanceof Answer.ClusterStateRecorded)) {
+        throw new IllegalStateException("the arbiter did not record " + state);
       }
     }
 
+    boolean isElected(long held) throws InterruptedException {
+      Epoch epoch = new Epoch(epochs.get() + 1);
+      Answer answer = System.nanoTime() < held ? ask(new Request.PreVote(epoch), held - System.nanoTime()) : null;
+      Thread.sleep(Duration.ofNanos(held - System.nanoTime()));
+      if (!(answer instanceof Answer.VoteGranted || ask(new Request.PreVote(epoch), patience(held)) instanceof Answer.VoteGranted)) {
+        return false;
+      }
+      epochs.incrementAndGet();
+      return ask(new Request.RequestVote(epoch), patience(held)) instanceof Answer.VoteGranted;
+    }
+
+    static long patience(long held) {
+      return Math.clamp((System.nanoTime() - held) / 2, 3_000_000_000L, 10_000_000_000L);
+    }
+
+    /** The arbiter's answer to a request that is repeated as real ones are; null if none comes in time. */
+    Answer ask(Request request, long nanos) throws InterruptedException {
+      long until = System.nanoTime() + nanos;
+      requests.join().tell(new RetryingRequest.Send(new Effect.Ask(++round, Set.of(ARBITER), request)));
+      Event.Answered next;
+      do {
+        next = answers.poll(until - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } while (next != null && next.round() != round);
+      return next == null ? null : next.answer();
+    }
+
     /** Every second heartbeat is for the arbiter, too. */
-    void lead(Epoch epoch) {
+    void lead() {
+      Epoch epoch = new Epoch(epochs.get());
       Runnable beat =
           () -> {
             lastHeartbeat = System.nanoTime();
@@ -229,7 +276,7 @@ class Members {
     }
   }
 
-  static Sham[] cluster(Path folder, int number, Config transport) throws Exception {
+  static Sham[] cluster(Path folder, int number, Config transport, boolean gossip) throws Exception {
     int port = FIRST_PORT + number * PORTS;
     String name = "c-%04d".formatted(number);
     List<Member> members =
@@ -246,60 +293,63 @@ class Members {
         "regent {\n  cluster = %s\n  listen = \"127.0.0.1\"\n  management.host = \"127.0.0.1\"\n  members = [\n    %s\n  ]\n}\n"
             .formatted(name, members.stream().map(Members::line).collect(Collectors.joining("\n    "))));
     MemberList all = new MemberList(members);
-    return new Sham[] {new Sham(home, name, members.get(0), all, transport), new Sham(home, name, members.get(1), all, transport)};
+    AtomicLong epochs = new AtomicLong();
+    return new Sham[] {
+      new Sham(home, name, members.get(0), all, transport, gossip, epochs),
+      new Sham(home, name, members.get(1), all, transport, gossip, epochs)
+    };
   }
 
   public static void main(String... arguments) throws Exception {
-    gossip = !arguments[3].equals("no-gossip");
     // With the transport of an arbiter of many clusters they keep their own pace of gossip.
-    Config transport =
-        arguments[3].equals("pekko") ? ConfigFactory.empty() : ActorSystems.resource("shared.conf").withoutPath("pekko.cluster");
+    Config shared = ActorSystems.resource("shared.conf").withoutPath("pekko.cluster");
     List<Sham[]> clusters = new ArrayList<>();
     Semaphore starting = new Semaphore(STARTING);
-    for (int number = Integer.parseInt(arguments[1]); number <= Integer.parseInt(arguments[2]); number++) {
+    for (int number = 1; number <= Integer.parseInt(arguments[1]); number++) {
       starting.acquire();
-      Sham[] cluster = cluster(Path.of(arguments[0]), number, transport);
+      boolean gossip = number <= Integer.parseInt(arguments[2]);
+      Config transport = gossip && arguments[3].equals("pekko") ? ConfigFactory.empty() : shared;
+      Sham[] cluster = cluster(Path.of(arguments[0]), number, transport, gossip);
       clusters.add(cluster);
       CANDIDATES.submit(() -> begin(cluster, starting));
     }
     starting.acquire(STARTING);
     System.out.println("ready");
-    for (long epoch = 2; System.in.read() >= 0; epoch++) {
+    for (int old = 0; System.in.read() >= 0; old = 1 - old) {
       long whole = clusters.stream().filter(Members::isWhole).count();
       if (whole < clusters.size()) {
         System.out.printf("only %d of %d rings are whole%n", whole, clusters.size());
       }
-      System.out.println("elected " + replacePrimaries(clusters, epoch));
+      System.out.println("elected " + replacePrimaries(clusters, old));
     }
     System.exit(0);
   }
 
   static boolean isWhole(Sham[] cluster) {
-    return !gossip || (cluster[0].isInWholeRing() && cluster[1].isInWholeRing());
+    return !cluster[0].gossip || (cluster[0].isInWholeRing() && cluster[1].isInWholeRing());
   }
 
   static boolean begin(Sham[] cluster, Semaphore starting) throws InterruptedException {
     while (!isWhole(cluster)) {
       Thread.sleep(500);
     }
-    cluster[0].takeOver(new Epoch(1), cluster[1].lastHeartbeat);
-    cluster[0].lead(new Epoch(1));
+    cluster[0].takeOver(cluster[1].lastHeartbeat);
+    cluster[0].lead();
     // The arbiter would else form one ring after the other for members that answer, and never join.
-    cluster[0].inquiries = cluster[1].inquiries = gossip;
+    cluster[0].inquiries = cluster[1].inquiries = cluster[0].gossip;
     starting.release();
     return true;
   }
 
-  static String replacePrimaries(List<Sham[]> clusters, long epoch) throws Exception {
-    int old = (int) (epoch % 2);
+  static String replacePrimaries(List<Sham[]> clusters, int old) throws Exception {
     TIMER.submit(() -> clusters.forEach(cluster -> cluster[old].heartbeats.cancel(false))).get();
     List<Callable<Long>> elections = new ArrayList<>();
     for (Sham[] cluster : clusters) {
       elections.add(
           () -> {
-            cluster[1 - old].takeOver(new Epoch(epoch), cluster[old].lastHeartbeat);
+            cluster[1 - old].takeOver(cluster[old].lastHeartbeat);
             long nanos = System.nanoTime() - cluster[old].lastHeartbeat;
-            cluster[1 - old].lead(new Epoch(epoch));
+            cluster[1 - old].lead();
             return nanos / 1_000_000;
           });
     }
