@@ -229,9 +229,14 @@ public record VoteRound(
     return isLost(context) || (stage != Stage.ELECTED && context.now() > until);
   }
 
-  /** Whether a candidate gives this round up. It has more patience with silent witnesses. */
+  /**
+   * Whether a candidate gives this round up. It has more patience with silent witnesses, unless it
+   * has heard of a rival or from the primary.
+   */
   public boolean isGivenUp(DecisionContext context) {
-    boolean unopposed = refusals.isEmpty() && !context.facts().witnesses().promise().isAfter(epoch);
+    WitnessKnowledge own = context.facts().witnesses();
+    boolean unopposed =
+        refusals.isEmpty() && !own.promise().isAfter(epoch) && own.heardAt() - askedAt <= 0;
     boolean mayBeBusy = unopposed && context.now() - askedAt < BUSY_NANOS;
     return mayBeBusy ? isLost(context) : hasFailed(context);
   }
