@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.StreamSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Order;
@@ -100,11 +102,11 @@ final class DoctorIT {
     cluster.redundant(REMOTE_APPLY);
     cluster.exec(Member.ARBITER, "regent", "switchover"); // What it leaves behind is no fault.
     cluster.awaitRedundant();
-    assertThat(findings(cluster, Member.ARBITER, 0)).isEmpty();
+    assertThat(findings(whenAllAnswer(cluster), 0)).isEmpty();
 
     Member primary = cluster.primary().partner();
     plant(cluster, primary, primary.partner());
-    List<JsonNode> findings = findings(cluster, primary, 1);
+    List<JsonNode> findings = findings(doctor(cluster, primary), 1);
     cluster.spoil();
 
     SoftAssertions.assertSoftly(
@@ -118,6 +120,22 @@ final class DoctorIT {
     assertThat(findings)
         .hasSize(PLANTED.size() + 2) // The ports from both sides, and the settings in two ways.
         .noneMatch(each -> each.path("remedy").asText().isBlank());
+  }
+
+  /** A busy machine may hold a member up for a second, which the doctor rightly tells. */
+  private static Program.Result whenAllAnswer(Cluster cluster) {
+    AtomicReference<Program.Result> last = new AtomicReference<>();
+    cluster
+        .waiting()
+        .until(
+            "all members answer the doctor",
+            Cluster.TIMEOUT,
+            () -> {
+              Program.Result result = doctor(cluster, Member.ARBITER);
+              last.set(result);
+              return !result.output().contains("does not answer");
+            });
+    return Objects.requireNonNull(last.get());
   }
 
   private static void plant(Cluster cluster, Member primary, Member standby) {
@@ -147,9 +165,12 @@ final class DoctorIT {
     cluster.said(primary, begin, "the fence was missing");
   }
 
-  private static List<JsonNode> findings(Cluster cluster, Member by, int status)
+  private static Program.Result doctor(Cluster cluster, Member by) {
+    return cluster.tryExec(by, "regent", "doctor", "--json");
+  }
+
+  private static List<JsonNode> findings(Program.Result result, int status)
       throws JsonProcessingException {
-    Program.Result result = cluster.tryExec(by, "regent", "doctor", "--json");
     assertThat(result.status()).as("%s", result).isEqualTo(status);
     return StreamSupport.stream(
             new ObjectMapper().readTree(result.output()).path("findings").spliterator(), false)
