@@ -11,8 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Order;
@@ -124,18 +123,14 @@ final class DoctorIT {
 
   /** A busy machine may hold a member up for a second, which the doctor rightly tells. */
   private static Program.Result whenAllAnswer(Cluster cluster) {
-    AtomicReference<Program.Result> last = new AtomicReference<>();
-    cluster
+    return cluster
         .waiting()
-        .until(
+        .present(
             "all members answer the doctor",
             Cluster.TIMEOUT,
-            () -> {
-              Program.Result result = doctor(cluster, Member.ARBITER);
-              last.set(result);
-              return !result.output().contains("does not answer");
-            });
-    return Objects.requireNonNull(last.get());
+            () ->
+                Optional.of(doctor(cluster, Member.ARBITER))
+                    .filter(result -> !result.output().contains("does not answer")));
   }
 
   private static void plant(Cluster cluster, Member primary, Member standby) {

@@ -192,8 +192,7 @@ class SeatIT {
 
     assertThat(others)
         .as("how many answers the other cluster got while this one waited for its own")
-        .filteredOn(answers -> answers >= FEW)
-        .hasSizeLessThan(QUESTIONS / 20); // A busy machine may stop any thread for a second.
+        .allMatch(answers -> answers < FEW);
     flooding.awaitAnswer();
     await(() -> trouble("torn").contains("is damaged"));
     await(() -> trouble("forged").contains("no usable certificates"));

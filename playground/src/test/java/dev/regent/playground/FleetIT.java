@@ -164,9 +164,13 @@ final class FleetIT {
   }
 
   private FleetStatus awaitFleet(Arbiter arbiter, String what, Predicate<FleetStatus> condition)
-      throws IOException {
+      throws Exception {
+    return await(what, () -> fleet(arbiter), condition);
+  }
+
+  private <T> T await(String what, Callable<T> source, Predicate<T> condition) throws Exception {
     long end = System.nanoTime() + TIMEOUT.toNanos();
-    FleetStatus now = fleet(arbiter);
+    T now = source.call();
     while (!condition.test(now)) {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError(
@@ -177,7 +181,7 @@ final class FleetIT {
                     Files.readString(clusters.getFirst().folder().resolve("arbiters.log"))));
       }
       Pause.of(Duration.ofMillis(200));
-      now = fleet(arbiter);
+      now = source.call();
     }
     return now;
   }
@@ -250,14 +254,8 @@ final class FleetIT {
   }
 
   /** A primary that answers late is shown as silent for a moment. */
-  private static void awaitText(Callable<String> source, String... parts) throws Exception {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    String text = source.call();
-    while (!Stream.of(parts).allMatch(text::contains) && System.nanoTime() - end < 0) {
-      Pause.of(Duration.ofSeconds(1));
-      text = source.call();
-    }
-    assertThat(text).contains(parts);
+  private void awaitText(Callable<String> source, String... parts) throws Exception {
+    await(String.join(", ", parts), source, text -> Stream.of(parts).allMatch(text::contains));
   }
 
   private static String get(Arbiter arbiter, String path) throws IOException {
@@ -327,7 +325,7 @@ final class FleetIT {
   }
 
   /** A cluster that goes, and a file that is wrong, concern no other cluster. */
-  private void comesAndGoes(Arbiter arbiter) throws IOException {
+  private void comesAndGoes(Arbiter arbiter) throws Exception {
     Path first = file(arbiter, 0);
     Files.copy(first, arbiter.folder().resolve("twice.conf"));
     Files.writeString(arbiter.folder().resolve("wrong.conf"), "regent {members = 1}");
@@ -351,7 +349,7 @@ final class FleetIT {
   }
 
   /** To an arbiter at another address, as on another machine. */
-  private void allMove(Arbiter from) throws IOException {
+  private void allMove(Arbiter from) throws Exception {
     Arbiter to = arbiter("arbiters-3");
     start(to);
     awaitFleet(

@@ -81,6 +81,12 @@ class MembershipIT {
   @Test
   void theKilledIsLostAndFoundAgain() {
     formRing(NEVER);
+    for (MemberId member : members) {
+      assertThat(of(member).history())
+          .extracting(RecordingRingListener.State::ring)
+          .containsOnly(0L, 1L);
+      assertThat(of(member).state().systems()).isEqualTo(1);
+    }
     kill(C);
     for (MemberId member : List.of(A, B)) {
       of(member).await("c lost", TIMEOUT, state -> state.lost().equals(Set.of(C)));

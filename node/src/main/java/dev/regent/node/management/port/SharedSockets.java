@@ -1,6 +1,7 @@
 package dev.regent.node.management.port;
 
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.runtime.ActorSystems;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
@@ -11,7 +12,7 @@ public final class SharedSockets {
   private static final ActorSystem SYSTEM =
       ActorSystem.create(
           "sockets",
-          ConfigFactory.parseResources("sockets.conf")
+          ActorSystems.resource("sockets.conf")
               .withFallback(ConfigFactory.defaultReference())
               .resolve());
 
