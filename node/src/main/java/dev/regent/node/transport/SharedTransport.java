@@ -157,9 +157,12 @@ public final class SharedTransport extends RemoteTransport {
         .toArray();
   }
 
-  /** Members repeat a request that is not answered soon, which a busy arbiter needs least. */
+  /**
+   * Members repeat a request that is not answered soon, which a busy arbiter needs least. What
+   * their transports say is no repetition: one that ends counts an answer for each of its streams.
+   */
   private void receive(Frame frame) {
-    if (waiting.add(frame)) {
+    if (frame.recipient().isEmpty() || waiting.add(frame)) {
       network.actors().execute(() -> read(frame));
     }
   }

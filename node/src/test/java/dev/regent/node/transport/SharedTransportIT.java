@@ -12,6 +12,7 @@ import dev.regent.node.tls.TestCertificates;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberList;
+import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -32,6 +34,9 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.ActorSystemTerminating;
+import org.apache.pekko.remote.artery.ActorSystemTerminatingAck;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,11 +54,11 @@ class SharedTransportIT extends ControlSystems {
 
   private static final Config SHARED = ActorSystems.resource("shared.conf").withFallback(WORDS);
 
-  /** It would wait for an hour for an arbiter that does not acknowledge its end. */
+  /** It would wait longer than a test does for an arbiter that does not acknowledge its end. */
   private static final Config PEKKO =
       ConfigFactory.parseString(
               """
-          pekko.remote.artery.advanced.shutdown-flush-timeout = 1 hour
+          pekko.remote.artery.advanced.shutdown-flush-timeout = 90 s
           pekko.remote.artery.advanced.compression.actor-refs {max = 256, advertisement-interval = 100 ms}
           """)
           .withFallback(WORDS);
@@ -131,6 +136,37 @@ class SharedTransportIT extends ControlSystems {
     shared = startArbiter();
     reaches(pekko, arbiter);
     reaches(shared, member);
+  }
+
+  /** A member says so on each of its streams, in the same words, and counts the answers. */
+  @Test
+  void eachNoticeOfAnEndIsAnswered() throws Exception {
+    ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
+    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    reaches(shared, member);
+    int notices = 50;
+    CountDownLatch answers = new CountDownLatch(notices);
+    pekko.systemActorOf(
+        Behaviors.<ActorSystemTerminatingAck>receiveMessage(
+            answer -> {
+              answers.countDown();
+              return Behaviors.same();
+            }),
+        "ending",
+        Props.empty());
+    UniqueAddress ending = new UniqueAddress(pekko.address(), extended(pekko).uid());
+    byte[] notice =
+        new Codec(extended(pekko), (a, b, c) -> true)
+            .write(new ActorSystemTerminating(ending), path(member, "system/ending"), "");
+    try (Socket socket = new Socket(arbiter.host(), arbiter.port())) {
+      OutputStream out = new BufferedOutputStream(socket.getOutputStream());
+      out.write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
+      for (int i = 0; i < notices; i++) {
+        out.write(notice);
+      }
+      out.flush();
+      assertThat(answers.await(1, TimeUnit.MINUTES)).as("%s", answers).isTrue();
+    }
   }
 
   /** The member has agreed with its former arbiter on short names for actors. */
