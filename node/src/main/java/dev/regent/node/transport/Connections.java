@@ -32,6 +32,9 @@ final class Connections {
 
   private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(1);
 
+  /** A connection greets again when its age has doubled, and this has passed, too. */
+  private static final Duration GREETED_FOR = Duration.ofSeconds(1);
+
   /** So many bytes wait for a connection that is not open yet. */
   private static final int MOST_WAITING = 1 << 15;
 
@@ -42,6 +45,7 @@ final class Connections {
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("look-up").factory());
 
   private final Network network;
+  private final byte[] header;
   private final Function<Address, byte[]> greeting;
   private final Map<Address, Connection> all = new HashMap<>();
   private boolean closed;
@@ -49,10 +53,13 @@ final class Connections {
   /**
    * Opens none yet.
    *
-   * @param greeting what a connection to an address begins with
+   * @param header what every connection begins with
+   * @param greeting the frame that follows. It is repeated ever more rarely: Pekko overlooks one
+   *     that comes just as it gives up the former system at this address, and would never answer
    */
-  Connections(Network network, Function<Address, byte[]> greeting) {
+  Connections(Network network, byte[] header, Function<Address, byte[]> greeting) {
     this.network = network;
+    this.header = header;
     this.greeting = greeting;
   }
 
@@ -87,6 +94,8 @@ final class Connections {
     private final List<byte[]> waiting = new ArrayList<>();
     private @Nullable Channel open;
     private boolean due;
+    private long openedAt;
+    private long greetedAt;
 
     Connection(Address to) {
       this.to = to;
@@ -94,6 +103,9 @@ final class Connections {
 
     void send(byte[] frame) {
       if (open != null) {
+        if (System.nanoTime() - greetedAt > greetedAt - openedAt + GREETED_FOR.toNanos()) {
+          greet(open);
+        }
         write(open, frame);
       } else if (waiting.stream().mapToInt(it -> it.length).sum() < MOST_WAITING) {
         waiting.add(frame);
@@ -101,6 +113,11 @@ final class Connections {
           lookUp();
         }
       }
+    }
+
+    private void greet(Channel channel) {
+      greetedAt = System.nanoTime();
+      write(channel, greeting.apply(to));
     }
 
     private static void write(Channel channel, byte[] bytes) {
@@ -160,7 +177,9 @@ final class Connections {
     private void opened(Channel channel) {
       open = channel;
       channel.closeFuture().addListener(done -> ended());
-      write(channel, greeting.apply(to));
+      openedAt = System.nanoTime();
+      write(channel, header);
+      greet(channel);
       List.copyOf(waiting).forEach(frame -> write(channel, frame));
       waiting.clear();
       if (closed) {

@@ -31,7 +31,6 @@ import org.apache.pekko.remote.artery.Quarantined;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.apache.pekko.remote.artery.tcp.TcpFraming;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +89,8 @@ public final class SharedTransport extends RemoteTransport {
                 .get(SSLEngineProviderSetup.class)
                 .map(setup -> setup.sslEngineProvider().apply(system)),
             system.dispatcher());
-    connections = new Connections(network, this::greeting);
+    connections =
+        new Connections(network, header(), to -> codec.write(new HandshakeReq(me, to), "", ""));
     dispatcher = new MessageDispatcher(system, provider);
   }
 
@@ -150,10 +150,9 @@ public final class SharedTransport extends RemoteTransport {
   }
 
   /** All goes by the control stream, which takes answers to handshakes as well as messages. */
-  private byte[] greeting(Address to) {
+  private byte[] header() {
     return TcpFraming.encodeConnectionHeader(
             settings.Advanced().TcpMagic(), ArteryTransport.ControlStreamId())
-        .concat(ByteString.fromArray(codec.write(new HandshakeReq(me, to), "", "")))
         .toArray();
   }
 

@@ -34,7 +34,12 @@ public abstract class ControlSystems {
   @AfterEach
   protected void terminate() {
     systems.forEach(ActorSystem::terminate);
-    systems.forEach(system -> system.getWhenTerminated().toCompletableFuture().join());
+    systems.forEach(ControlSystems::end);
+  }
+
+  /** Ends a system as a node does. */
+  protected static void end(ActorSystem<?> system) {
+    assertThat(ActorSystems.terminate(system)).succeedsWithin(1, TimeUnit.MINUTES);
   }
 
   /** What is heard first while these attempts are made. */

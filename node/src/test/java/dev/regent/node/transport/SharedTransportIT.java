@@ -13,7 +13,10 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberList;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +40,7 @@ import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.ActorSystemTerminating;
 import org.apache.pekko.remote.artery.ActorSystemTerminatingAck;
+import org.apache.pekko.remote.artery.OutboundHandshake.HandshakeReq;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,17 +58,13 @@ class SharedTransportIT extends ControlSystems {
 
   private static final Config SHARED = ActorSystems.resource("shared.conf").withFallback(WORDS);
 
-  /** It would wait longer than a test does for an arbiter that does not acknowledge its end. */
+  /** It agrees on short names for actors at once. */
   private static final Config PEKKO =
       ConfigFactory.parseString(
               """
-          pekko.remote.artery.advanced.shutdown-flush-timeout = 90 s
           pekko.remote.artery.advanced.compression.actor-refs {max = 256, advertisement-interval = 100 ms}
           """)
           .withFallback(WORDS);
-
-  private static final Config IMPATIENT =
-      PEKKO.withoutPath("pekko.remote.artery.advanced.shutdown-flush-timeout");
 
   @TempDir private Path folder;
   private Member arbiter = member("arbiter");
@@ -82,7 +82,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   private ActorSystem<String> startMember() {
-    return start(member, tls(member), IMPATIENT);
+    return start(member, tls(member), PEKKO);
   }
 
   /** Repeats a new word until it arrives. */
@@ -91,10 +91,6 @@ class SharedTransportIT extends ControlSystems {
     while (!firstWord(attempt -> tell(from, to, word)).equals(word)) {
       Thread.onSpinWait(); // An earlier one has been said again.
     }
-  }
-
-  private static void end(ActorSystem<?> system) throws Exception {
-    ActorSystems.terminate(system).toCompletableFuture().get(1, TimeUnit.MINUTES);
   }
 
   @ParameterizedTest
@@ -110,7 +106,7 @@ class SharedTransportIT extends ControlSystems {
   @Test
   void aLongMessageArrivesWhole_inPlainTextToo() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
-    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(shared, member);
     reaches(pekko, arbiter);
     tell(pekko, arbiter, "a".repeat(60_000));
@@ -122,12 +118,11 @@ class SharedTransportIT extends ControlSystems {
   @Test
   void eitherMayEndAndComeBack() throws Exception {
     ActorSystem<String> shared = startArbiter();
-    ActorSystem<String> pekko = start(member, tls(member), PEKKO);
+    ActorSystem<String> pekko = startMember();
     reaches(pekko, arbiter);
     reaches(shared, member);
 
-    pekko.terminate();
-    pekko.getWhenTerminated().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    end(pekko);
     pekko = startMember();
     reaches(shared, member);
     reaches(pekko, arbiter);
@@ -142,7 +137,7 @@ class SharedTransportIT extends ControlSystems {
   @Test
   void eachNoticeOfAnEndIsAnswered() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
-    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(shared, member);
     int notices = 50;
     CountDownLatch answers = new CountDownLatch(notices);
@@ -172,7 +167,7 @@ class SharedTransportIT extends ControlSystems {
   /** The member has agreed with its former arbiter on short names for actors. */
   @Test
   void itTakesThePlaceOfAnArbiterWithPekkosTransport() throws Exception {
-    ActorSystem<String> former = start(arbiter, tls(arbiter), IMPATIENT);
+    ActorSystem<String> former = start(arbiter, tls(arbiter), PEKKO);
     ActorSystem<String> pekko = startMember();
     for (int i = 0; i < 20; i++) {
       reaches(pekko, arbiter);
@@ -182,6 +177,35 @@ class SharedTransportIT extends ControlSystems {
 
     reaches(startArbiter(), member);
     reaches(pekko, arbiter);
+  }
+
+  /**
+   * Pekko overlooks a greeting that comes just as it gives up the former system at that address.
+   */
+  @Test
+  void aMemberIsGreetedAgain() throws Exception {
+    ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
+    Codec codec = new Codec(extended(shared), (a, b, c) -> true);
+    try (ServerSocket port = new ServerSocket(member.port(), 1, InetAddress.getLoopbackAddress())) {
+      port.setSoTimeout(60_000);
+      tell(shared, member, "first");
+      try (Socket socket = port.accept()) {
+        socket.setSoTimeout(60_000);
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        in.skipNBytes("AKKA\1".length());
+        int greetings = 0;
+        for (int frames = 0; greetings < 2; frames++) {
+          assertThat(frames).isLessThan(1000);
+          byte[] frame = in.readNBytes(Integer.reverseBytes(in.readInt()));
+          if (Frame.of(frame).flatMap(codec::read).orElseThrow() instanceof HandshakeReq) {
+            greetings++;
+          } else {
+            Thread.sleep(10);
+            tell(shared, member, "next");
+          }
+        }
+      }
+    }
   }
 
   @Test
@@ -209,7 +233,7 @@ class SharedTransportIT extends ControlSystems {
   @Test
   void strangersThatSayNothing_takeNoMembersConnection() throws Exception {
     start(arbiter, Optional.empty(), SHARED);
-    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(pekko, arbiter);
     List<Socket> strangers = new ArrayList<>();
     try {
@@ -238,7 +262,7 @@ class SharedTransportIT extends ControlSystems {
       })
   void nonsenseEndsItsConnectionAndNoOther(String bytes) throws Exception {
     start(arbiter, Optional.empty(), SHARED);
-    ActorSystem<String> pekko = start(member, Optional.empty(), IMPATIENT);
+    ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(pekko, arbiter);
     try (Socket stranger = new Socket(arbiter.host(), arbiter.port())) {
       stranger.getOutputStream().write(HexFormat.of().parseHex(bytes.replace(" ", "")));
