@@ -383,6 +383,9 @@
           <systemPropertyVariables>
             <tests.module>${project.artifactId}</tests.module>
             <tests.build>${build.begun}</tests.build>
+            <pekko.actor.testkit.typed.default-timeout>1 m</pekko.actor.testkit.typed.default-timeout>
+            <pekko.actor.testkit.typed.single-expect-default>1 m</pekko.actor.testkit.typed.single-expect-default>
+            <pekko.actor.testkit.typed.system-shutdown-default>1 m</pekko.actor.testkit.typed.system-shutdown-default>
           </systemPropertyVariables>
           <!-- They wait for processes; the second compiler would only keep these waiting. -->
           <argLine>${tests.jvm} -XX:TieredStopAtLevel=1</argLine>

@@ -258,7 +258,9 @@ class MembershipIT {
     return Optional.ofNullable(nodes.get(member)).orElseThrow();
   }
 
+  /** The first one leads the ring, by its lowest port. */
   private static List<Member> addresses(List<MemberId> members) {
-    return members.stream().map(it -> Members.member(it, FreePorts.choose())).toList();
+    List<Integer> ports = FreePorts.choose(members.size()).stream().sorted().toList();
+    return members.stream().map(it -> Members.member(it, ports.get(members.indexOf(it)))).toList();
   }
 }
