@@ -96,6 +96,10 @@ final class DoctorIT {
           Map.entry("an archive without a backup", "there is no backup"),
           Map.entry("a standby far behind", "is not in sync"));
 
+  /** How the doctor says that one member, several, or a member's examination is late. */
+  private static final List<String> SILENCES =
+      List.of("does not answer", "voters, itself included", "does not say how it is");
+
   @Test
   void findsEachFault_andNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
     cluster.redundant(REMOTE_APPLY);
@@ -130,7 +134,7 @@ final class DoctorIT {
             Cluster.TIMEOUT,
             () ->
                 Optional.of(doctor(cluster, Member.ARBITER))
-                    .filter(result -> !result.output().contains("does not answer")));
+                    .filter(result -> SILENCES.stream().noneMatch(result.output()::contains)));
   }
 
   private static void plant(Cluster cluster, Member primary, Member standby) {
