@@ -36,6 +36,7 @@ import dev.regent.node.tls.CertificateName;
 import dev.regent.node.tls.HttpTls;
 import dev.regent.node.upgrade.UpgradeReport;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.time.Duration;
@@ -178,7 +179,8 @@ final class HttpWiring {
     Metrics metrics = new Metrics(watchers.state()::observe, this::walUsage, watchers.tally());
     metrics.withFindings(findings::count);
     metrics.withSites(
-        member -> node.currentMembers().memberList().siteOf(new MemberId(member)), hour::lags);
+        member -> node.currentMembers().memberList().member(new MemberId(member)).map(Member::site),
+        hour::lags);
     node.credentials()
         .ifPresent(folder -> metrics.withCertificate(() -> folder.current().expire()));
     return metrics;

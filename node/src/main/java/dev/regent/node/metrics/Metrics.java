@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +33,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * A member's metrics. Nothing is measured between two scrapes; PostgreSQL is asked about its slots
@@ -85,11 +84,12 @@ public final class Metrics {
   /**
    * Adds how far other sites are behind.
    *
-   * @param siteOf the site of a member; empty if only one is configured
+   * @param siteOf the site of a member; empty if it was removed since
    * @param lastSeen how many bytes each member was behind at the last look at the status: for those
    *     that a standby or the archive feeds
    */
-  public Metrics withSites(UnaryOperator<String> siteOf, Supplier<Map<String, Long>> lastSeen) {
+  public Metrics withSites(
+      Function<String, Optional<String>> siteOf, Supplier<Map<String, Long>> lastSeen) {
     gauge(
         "regent_site_lag_bytes",
         "WAL that no standby in another site has confirmed, as the primary sees it.",
@@ -97,21 +97,26 @@ public final class Metrics {
           MemberStatus status = member.get().status();
           Map<String, Long> lags = new HashMap<>();
           if (status.role().equals("primary")) {
-            lastSeen.get().forEach((name, lag) -> lags.merge(siteOf.apply(name), lag, Math::min));
-            lags.remove(""); // Of members that were removed since.
+            lags.putAll(leastOfEachSite(lastSeen.get(), siteOf));
           }
-          lags.putAll(
-              status.standbys().stream()
-                  .collect(
-                      Collectors.toMap(
-                          standby -> siteOf.apply(standby.member().name()),
-                          MemberStatus.Standby::lagBytes,
-                          Math::min)));
-          lags.remove(siteOf.apply(status.member().name()));
+          Map<String, Long> streaming = new HashMap<>();
+          status
+              .standbys()
+              .forEach(it -> streaming.merge(it.member().name(), it.lagBytes(), Math::min));
+          lags.putAll(leastOfEachSite(streaming, siteOf));
+          siteOf.apply(status.member().name()).ifPresent(lags::remove);
           lags.forEach((site, lag) -> gauge.call((double) lag, site));
         },
         "site");
     return this;
+  }
+
+  private static Map<String, Long> leastOfEachSite(
+      Map<String, Long> lags, Function<String, Optional<String>> siteOf) {
+    Map<String, Long> least = new HashMap<>();
+    lags.forEach(
+        (member, lag) -> siteOf.apply(member).ifPresent(site -> least.merge(site, lag, Math::min)));
+    return least;
   }
 
   /** Adds how much is wrong with the cluster, as this member sees it. */

@@ -42,8 +42,8 @@ class MetricsTest {
             () -> CompletableFuture.completedFuture(USAGE),
             tally);
     metrics.withSites(
-        member -> Map.of("s", "b", "archived", "c").getOrDefault(member, ""),
-        () -> Map.of("s", 1L, "archived", 900L));
+        member -> Optional.ofNullable(Map.of("s", "b", "archived", "c", "old", "").get(member)),
+        () -> Map.of("s", 1L, "archived", 900L, "old", 50L, "removed", 2L));
 
     try (Pages pages = Pages.open(new MetricsRoutes(metrics).routes())) {
       HttpResponse<String> page = pages.get("/metrics");
@@ -61,6 +61,7 @@ class MetricsTest {
               "regent_standby_lag_bytes{standby=\"s\"} 72.0",
               "regent_site_lag_bytes{site=\"b\"} 72.0",
               "regent_site_lag_bytes{site=\"c\"} 900.0",
+              "regent_site_lag_bytes{site=\"\"} 50.0",
               "regent_standby_lag_seconds{standby=\"s\"} 0.25",
               "regent_promotions_total{cause=\"silent\",kind=\"failover\"} 1.0",
               "regent_promotion_stage_seconds_sum{stage=\"voted\"} 0.02",
