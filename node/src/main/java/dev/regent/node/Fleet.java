@@ -79,7 +79,6 @@ final class Fleet {
   private final Map<String, String> refused = new TreeMap<>();
   private Map<String, Map<String, Object>> seen = new HashMap<>();
   private volatile Optional<String> told = Optional.empty();
-  private boolean hadLittleRoom;
   private boolean closed;
 
   private Fleet(ClusterFolder folder) {
@@ -186,13 +185,24 @@ final class Fleet {
     List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
     troubles.forEach((name, reason) -> lines.add(Lines.withoutArbiter(name, reason)));
     lines.sort(Lines.WORST_FIRST);
+    FleetStatus before = status;
     status = new FleetStatus(lines, told, load.room(all().size()));
     statusAt = System.nanoTime();
-    if (status.hasLittleRoom() && !hadLittleRoom) {
-      LOG.warn("{}: prepare another arbiter (regent arbiter move)", status.room().orElseThrow());
-    }
-    hadLittleRoom = status.hasLittleRoom();
+    warn(before, status);
     return status;
+  }
+
+  /** Says each limit once, when it comes near. */
+  private static void warn(FleetStatus before, FleetStatus now) {
+    if (now.hasLittleRoom() && !before.hasLittleRoom()) {
+      LOG.warn("{}: prepare another arbiter (regent arbiter move)", now.room().orElseThrow());
+    }
+    if (before.slowElections().isEmpty()) {
+      now.slowElections()
+          .ifPresent(
+              said ->
+                  LOG.warn("{}: spread clusters that share a rack over several arbiters", said));
+    }
   }
 
   private Map<String, String> moving() {

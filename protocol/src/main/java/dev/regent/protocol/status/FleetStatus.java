@@ -28,6 +28,18 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
   /** There is little room when less than this part of the present clusters fits. */
   private static final int LITTLE = 5;
 
+  /** So many elections take an arbiter with two cores a second: {@code bench/fleet}. */
+  private static final int ELECTIONS_A_SECOND = 200;
+
+  /** What the death of all primaries at once would cost, if that is a second or more. */
+  public Optional<String> slowElections() {
+    return clusters.size() < ELECTIONS_A_SECOND
+        ? Optional.empty()
+        : Optional.of(
+            "if all %d primaries die at once, takeovers need about %d s longer than a single one"
+                .formatted(clusters.size(), clusters.size() / ELECTIONS_A_SECOND));
+  }
+
   /** Whether it is time to prepare another arbiter. */
   public boolean hasLittleRoom() {
     return room.filter(it -> it.clusters() * LITTLE < clusters.size()).isPresent();

@@ -64,6 +64,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
         .warning()
         .or(() -> status.room().map(FleetStatus.Room::toString))
         .ifPresent(said -> text.append("\nThis arbiter: ").append(said).append('\n'));
+    status.slowElections().ifPresent(said -> text.append("Note: ").append(said).append('\n'));
     return text.toString();
   }
 

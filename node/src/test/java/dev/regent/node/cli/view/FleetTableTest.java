@@ -1,0 +1,33 @@
+package dev.regent.node.cli.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.FleetStatus;
+import dev.regent.protocol.status.FleetStatus.Line;
+import java.util.Collections;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
+
+class FleetTableTest {
+  private static String table(int clusters) {
+    Line line = new Line("acme", Tone.GOOD, Optional.of("pg-1"), "safe", "pg-2", "", 1);
+    Optional<FleetStatus.Room> room = Optional.of(new FleetStatus.Room(300, "open files"));
+    return new FleetTable(CommandSpec.create(), false, false)
+        .render(new FleetStatus(Collections.nCopies(clusters, line), Optional.empty(), room));
+  }
+
+  @Test
+  void itEndsWithTheRoomThatIsLeft() {
+    assertThat(table(100))
+        .endsWith("room for about 300 more clusters; they run out of open files first\n");
+  }
+
+  @Test
+  void ofManyClustersItSaysThatTheirElectionsWaitForEachOther() {
+    assertThat(table(1000))
+        .endsWith(
+            "if all 1000 primaries die at once, takeovers need about 5 s longer than a single one\n");
+  }
+}
