@@ -13,8 +13,8 @@ import java.util.Optional;
  *
  * @param promise the promised epoch: requests of lower epochs are refused
  * @param votedFor the candidate that received the vote for the promised epoch
- * @param acknowledged the highest epoch whose heartbeats were acknowledged
- * @param leaseNanos the lease that these heartbeats asked for; 0 if there were none
+ * @param acknowledged the highest epoch whose heartbeats may have been acknowledged
+ * @param leaseNanos the lease that the last heartbeat asked for; 0 if there was none
  * @param detached the highest epoch for which this member has detached (S5)
  * @param ring the highest known number of a gossip ring
  * @param ringFounder the member that was granted this number
@@ -63,11 +63,13 @@ record WitnessRecord(
         .build();
   }
 
+  /** Expects heartbeats of that epoch, so that clients need not wait for the disk once more. */
   WitnessRecord recording(ClusterState next) {
     boolean raises = next.epoch().isAfter(promise);
     return WitnessRecordBuilder.from(this)
         .promise(Epoch.max(promise, next.epoch()))
         .votedFor(raises ? Optional.of(next.primary()) : votedFor)
+        .acknowledged(Epoch.max(acknowledged, next.epoch()))
         .clusterState(Optional.of(next))
         .build();
   }

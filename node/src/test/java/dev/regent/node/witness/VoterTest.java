@@ -204,6 +204,19 @@ class VoterTest {
     assertThat(witness.record.leaseNanos()).isEqualTo(Duration.ofMillis(500).toNanos());
   }
 
+  @ParameterizedTest(name = "a lease of {0} ms => written again: {1}")
+  @CsvSource({"1000, false", "3000, true"})
+  void s10TheFirstHeartbeatOfARecordedEpochNeedsTheDiskOnlyForAnotherLease(
+      long millis, boolean written) {
+    WitnessFixture witness = witness();
+    witness.asks(MASTER, heartbeat(1));
+    WitnessRecord before = witness.hasRecorded(clusterState(2, 1, SLAVE)).record;
+    assertThat(witness.asks(SLAVE, heartbeat(2, Duration.ofMillis(millis))))
+        .isInstanceOf(Answer.HeartbeatAcked.class);
+    assertThat(!witness.record.equals(before)).isEqualTo(written);
+    assertThat(witness.record.leaseNanos()).isEqualTo(Duration.ofMillis(millis).toNanos());
+  }
+
   @Test
   void s2AResignationEndsTheWaitOfWhoHasJustStarted() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
