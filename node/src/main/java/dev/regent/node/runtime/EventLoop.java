@@ -2,6 +2,7 @@ package dev.regent.node.runtime;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -85,6 +86,11 @@ public final class EventLoop {
     return THREADS.stream()
         .mapToLong(it -> Math.max(0, times.getThreadCpuTime(it.threadId())))
         .sum();
+  }
+
+  /** Runs a task that does not block after about this time, or a fifth less. */
+  public static void later(Duration delay, Runnable task) {
+    var unused = REPEATED.schedule(delay.toNanos(), task);
   }
 
   static ScheduledThreadPoolExecutor timers() {

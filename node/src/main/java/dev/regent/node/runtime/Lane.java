@@ -60,7 +60,7 @@ public final class Lane implements Executor {
     private void run(Runnable task) {
       try {
         task.run();
-      } catch (RuntimeException | StackOverflowError e) { // The other tasks are not to blame.
+      } catch (RuntimeException | Error e) { // The other tasks are not to blame.
         LOG.error("a task failed", e);
       }
     }

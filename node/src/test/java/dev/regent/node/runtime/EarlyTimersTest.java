@@ -48,6 +48,22 @@ class EarlyTimersTest {
   }
 
   @Test
+  void tasksOfOneMomentShareATimer_andOneThatFailsStopsNoOther() {
+    thread.setRemoveOnCancelPolicy(true);
+    timers.schedule(
+        MINUTE,
+        () -> {
+          throw new IllegalStateException("as the test wants");
+        });
+    for (int i = 0; i < 10_000; i++) {
+      timers.schedule(MINUTE, () -> run.add("one"));
+    }
+    assertThat(thread.getQueue()).hasSizeLessThan(5_000);
+    timers.awake(System.nanoTime() + MINUTE);
+    assertThat(run).hasSize(10_000);
+  }
+
+  @Test
   void aTaskRunsByItselfWhereNothingElseDoes() throws Exception {
     long now = System.nanoTime();
     CompletableFuture<Long> done = new CompletableFuture<>();
