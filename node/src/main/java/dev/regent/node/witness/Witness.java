@@ -2,6 +2,7 @@ package dev.regent.node.witness;
 
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.messaging.Peers;
+import dev.regent.node.runtime.DiskThreads;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Refusal;
@@ -12,23 +13,29 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that votes for this member. It sends the answers of {@link Voter} once the record is on
- * disk, and reports changes to the coordinator. It blocks while it writes, so it needs a dispatcher
- * for blocking actors, or one that replaces a thread that announces this.
+ * disk, and reports changes to the coordinator. While the record is written, further commands wait
+ * in their order.
  */
 public final class Witness {
+  /** So many requests wait for the disk. Further ones are lost, and their senders repeat them. */
+  private static final int MOST_WAITING = 1000;
 
   public sealed interface Command {}
 
@@ -44,9 +51,19 @@ public final class Witness {
 
   private record Answered(Reply reply) implements Command {}
 
-  private enum Remember implements Command {
-    NOW
+  private enum Wake implements Command {
+    UP
   }
+
+  private record Mind(WitnessRecord record, Voter.Memory memory) {}
+
+  /**
+   * What a command leads to.
+   *
+   * @param say runs when the next record is on disk
+   * @param otherwise applies if the disk refuses that record
+   */
+  private record Step(Mind next, Runnable say, Mind otherwise) {}
 
   /**
    * The member that this witness belongs to.
@@ -68,6 +85,7 @@ public final class Witness {
   private final RecordStore store;
   private final ActorRef<Event> coordinator;
   private final ActorContext<Command> context;
+  private final Queue<Command> waiting = new ArrayDeque<>(1);
 
   private Witness(
       Identity identity,
@@ -102,8 +120,7 @@ public final class Witness {
                   if (record.isPresent()) {
                     return witness.start(record.get(), memory);
                   }
-                  timers.startTimerWithFixedDelay(
-                      Remember.NOW, Duration.ZERO, Duration.ofMillis(150));
+                  timers.startTimerWithFixedDelay(Wake.UP, Duration.ZERO, Duration.ofMillis(150));
                   return witness.silent(memory, Map.of(), peers, timers);
                 }));
   }
@@ -131,7 +148,7 @@ public final class Witness {
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
-              case Remember now -> {
+              case Wake now -> {
                 ActorRef<Reply> replyTo = context.messageAdapter(Reply.class, Answered::new);
                 peers.others().forEach(to -> peers.send(to, new Request.Inquire(), 0, replyTo));
                 yield Behaviors.same();
@@ -147,7 +164,7 @@ public final class Witness {
                         identity.holdsData(),
                         peers.others(),
                         all);
-                if (record.isEmpty() || !store.keep(record.get())) {
+                if (record.isEmpty() || !EventLoop.blocking(() -> store.keep(record.get()))) {
                   yield silent(memory, all, peers, timers);
                 }
                 timers.cancelAll();
@@ -184,65 +201,31 @@ public final class Witness {
 
   private Behavior<Command> start(WitnessRecord record, Voter.Memory memory) {
     tell(record);
-    return answering(record, memory);
+    return answering(new Mind(record, memory));
   }
 
-  private Behavior<Command> answering(WitnessRecord record, Voter.Memory memory) {
-    return Behaviors.receiveMessage(
-        command ->
-            switch (command) {
-              case Asked(MemberId from, Request.ToWitness request, Consumer<Answer> reply) -> {
-                Voter.Result result =
-                    Voter.answer(
-                        record,
-                        memory,
-                        from,
-                        request,
-                        // Time in which this process was suspended does not count as a missing
-                        // heartbeat.
-                        EventLoop.awakeNanos(),
-                        identity.lease().toNanos(),
-                        identity.holdsData());
-                if (!keep(record, result.record())) {
-                  yield Behaviors.same(); // The record is not on disk, so no answer is sent.
-                }
-                reply.accept(
-                    result.answer() instanceof Answer.Known known
-                        ? known.adopting(identity.toAdopt()).configured(identity.configured())
-                        : result.answer());
-                if (result.answer() instanceof Answer.HeartbeatAcked acked) {
-                  coordinator.tell(
-                      new Event.HeartbeatHeard(from, acked.epoch(), result.record().leaseNanos()));
-                }
-                yield answering(result.record(), result.memory());
-              }
-              case Detach(Epoch epoch) -> {
-                WitnessRecord next = record.detached(epoch);
-                if (!keep(record, next)) {
-                  yield Behaviors.same();
-                }
-                coordinator.tell(new Event.DetachmentRecorded(epoch));
-                yield answering(next, memory);
-              }
-              case JoinedRing(long number) -> {
-                WitnessRecord next =
-                    number > record.ring() ? record.ring(number, Optional.empty()) : record;
-                yield keep(record, next)
-                    ? answering(next, memory.inRing(number))
-                    : answering(record, memory.inRing(number));
-              }
-              case Answered late -> Behaviors.same();
-              case Remember late -> Behaviors.same();
-            });
-  }
-
-  /**
-   * Writes the record if it has changed. If that fails, the sender gets no answer and asks again.
-   */
-  private boolean keep(WitnessRecord before, WitnessRecord next) {
-    if (before.equals(next)) {
-      return true;
+  /** Handles the commands that wait, until one of them needs the disk. */
+  private Behavior<Command> answering(Mind before) {
+    Mind mind = before;
+    for (Command command = waiting.poll(); command != null; command = waiting.poll()) {
+      Step step = step(mind, command);
+      if (!step.next().record().equals(mind.record())) {
+        return writing(mind.record(), step);
+      }
+      step.say().run();
+      mind = step.next();
     }
+    Mind idle = mind;
+    return Behaviors.receiveMessage(
+        command -> {
+          waiting.add(command);
+          return answering(idle);
+        });
+  }
+
+  /** S2: says nothing until the disk has taken the record, or refused it. */
+  private Behavior<Command> writing(WitnessRecord before, Step step) {
+    WitnessRecord next = step.next().record();
     boolean resigned =
         !next.resignation().equals(before.resignation())
             && next.resignation().filter(it -> !it.primary().equals(identity.me())).isPresent();
@@ -251,12 +234,84 @@ public final class Witness {
       // successor.
       tell(next);
     }
-    // On the thread that all actors share, another one takes over meanwhile.
-    boolean kept = EventLoop.blocking(() -> store.keep(next));
-    if (kept && !resigned) {
-      tell(next);
+    CompletableFuture<Boolean> kept =
+        CompletableFuture.supplyAsync(() -> store.keep(next), DiskThreads::execute);
+    ActorRef<Command> self = context.getSelf();
+    var unused = kept.whenComplete((done, failure) -> self.tell(Wake.UP));
+    return Behaviors.receive(Command.class)
+        .onAnyMessage(
+            command -> {
+              if (!(command instanceof Asked) || waiting.size() < MOST_WAITING) {
+                waiting.add(command);
+              }
+              if (!kept
+                  .isDone()) { // Asked at any message: a full mailbox loses the one that wakes.
+                return Behaviors.same();
+              }
+              if (!kept.join()) { // The sender gets no answer, and asks again.
+                return answering(step.otherwise());
+              }
+              if (!resigned) {
+                tell(next);
+              }
+              step.say().run();
+              return answering(step.next());
+            })
+        .onSignal(
+            PostStop.class,
+            stopped -> {
+              // This write must not land after one of the next witness in this process.
+              EventLoop.blocking(kept::join);
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private Step step(Mind mind, Command command) {
+    return switch (command) {
+      case Asked asked -> answer(mind, asked);
+      case Detach(Epoch epoch) ->
+          new Step(
+              new Mind(mind.record().detached(epoch), mind.memory()),
+              () -> coordinator.tell(new Event.DetachmentRecorded(epoch)),
+              mind);
+      case JoinedRing(long number) -> {
+        WitnessRecord record = mind.record();
+        WitnessRecord next =
+            number > record.ring() ? record.ring(number, Optional.empty()) : record;
+        Voter.Memory memory = mind.memory().inRing(number);
+        yield new Step(new Mind(next, memory), () -> {}, new Mind(record, memory));
+      }
+      case Answered late -> new Step(mind, () -> {}, mind);
+      case Wake late -> new Step(mind, () -> {}, mind);
+    };
+  }
+
+  private Step answer(Mind mind, Asked asked) {
+    Voter.Result result =
+        Voter.answer(
+            mind.record(),
+            mind.memory(),
+            asked.from(),
+            asked.request(),
+            // Time in which this process was suspended does not count as a missing heartbeat.
+            EventLoop.awakeNanos(),
+            identity.lease().toNanos(),
+            identity.holdsData());
+    return new Step(new Mind(result.record(), result.memory()), () -> say(asked, result), mind);
+  }
+
+  private void say(Asked asked, Voter.Result result) {
+    asked
+        .reply()
+        .accept(
+            result.answer() instanceof Answer.Known known
+                ? known.adopting(identity.toAdopt()).configured(identity.configured())
+                : result.answer());
+    if (result.answer() instanceof Answer.HeartbeatAcked acked) {
+      coordinator.tell(
+          new Event.HeartbeatHeard(asked.from(), acked.epoch(), result.record().leaseNanos()));
     }
-    return kept;
   }
 
   private void tell(WitnessRecord record) {

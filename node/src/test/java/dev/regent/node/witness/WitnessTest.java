@@ -8,6 +8,7 @@ import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.messaging.MessagingFixture;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
+import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.Epoch;
@@ -18,8 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +97,55 @@ class WitnessTest {
     assertThat(asker.receiveMessage()).isEqualTo(new Answer.HeartbeatAcked(FIRST, 7, 0));
     troubles.expectMessage("");
     assertThat(file().read().map(WitnessRecord::promise)).contains(FIRST);
+  }
+
+  /** A witness whose write of the first heartbeat ends only when this future does. */
+  private ActorRef<Witness.Command> writingUntil(CompletableFuture<Boolean> done)
+      throws IOException {
+    file().write(WitnessRecord.empty(Records.CLUSTER, MessagingFixture.MASTER));
+    Consumer<String> slow =
+        trouble -> {
+          troubles.getRef().tell(trouble);
+          if (trouble.isEmpty()) {
+            done.join();
+          }
+        };
+    Witness.Identity me = identity(Records.CLUSTER, MessagingFixture.MASTER);
+    ActorRef<Witness.Command> witness =
+        stage.spawn(Witness.create(me, stage.peers(), coordinator.getRef(), slow));
+    stopTakingRecords();
+    ask(witness, HEARTBEAT);
+    assertThat(troubles.receiveMessage()).isNotEmpty();
+    takeRecordsAgain();
+    ask(witness, HEARTBEAT);
+    troubles.expectMessage("");
+    return witness;
+  }
+
+  @Test
+  void s2WhatComesDuringAWriteIsAnsweredAfterItInItsOrder() throws IOException {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    ActorRef<Witness.Command> witness = writingUntil(done);
+    ask(witness, new Request.Heartbeat(new Epoch(2), 1, 8, 1_000_000_000));
+    ask(witness, HEARTBEAT);
+    asker.expectNoMessage();
+
+    done.complete(true);
+    asker.expectMessage(new Answer.HeartbeatAcked(FIRST, 7, 0));
+    asker.expectMessage(new Answer.HeartbeatAcked(new Epoch(2), 8, 0));
+    assertThat(asker.expectMessageClass(Answer.Refused.class).reason()).isEqualTo(Refusal.PROMISED);
+  }
+
+  @Test
+  void s2AWitnessEndsAfterItsWrite() throws Exception {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    ActorRef<Witness.Command> witness = writingUntil(done);
+    Adapter.toClassic(witness).tell(PoisonPill.getInstance(), null);
+    assertThatThrownBy(() -> asker.expectTerminated(witness, Duration.ofMillis(300)))
+        .isInstanceOf(AssertionError.class);
+
+    done.complete(true);
+    troubles.expectTerminated(witness);
   }
 
   @Test
