@@ -64,7 +64,11 @@ public final class RetryingRequest {
               }
               case Again late when waiting.isEmpty() -> Behaviors.same();
               case Again(Duration after) -> {
-                question.ifPresent(asked -> send(asked, waiting, peers, replyTo));
+                Set<MemberId> due = new HashSet<>(waiting);
+                if (after.equals(AGAIN)) { // One that many clusters ask at once needs longer.
+                  peers.arbiters().forEach(due::remove);
+                }
+                question.ifPresent(asked -> send(asked, due, peers, replyTo));
                 askAgain(after.equals(LONGEST) ? LONGEST : after.multipliedBy(2), timers);
                 yield Behaviors.same();
               }

@@ -51,16 +51,16 @@ class RetryingRequestTest {
     assertThat(first.from()).isEqualTo(MessagingFixture.MASTER);
 
     stage.passes(AGAIN);
-    stage.envelopes(3);
+    stage.envelopes(2);
 
-    stage.answer(first, MessagingFixture.ARBITER, ANSWER);
-    coordinator.expectMessage(new Event.Answered(7, MessagingFixture.ARBITER, ANSWER));
+    stage.answer(first, MessagingFixture.MASTER, ANSWER);
+    coordinator.expectMessage(new Event.Answered(7, MessagingFixture.MASTER, ANSWER));
     stage.passes(AGAIN);
     stage.noEnvelopes();
     stage.passes(AGAIN);
     stage.envelopes(2);
 
-    stage.answer(first, MessagingFixture.MASTER, ANSWER);
+    stage.answer(first, MessagingFixture.ARBITER, ANSWER);
     stage.answer(first, MessagingFixture.SLAVE, ANSWER);
     coordinator.receiveSeveralMessages(2);
     stage.passes(AGAIN.multipliedBy(50));
@@ -93,7 +93,17 @@ class RetryingRequestTest {
     stage.answer(envelope, envelope.cluster(), new MemberId("nobody"), ANSWER);
     coordinator.expectNoMessage();
     stage.passes(AGAIN);
-    stage.envelopes(3);
+    stage.envelopes(2);
+  }
+
+  @Test
+  void anArbiterIsSparedTheFirstRepetition() {
+    ask(7, Set.of(MessagingFixture.ARBITER), QUESTION);
+    Envelope first = stage.envelopes(1);
+    stage.passes(AGAIN);
+    stage.noEnvelopes();
+    stage.passes(AGAIN.multipliedBy(2));
+    assertThat(stage.envelopes(1)).isEqualTo(first);
   }
 
   @Test

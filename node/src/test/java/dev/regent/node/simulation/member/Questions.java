@@ -34,7 +34,10 @@ final class Questions {
       return;
     }
     for (MemberId to : waiting) {
-      node.environment().post(node, to, asked.request(), answer -> answered(asked, to, answer));
+      boolean isFirstRepetition = again == 2 * AGAIN;
+      if (!isFirstRepetition || !node.arbiters().contains(to)) {
+        node.environment().post(node, to, asked.request(), answer -> answered(asked, to, answer));
+      }
     }
     node.later(again, () -> send(asked, Math.min(2 * again, 8 * AGAIN)));
   }
