@@ -4,6 +4,7 @@ import dev.regent.node.cli.NodeEntry;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.runtime.LogQueue;
+import dev.regent.node.runtime.WithoutManifests;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
@@ -37,6 +38,7 @@ public final class Main {
     @Override
     public int runArbiter(Path clusters, InetSocketAddress page)
         throws IOException, InterruptedException {
+      WithoutManifests.install();
       return Fleet.run(new ClusterFolder(clusters), page);
     }
   }

@@ -16,6 +16,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * How much of what all clusters share is in use, and how many more clusters fit. An arbiter that
@@ -77,7 +78,7 @@ public final class Load {
 
   /** Why one more cluster than these cannot even start; empty if it can. */
   public static Optional<String> excessOf(int clusters) {
-    Room most = Resource.atMost(uses(0));
+    Room most = Resource.atMost(uses(0, system -> 0)); // To count open files takes long.
     return clusters < most.clusters()
         ? Optional.empty()
         : Optional.of(most.first().excess() + " (%d fit)".formatted(most.clusters()));
@@ -100,6 +101,11 @@ public final class Load {
   }
 
   private static Map<Resource, Use> uses(double busy) {
+    return uses(busy, UnixOperatingSystemMXBean::getOpenFileDescriptorCount);
+  }
+
+  private static Map<Resource, Use> uses(
+      double busy, ToLongFunction<UnixOperatingSystemMXBean> files) {
     Map<Resource, Use> uses = new EnumMap<>(Resource.class);
     uses.put(Resource.TIME, new Use(busy * THOUSANDTHS, THOUSANDTHS));
     uses.put(Resource.HEAP, heap());
@@ -108,8 +114,7 @@ public final class Load {
     }
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       uses.put(
-          Resource.FILES,
-          new Use(system.getOpenFileDescriptorCount(), system.getMaxFileDescriptorCount()));
+          Resource.FILES, new Use(files.applyAsLong(system), system.getMaxFileDescriptorCount()));
     }
     return uses;
   }
