@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -137,6 +138,7 @@ final class Guardian {
             data.filter(LocalDatabase::usesReservedPorts).isPresent());
     PendingReplies pendingReplies = new PendingReplies(peers);
     ActorRef<Coordinator.Command> coordinator = context.getSelf();
+    Executor actors = context.getExecutionContext();
     Supplier<CompletionStage<MemberStatus>> status =
         () ->
             AskPattern.ask(
@@ -144,7 +146,7 @@ final class Guardian {
                     Coordinator.Describe::new,
                     Duration.ofSeconds(1),
                     context.getSystem().scheduler())
-                .thenApply(this::complete);
+                .thenApplyAsync(this::complete, actors);
     ActorRef<Witness.Command> witness =
         context.spawn(
             Witness.create(identity(settings, data), peers, events, reason -> trouble = reason),

@@ -167,7 +167,7 @@ public final class Node {
     } catch (CompletionException e) {
       throw StartException.of(settings, Report.reason(e));
     }
-    Watchers watchers = new Watchers(settings, Guardian.rules(settings), surroundings.systemd());
+    Watchers watchers = new Watchers(settings, Guardian.rules(settings), surroundings);
     CompletableFuture<Guardian.Handles> started = new CompletableFuture<>();
     CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
     ActorSystem<Void> control =
@@ -193,6 +193,10 @@ public final class Node {
   /** Asks the member to end, after a handover if it is the primary (S14). */
   void stop() {
     handles.coordinator().tell(new Event.StopRequested());
+  }
+
+  ActorSystem<?> control() {
+    return control;
   }
 
   /** The cluster's status, as this member sees it. */

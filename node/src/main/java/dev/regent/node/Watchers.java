@@ -13,6 +13,7 @@ import dev.regent.node.hooks.Systemd;
 import dev.regent.node.metrics.Tally;
 import dev.regent.node.report.Change;
 import dev.regent.node.report.ChangeRecorder;
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,22 +33,24 @@ final class Watchers implements Coordinator.Observer {
   private static final long MOMENT_MILLIS = 100;
 
   /** The delay while nothing changes. */
-  private static final long CALM_MILLIS = 2000;
+  private static final Duration CALM = Duration.ofSeconds(2);
 
   private final CurrentState state;
   private final Tally tally;
   private final History history;
   private final ChangeRecorder changes;
   private final Systemd systemd;
-  private final Executor thread = new Background(10, () -> {});
-  private final LaterObserver others =
-      new LaterObserver(
-          this::tell,
-          CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, thread),
-          CompletableFuture.delayedExecutor(CALM_MILLIS, TimeUnit.MILLISECONDS, thread));
+  private final Executor thread;
+  private final LaterObserver others;
 
-  Watchers(NodeSettings settings, Rules rules, Systemd systemd) {
-    this.systemd = systemd;
+  Watchers(NodeSettings settings, Rules rules, Surroundings surroundings) {
+    // To wake another thread for each of many clusters would cost more than the work.
+    this.thread = surroundings.shared() ? surroundings.lane().get() : new Background(10, () -> {});
+    Executor late = task -> EventLoop.later(CALM, () -> thread.execute(task));
+    Executor soon = CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, thread);
+    // Among many clusters the elections of others may still be under way after a moment.
+    this.others = new LaterObserver(this::tell, surroundings.shared() ? late : soon, late);
+    this.systemd = surroundings.systemd();
     this.state = new CurrentState(rules);
     this.tally = new Tally(settings.timing().lease());
     this.history = new History(settings.me().name(), settings.witnessDirectory());

@@ -2,6 +2,10 @@ package dev.regent.node.transport;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import dev.regent.protocol.messages.Envelope;
+import dev.regent.protocol.messages.Reply;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +21,9 @@ public final class SharedCbor extends JacksonSerializer {
   /** The number by which Pekko knows its serializer for CBOR. */
   static final int NUMBER = 33;
 
+  private static final Map<String, Class<?>> KINDS =
+      Map.of(Envelope.class.getName(), Envelope.class, Reply.class.getName(), Reply.class);
+
   private static final Map<String, ObjectMapper> MAPPERS = new ConcurrentHashMap<>();
 
   /** Called by Pekko, by the class's name in the configuration. */
@@ -28,6 +35,20 @@ public final class SharedCbor extends JacksonSerializer {
   @Override
   public byte[] decompress(byte[] bytes) {
     return bytes;
+  }
+
+  /** Pekko would look for the class by its name each time. */
+  @Override
+  public Object fromBinary(byte[] bytes, String manifest) {
+    Class<?> kind = KINDS.get(manifest);
+    if (kind == null) {
+      return super.fromBinary(bytes, manifest);
+    }
+    try {
+      return objectMapper().readValue(bytes, kind);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static ObjectMapper mapper(ExtendedActorSystem system, String binding) {

@@ -88,7 +88,8 @@ public final class SharedTransport extends RemoteTransport {
                 .setup()
                 .get(SSLEngineProviderSetup.class)
                 .map(setup -> setup.sslEngineProvider().apply(system)),
-            system.dispatcher());
+            // Past the dispatcher, whose bookkeeping is of no use here.
+            system.dispatchers().prerequisites().defaultExecutionContext().get()::execute);
     connections =
         new Connections(network, header(), to -> codec.write(new HandshakeReq(me, to), "", ""));
     dispatcher = new MessageDispatcher(system, provider);

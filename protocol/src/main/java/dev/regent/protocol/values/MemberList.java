@@ -17,7 +17,12 @@ public record MemberList(List<Member> members) {
   }
 
   public Optional<Member> member(MemberId name) {
-    return members.stream().filter(member -> member.name().equals(name)).findFirst();
+    for (Member member : members) { // Asked for each message, where a stream costs too much.
+      if (member.name().equals(name)) {
+        return Optional.of(member);
+      }
+    }
+    return Optional.empty();
   }
 
   public boolean contains(MemberId name) {
