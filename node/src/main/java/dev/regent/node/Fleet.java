@@ -15,11 +15,13 @@ import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.witness.Practice;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
 import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
@@ -37,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +72,11 @@ final class Fleet {
 
   private static final long STATUS_SECONDS = 3;
 
+  /** Elections played for each cluster. With a thousand, the JVM compiles all that they need. */
+  private static final int PRACTICE_EACH = 15;
+
   private final ClusterFolder folder;
+  private final Practice practice = new Practice(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
   private FleetStatus status = FleetStatus.NOTHING;
   private long statusAt = System.nanoTime() - FINDINGS_NANOS;
@@ -133,6 +140,7 @@ final class Fleet {
         }
         fleet.look();
         fleet.tellLoad();
+        fleet.practise();
       }
     }
   }
@@ -140,6 +148,18 @@ final class Fleet {
   /** Where the page is asked on this very machine. */
   private static String near(InetSocketAddress page) {
     return page.getAddress().isAnyLocalAddress() ? "127.0.0.1" : page.getHostString();
+  }
+
+  /** Has the JVM ready for as many elections as there may be at once. */
+  private void practise() {
+    List<ActorSystem<?>> running = all().stream().flatMap(it -> it.control().stream()).toList();
+    try {
+      if (!running.isEmpty()) {
+        practice.upTo(running.size() * PRACTICE_EACH, running.getFirst());
+      }
+    } catch (IOException | RuntimeException e) { // The first elections just take longer.
+      LOG.debug("cannot practise elections", e);
+    }
   }
 
   private void tellLoad() {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,11 @@ final class Seat {
   /** The cluster's status as the arbiter sees it; empty while it does not run. */
   synchronized Optional<CompletionStage<ClusterStatus>> status() {
     return Optional.ofNullable(node).map(Node::status);
+  }
+
+  /** The arbiter's control system; empty while it does not run. */
+  synchronized Optional<ActorSystem<?>> control() {
+    return Optional.ofNullable(node).map(Node::control);
   }
 
   private void start() {

@@ -1,0 +1,141 @@
+package dev.regent.node.witness;
+
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.LocalDisk;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Envelope;
+import dev.regent.protocol.messages.Reply;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.messages.Wire;
+import dev.regent.protocol.values.ClusterHash;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Voters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+
+/**
+ * Plays elections of a made-up cluster. The JVM loads and compiles only what runs, and an arbiter's
+ * first real elections may be a thousand at once.
+ */
+public final class Practice {
+  private static final ClusterHash CLUSTER = ClusterHash.of("practice");
+  private static final MemberId ARBITER = new MemberId("arbiter");
+  private static final List<Copy> COPIES =
+      List.of(
+          new Copy(new MemberId("one"), "0000000000000001"),
+          new Copy(new MemberId("two"), "0000000000000002"));
+  private static final long LEASE = 1_000_000_000;
+
+  /** Elections until the cluster is founded anew: real ones have low epochs. */
+  private static final int LIFE = 20;
+
+  private final Path scratch;
+  private int won;
+  private WitnessRecord record = WitnessRecord.empty(CLUSTER, ARBITER);
+  private Voter.Memory memory = Voter.Memory.begin(0);
+  private long now;
+
+  /**
+   * Has played none yet.
+   *
+   * @param scratch a folder in memory, where it writes thousands of records
+   */
+  public Practice(Path scratch) {
+    this.scratch = scratch;
+  }
+
+  /**
+   * Plays elections until there have been so many. Blocks. Not thread-safe.
+   *
+   * @param system lends its serializers, and gets no message
+   */
+  public void upTo(int elections, ActorSystem<?> system) throws IOException {
+    if (won >= elections) {
+      return;
+    }
+    Path folder = Files.createTempDirectory(scratch, "regent-practice");
+    try {
+      RecordFile file = new RecordFile(new LocalDisk(), folder);
+      for (int left = elections - won; left > 0; left--) {
+        elect(file, system);
+      }
+    } finally {
+      Durable.deleteTree(folder);
+    }
+  }
+
+  int won() {
+    return won;
+  }
+
+  private void elect(RecordFile file, ActorSystem<?> system) {
+    if (won % LIFE == 0) {
+      record = WitnessRecord.empty(CLUSTER, ARBITER);
+    }
+    ClusterState next = state(record.promise().next());
+    for (Request.ToWitness request : requests(next)) {
+      now += LEASE / 3 * 2; // The first question comes too early.
+      send(new Envelope(CLUSTER, next.primary(), won, request, system.ignoreRef()), system);
+      Voter.Result result =
+          Voter.answer(record, memory, next.primary(), request, now, LEASE, false);
+      if (!result.record().equals(record)) {
+        file.write(result.record());
+      }
+      record = result.record();
+      memory = result.memory();
+      send(new Reply(CLUSTER, ARBITER, won, result.answer(), false), system);
+      won += result.answer() instanceof Answer.ClusterStateRecorded ? 1 : 0;
+    }
+  }
+
+  private static List<Request.ToWitness> requests(ClusterState next) {
+    return List.of(
+        new Request.PreVote(next.epoch()),
+        new Request.PreVote(next.epoch()),
+        new Request.RequestVote(next.epoch()),
+        new Request.RecordClusterState(next),
+        new Request.Heartbeat(next.epoch(), 1, 1, LEASE));
+  }
+
+  private static void send(Wire message, ActorSystem<?> system) {
+    Serialization all = SerializationExtension.get(system);
+    Serializer serializer = all.findSerializerFor(message);
+    String manifest = Serializers.manifestFor(serializer, message);
+    all.deserialize(all.serialize(message).get(), serializer.identifier(), manifest).get();
+  }
+
+  private static ClusterState state(Epoch epoch) {
+    Copy primary = COPIES.get((int) (epoch.number() % 2));
+    Copy standby = COPIES.get(1 - COPIES.indexOf(primary));
+    Voters voters = Voters.of(List.of(primary.member(), standby.member(), ARBITER));
+    if (epoch.number() <= 2) {
+      return ClusterState.founding(epoch, primary.member(), voters);
+    }
+    return new ClusterState(
+        epoch,
+        1,
+        primary.member(),
+        Optional.of(primary),
+        new InSyncSet(List.of(standby), 1),
+        Optional.of("1"),
+        List.of(new PromotionRecord(epoch, primary.member(), 1, Lsn.ZERO)),
+        false,
+        voters,
+        Optional.empty(),
+        Optional.empty());
+  }
+}
