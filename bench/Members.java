@@ -14,6 +14,8 @@ import dev.regent.node.messaging.RetryingRequest;
 import dev.regent.node.messaging.ScatterGather;
 import dev.regent.node.runtime.ActorSystems;
 import dev.regent.node.runtime.EventLoop;
+import dev.regent.node.runtime.WithoutManifests;
+import dev.regent.node.status.FindingsWatch;
 import dev.regent.node.tls.CredentialsFolder;
 import dev.regent.node.tls.MemberTls;
 import dev.regent.node.witness.Witness;
@@ -22,11 +24,14 @@ import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Voters;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +64,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * The data members of many clusters without their databases. The arbiter gets from them what it
- * gets from real ones, as often: heartbeats, gossip, and the questions of a candidate.
+ * gets from real ones, as often: heartbeats, gossip, questions for its status, and those of a
+ * candidate.
  *
  * <p>Arguments: the arbiter's folder, the number of clusters, in how many of them the members
  * gossip, and the transport of those, {@code pekko} or {@code shared}: see bench/fleet. Prints {@code ready} when all clusters have a primary
@@ -71,7 +77,7 @@ class Members {
   static final int FIRST_PORT = 20_000;
   static final int PORTS = 9;
   /** So many clusters start at the same time. */
-  static final int STARTING = 60;
+  static final int STARTING = 150;
   static final Duration HEARTBEAT = Duration.ofMillis(250);
   static final Duration LEASE = Duration.ofMillis(900);
   /** Between two questions to a witness that has refused: the second look at the deadlines. */
@@ -226,10 +232,20 @@ class Members {
       while (!isElected(silentSince + Request.Heartbeat.hold(LEASE.toNanos()))) {
         Thread.sleep(AGAIN);
       }
-      ClusterState state = ClusterState.founding(new Epoch(epochs.get()), members.me(), Voters.of(members.memberList().names()));
+      ClusterState state = state(new Epoch(epochs.get()));
       if (!(ask(new Request.RecordClusterState(state), Duration.ofMinutes(1).toNanos()) instanceof Answer.ClusterStateRecorded)) {
         throw new IllegalStateException("the arbiter did not record " + state);
       }
+    }
+
+    /** That of a cluster with a standby in sync and one failover behind it. */
+    ClusterState state(Epoch epoch) {
+      MemberId me = members.me();
+      MemberId other = new MemberId(me.name().equals("pg-1") ? "pg-2" : "pg-1");
+      return new ClusterState(
+          epoch, 1, me, Optional.of(new Copy(me, "00000000000000aa")), new InSyncSet(List.of(new Copy(other, "00000000000000bb")), 1),
+          Optional.of("7300000000000000001"), List.of(new PromotionRecord(epoch, other, 2, new Lsn(0x2000000))), false,
+          Voters.of(members.memberList().names()), Optional.empty(), Optional.empty());
     }
 
     boolean isElected(long held) throws InterruptedException {
@@ -256,6 +272,13 @@ class Members {
         next = answers.poll(until - System.nanoTime(), TimeUnit.NANOSECONDS);
       } while (next != null && next.round() != round);
       return next == null ? null : next.answer();
+    }
+
+    /** Each member looks for findings in the status of all. */
+    void watch() {
+      long period = FindingsWatch.PERIOD.toNanos();
+      Runnable look = () -> peers.join().send(ARBITER, new Request.ReportStatus(), 0, system.ignoreRef());
+      TIMER.scheduleAtFixedRate(look, ThreadLocalRandom.current().nextLong(period), period, TimeUnit.NANOSECONDS);
     }
 
     /** Every second heartbeat is for the arbiter, too. */
@@ -301,6 +324,7 @@ class Members {
   }
 
   public static void main(String... arguments) throws Exception {
+    WithoutManifests.install();
     // With the transport of an arbiter of many clusters they keep their own pace of gossip.
     Config shared = ActorSystems.resource("shared.conf").withoutPath("pekko.cluster");
     List<Sham[]> clusters = new ArrayList<>();
@@ -335,6 +359,8 @@ class Members {
     }
     cluster[0].takeOver(cluster[1].lastHeartbeat);
     cluster[0].lead();
+    cluster[0].watch();
+    cluster[1].watch();
     // The arbiter would else form one ring after the other for members that answer, and never join.
     cluster[0].inquiries = cluster[1].inquiries = cluster[0].gossip;
     starting.release();
