@@ -28,15 +28,15 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
   /** There is little room when less than this part of the present clusters fits. */
   private static final int LITTLE = 5;
 
-  /** So many elections take an arbiter with two cores a second: {@code bench/fleet}. */
-  private static final int ELECTIONS_A_SECOND = 200;
+  /** So many elections take two cores a second that are half as fast as {@code bench/fleet}'s. */
+  private static final int ELECTIONS_A_SECOND = 500;
 
   /** What the death of all primaries at once would cost, if that is a second or more. */
   public Optional<String> slowElections() {
     return clusters.size() < ELECTIONS_A_SECOND
         ? Optional.empty()
         : Optional.of(
-            "if all %d primaries die at once, takeovers need about %d s longer than a single one"
+            "if all %d primaries die at once, takeovers may take %d s longer than a single one"
                 .formatted(clusters.size(), clusters.size() / ELECTIONS_A_SECOND));
   }
 
