@@ -85,6 +85,10 @@ class SharedTransportIT extends ControlSystems {
     return start(member, tls(member), PEKKO);
   }
 
+  private static Codec codec(ActorSystem<?> system) {
+    return new Codec(extended(system), (serializer, manifest, message) -> true);
+  }
+
   /** Repeats a new word until it arrives. */
   private void reaches(ActorSystem<String> from, Member to) throws InterruptedException {
     String word = "word " + ++conversations;
@@ -151,8 +155,7 @@ class SharedTransportIT extends ControlSystems {
         Props.empty());
     UniqueAddress ending = new UniqueAddress(pekko.address(), extended(pekko).uid());
     byte[] notice =
-        new Codec(extended(pekko), (a, b, c) -> true)
-            .write(new ActorSystemTerminating(ending), path(member, "system/ending"), "");
+        codec(pekko).write(new ActorSystemTerminating(ending), path(member, "system/ending"), "");
     try (Socket socket = new Socket(arbiter.host(), arbiter.port())) {
       OutputStream out = new BufferedOutputStream(socket.getOutputStream());
       out.write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
@@ -185,7 +188,7 @@ class SharedTransportIT extends ControlSystems {
   @Test
   void aMemberIsGreetedAgain() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
-    Codec codec = new Codec(extended(shared), (a, b, c) -> true);
+    Codec codec = codec(shared);
     try (ServerSocket port = new ServerSocket(member.port(), 1, InetAddress.getLoopbackAddress())) {
       port.setSoTimeout(60_000);
       tell(shared, member, "first");
@@ -283,7 +286,7 @@ class SharedTransportIT extends ControlSystems {
       OutputStream out = socket.getOutputStream();
       out.write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
       out.write(new Frame(1, serializer, "", user, manifest, payload).bytes());
-      out.write(new Codec(extended(shared), (a, b, c) -> true).write("after it", "", user));
+      out.write(codec(shared).write("after it", "", user));
       assertThat(firstWord(attempt -> {})).isEqualTo("after it");
     }
   }
