@@ -334,11 +334,14 @@ final class HandoverPolicy {
 
   /**
    * Whether waiting is pointless: no successor is left, and every reachable member knows of the
-   * resignation.
+   * resignation. A target that has just restarted may be in sync before gossip has it back, so one
+   * that is lost gets the time for an election, too.
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();
-    boolean targetIsGone = phase.target().map(lost::contains).orElse(true);
+    long since = context.now() - context.facts().witnesses().resignedAt();
+    boolean overdue = since > RESIGNATION_LEASES * context.rules().lease();
+    boolean targetIsGone = phase.target().map(it -> overdue && lost.contains(it)).orElse(true);
     Set<MemberId> uninformed = new HashSet<>(context.rules().others());
     uninformed.removeAll(phase.told());
     uninformed.removeAll(lost);

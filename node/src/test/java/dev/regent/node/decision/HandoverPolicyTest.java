@@ -37,6 +37,7 @@ import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,20 @@ class HandoverPolicyTest {
     assertThat(node.effects()).as("its end would cost the successor processor time").isEmpty();
     node.later(HALF_A_LEASE).on(new Event.Ticked());
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, "handed over"));
+  }
+
+  /** {the target has just restarted: in sync, and not back in the gossip yet} => it takes over. */
+  @ParameterizedTest
+  @CsvSource({"true, handed over", "false, resigned as primary"})
+  void s14ATargetThatGossipHasLostGetsTheTimeForAnElection(boolean elected, String how) {
+    TestNode node = resigning(toSlave()).on(new Event.GossipObserved(Set.of(SLAVE)));
+    node.answered(MASTER, done()).answered(ARBITER, done());
+    assertThat(node.effects(Effect.Exit.class)).isEmpty();
+    if (elected) {
+      node.on(TestNode.witnessed(clusterState(2, 1, SLAVE, NOBODY)));
+    }
+    node.later(Fixtures.LEASE.multipliedBy(2).plusMillis(1)).on(new Event.Ticked());
+    assertThat(node.effects()).containsExactly(new Effect.Exit(0, how));
   }
 
   /** {its successor serves, an archive_command still runs} => the node ends with that. */
