@@ -286,7 +286,8 @@ public final class TestMember implements AutoCloseable {
   /** A client's of a standby, which needs no fence. It hangs no longer than a moment. */
   public Connection reader(String database, String user, String password) throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:postgresql://127.0.0.1:%d/%s?loginTimeout=20".formatted(settings.port(), database),
+        "jdbc:postgresql://127.0.0.1:%d/%s%sloginTimeout=20"
+            .formatted(settings.port(), database, database.contains("?") ? "&" : "?"),
         user,
         password);
   }

@@ -142,7 +142,7 @@ class HbaClientAccessIT {
       Files.writeString(
           taken, HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin());
       assertThatThrownBy(() -> one.ask("start", one.postgres.start()))
-          .hasMessageContaining("clients are still let in");
+          .hasMessageContaining("clients are still admitted");
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
       Files.writeString(taken, HostAuthentication.render(List.of(), true));
       one.ask("start", one.postgres.start());
@@ -150,7 +150,7 @@ class HbaClientAccessIT {
           taken, HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin());
       one.ask("admit", one.postgres.admit(true));
       assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
-          .hasMessageContaining("clients are still let in");
+          .hasMessageContaining("clients are still admitted");
       Files.writeString(taken, HostAuthentication.render(List.of(), true));
       assertThat(one.ask("block", one.postgres.admit(false))).isFalse();
     }
