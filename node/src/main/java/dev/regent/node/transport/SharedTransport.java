@@ -5,6 +5,7 @@ import dev.regent.node.runtime.OncePerMinute;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
@@ -108,16 +109,17 @@ public final class SharedTransport extends RemoteTransport {
   }
 
   private Done close(Listener listener) {
-    Network.THREAD
-        .submit(
-            () -> {
-              listener.close();
-              connections.close();
-            })
-        .awaitUninterruptibly();
-    // Java frees a port when the thread has looked at its sockets again, as it does before a timer.
-    Network.THREAD.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly();
-    return Done.done();
+    CompletableFuture<Done> free = new CompletableFuture<>();
+    Network.THREAD.execute(
+        () -> {
+          listener.close();
+          connections.close();
+          // Java frees a port when the thread has looked at its sockets again. It does so before a
+          // timer that it has set itself; one from another thread may run at once.
+          var unused =
+              Network.THREAD.schedule(() -> free.complete(Done.done()), 1, TimeUnit.MILLISECONDS);
+        });
+    return free.join();
   }
 
   /** The actor at a path. */

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Kill;
@@ -135,6 +137,33 @@ class SharedTransportIT extends ControlSystems {
     shared = startArbiter();
     reaches(pekko, arbiter);
     reaches(shared, member);
+  }
+
+  @Test
+  void itsPortIsFreeWhenItHasEnded_howeverBusyTheThreadIs() throws Exception {
+    ActorSystem<String> shared = startArbiter();
+    AtomicBoolean busy = new AtomicBoolean(true);
+    try {
+      occupy(busy);
+      end(shared);
+      try (ServerSocket port =
+          new ServerSocket(arbiter.port(), 1, InetAddress.getLoopbackAddress())) {
+        assertThat(port.isBound()).isTrue();
+      }
+    } finally {
+      busy.set(false);
+    }
+  }
+
+  /** One task follows the other, so that the thread seldom looks at its sockets. */
+  private static void occupy(AtomicBoolean busy) {
+    Network.THREAD.execute(
+        () -> {
+          if (busy.get()) {
+            LockSupport.parkNanos(2_000_000);
+            occupy(busy);
+          }
+        });
   }
 
   /** A member says so on each of its streams, in the same words, and counts the answers. */
