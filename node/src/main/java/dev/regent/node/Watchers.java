@@ -47,9 +47,12 @@ final class Watchers implements Coordinator.Observer {
     // To wake another thread for each of many clusters would cost more than the work.
     this.thread = surroundings.shared() ? surroundings.lane().get() : new Background(10, () -> {});
     Executor late = task -> EventLoop.later(CALM, () -> thread.execute(task));
-    Executor soon = CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, thread);
     // Among many clusters the elections of others may still be under way after a moment.
-    this.others = new LaterObserver(this::tell, surroundings.shared() ? late : soon, late);
+    Executor soon =
+        surroundings.shared()
+            ? late
+            : CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, thread);
+    this.others = new LaterObserver(this::tell, soon, late);
     this.systemd = surroundings.systemd();
     this.state = new CurrentState(rules);
     this.tally = new Tally(settings.timing().lease());

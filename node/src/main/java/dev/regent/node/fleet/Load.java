@@ -1,6 +1,5 @@
 package dev.regent.node.fleet;
 
-import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.regent.node.fleet.Resource.Room;
 import dev.regent.node.fleet.Resource.Use;
@@ -16,7 +15,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 
 /**
  * How much of what all clusters share is in use, and how many more clusters fit. An arbiter that
@@ -28,7 +26,10 @@ public final class Load {
 
   private static final double MEBIBYTE = 1 << 20;
   private static final double PAGE = 4096;
-  private static final int THOUSANDTHS = 1000;
+  private static final double THOUSANDTHS = 1000;
+
+  private static final UnixOperatingSystemMXBean SYSTEM =
+      (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
   private final LongSupplier worked;
   private long lastWorked;
@@ -78,7 +79,7 @@ public final class Load {
 
   /** Why one more cluster than these cannot even start; empty if it can. */
   public static Optional<String> excessOf(int clusters) {
-    Room most = Resource.atMost(uses(0, system -> 0)); // To count open files takes long.
+    Room most = Resource.atMost(limits());
     return clusters < most.clusters()
         ? Optional.empty()
         : Optional.of(most.first().excess() + " (%d fit)".formatted(most.clusters()));
@@ -101,22 +102,30 @@ public final class Load {
   }
 
   private static Map<Resource, Use> uses(double busy) {
-    return uses(busy, UnixOperatingSystemMXBean::getOpenFileDescriptorCount);
+    Map<Resource, Use> uses = new EnumMap<>(Resource.class);
+    limits().forEach((resource, all) -> uses.put(resource, new Use(used(resource, busy), all)));
+    return uses;
   }
 
-  private static Map<Resource, Use> uses(
-      double busy, ToLongFunction<UnixOperatingSystemMXBean> files) {
-    Map<Resource, Use> uses = new EnumMap<>(Resource.class);
-    uses.put(Resource.TIME, new Use(busy * THOUSANDTHS, THOUSANDTHS));
-    uses.put(Resource.HEAP, heap());
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-      uses.put(Resource.MEMORY, new Use(resident(), system.getTotalMemorySize() / MEBIBYTE));
-    }
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      uses.put(
-          Resource.FILES, new Use(files.applyAsLong(system), system.getMaxFileDescriptorCount()));
-    }
-    return uses;
+  private static Map<Resource, Double> limits() {
+    return Map.of(
+        Resource.TIME,
+        THOUSANDTHS,
+        Resource.HEAP,
+        Runtime.getRuntime().maxMemory() / MEBIBYTE,
+        Resource.MEMORY,
+        SYSTEM.getTotalMemorySize() / MEBIBYTE,
+        Resource.FILES,
+        (double) SYSTEM.getMaxFileDescriptorCount());
+  }
+
+  private static double used(Resource resource, double busy) {
+    return switch (resource) {
+      case TIME -> busy * THOUSANDTHS;
+      case HEAP -> heap().used();
+      case MEMORY -> resident();
+      case FILES -> SYSTEM.getOpenFileDescriptorCount();
+    };
   }
 
   private static Use heap() {

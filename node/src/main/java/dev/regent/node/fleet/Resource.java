@@ -2,6 +2,7 @@ package dev.regent.node.fleet;
 
 import java.util.Comparator;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What the clusters of an arbiter share. An arbiter that has too little of any of them answers
@@ -109,10 +110,9 @@ enum Resource {
    * How many clusters a process can have that is about to start them, by what does not depend on
    * their work.
    */
-  static Room atMost(Map<Resource, Use> uses) {
-    return uses.entrySet().stream()
-        .filter(use -> use.getKey() != TIME)
-        .map(use -> new Room(use.getKey().room(new Use(0, use.getValue().all()), 0), use.getKey()))
+  static Room atMost(Map<Resource, Double> limits) {
+    return Stream.of(HEAP, MEMORY, FILES)
+        .map(it -> new Room(it.room(new Use(0, limits.getOrDefault(it, 0.0)), 0), it))
         .min(Comparator.comparingInt(Room::clusters))
         .orElseThrow();
   }

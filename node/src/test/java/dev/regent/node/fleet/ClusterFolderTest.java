@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -187,7 +188,9 @@ class ClusterFolderTest {
     assertThat(Load.excess(uses)).isEmpty();
     // 30 clusters use 8 thousandths each, and may use 600.
     assertThat(Resource.room(uses, 30)).isEqualTo(new Resource.Room(44, Resource.TIME));
-    assertThat(Resource.atMost(uses)).isEqualTo(new Resource.Room(1111, Resource.HEAP));
+    Map<Resource, Double> limits = new EnumMap<>(Resource.class);
+    uses.forEach((resource, use) -> limits.put(resource, use.all()));
+    assertThat(Resource.atMost(limits)).isEqualTo(new Resource.Room(1111, Resource.HEAP));
 
     for (Resource each : Resource.values()) {
       assertThat(Load.excess(Map.of(each, new Use(91, 100))))
