@@ -18,7 +18,9 @@ import dev.regent.node.runtime.WithoutManifests;
 import dev.regent.node.status.FindingsWatch;
 import dev.regent.node.tls.CredentialsFolder;
 import dev.regent.node.tls.MemberTls;
+import dev.regent.node.witness.KeptRecord;
 import dev.regent.node.witness.Witness;
+import dev.regent.node.witness.WitnessIdentity;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
@@ -138,7 +140,7 @@ class Members {
           context -> {
             Peers peers = new Peers(context.getSystem(), ClusterHash.of(cluster), members, false);
             var identity =
-                new Witness.Identity(ClusterHash.of(cluster), me.name(), all.names(), false, Optional.empty(), LEASE, record);
+                new WitnessIdentity(ClusterHash.of(cluster), me.name(), all.names(), false, Optional.empty(), LEASE, KeptRecord.in(record));
             var voter = context.spawn(Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");
             witness.complete(voter);
             asking.complete(context.spawn(ScatterGather.create(peers), "scatter-gather"));

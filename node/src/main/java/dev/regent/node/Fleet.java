@@ -8,6 +8,7 @@ import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.fleet.FleetServer;
 import dev.regent.node.fleet.Lines;
 import dev.regent.node.fleet.Load;
+import dev.regent.node.fleet.RecordLock;
 import dev.regent.node.hooks.Systemd;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.EventLoop;
@@ -15,6 +16,7 @@ import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.witness.Journal;
 import dev.regent.node.witness.Practice;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
@@ -34,9 +36,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -76,6 +80,11 @@ final class Fleet {
   private static final int PRACTICE_EACH = 15;
 
   private final ClusterFolder folder;
+
+  @SuppressWarnings("UnusedVariable") // Only the end of the process may free the journal.
+  private final RecordLock lock;
+
+  private final Journal journal;
   private final Practice practice = new Practice(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
   private FleetStatus status = FleetStatus.NOTHING;
@@ -88,7 +97,9 @@ final class Fleet {
   private volatile Optional<String> told = Optional.empty();
   private boolean closed;
 
-  private Fleet(ClusterFolder folder) {
+  private Fleet(ClusterFolder folder, RecordLock lock, Journal journal) {
+    this.lock = lock;
+    this.journal = journal;
     this.folder = folder;
   }
 
@@ -106,8 +117,14 @@ final class Fleet {
         folder.path(),
         Regent.version(),
         Runtime.version());
+    RecordLock lock =
+        RecordLock.take(folder.journal())
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "another process is the arbiter of the clusters in " + folder.path()));
+    Fleet fleet = new Fleet(folder, lock, Journal.open(folder.journal()));
     Systemd systemd = Systemd.ofProcess();
-    Fleet fleet = new Fleet(folder);
     try (WatchService changes = folder.path().getFileSystem().newWatchService();
         FleetServer server = FleetServer.open(page, fleet::status, fleet.load)) {
       LOG.info("all clusters are shown at http://{}:{}/", page.getHostString(), server.port());
@@ -305,7 +322,7 @@ final class Fleet {
     synchronized (seats) {
       refused.remove(name);
       if (!closed) {
-        seats.put(name, Seat.open(file, starts));
+        seats.put(name, Seat.open(file, starts, journal));
       }
     }
   }
@@ -372,6 +389,9 @@ final class Fleet {
       if (!ended.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("{} arbiters did not end in time", ended.getCount());
       }
+      journal.tidy().get(1, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("the journal keeps entries that nobody needs", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

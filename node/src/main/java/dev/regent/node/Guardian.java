@@ -20,7 +20,9 @@ import dev.regent.node.messaging.ScatterGather;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.witness.KeptRecord;
 import dev.regent.node.witness.Witness;
+import dev.regent.node.witness.WitnessIdentity;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.MemberList;
@@ -149,7 +151,11 @@ final class Guardian {
                 .thenApplyAsync(this::complete, actors);
     ActorRef<Witness.Command> witness =
         context.spawn(
-            Witness.create(identity(settings, data), peers, events, reason -> trouble = reason),
+            Witness.create(
+                identity(settings, data, node.surroundings().record()),
+                peers,
+                events,
+                reason -> trouble = reason),
             "witness");
     ActorRef<RetryingRequest.Command> requests =
         context.spawn(RetryingRequest.create(peers, events), "retrying-request");
@@ -249,15 +255,16 @@ final class Guardian {
     }
   }
 
-  static Witness.Identity identity(NodeSettings settings, Optional<LocalDatabase> data) {
-    return new Witness.Identity(
+  static WitnessIdentity identity(
+      NodeSettings settings, Optional<LocalDatabase> data, KeptRecord record) {
+    return new WitnessIdentity(
         settings.hash(),
         settings.me().name(),
         settings.memberList().names(),
         data.map(LocalDatabase::holdsData).orElse(false),
         data.flatMap(side -> side.found().toAdopt()),
         settings.timing().lease(),
-        settings.witnessDirectory());
+        record);
   }
 
   /** Adds to the status what the coordinator does not know. */

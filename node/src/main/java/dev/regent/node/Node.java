@@ -109,7 +109,7 @@ public final class Node {
     Thread.ofPlatform().daemon().start(LastCrash::report);
     Node node;
     try {
-      node = start(settings, written, Surroundings.ofProcess());
+      node = start(settings, written, Surroundings.ofProcess(settings));
     } catch (StartException e) {
       LOG.error("{}", e.getMessage());
       return e.status();
@@ -144,7 +144,7 @@ public final class Node {
                             LOG.warn(
                                 "{} = {} is set by {}, which overrides the file", key, value, by)));
     try {
-      Witness.verify(Guardian.identity(settings, Optional.empty()));
+      Witness.verify(Guardian.identity(settings, Optional.empty(), surroundings.record()));
       StoredFormat.verify(List.of(settings.witnessDirectory().resolve(History.FILE)));
     } catch (IllegalStateException e) {
       throw StartException.of(settings, String.valueOf(e.getMessage()));

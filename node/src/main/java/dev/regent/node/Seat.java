@@ -1,15 +1,19 @@
 package dev.regent.node;
 
+import dev.regent.node.database.Report;
 import dev.regent.node.decision.state.Effect;
 import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.fleet.RecordLock;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.witness.Journal;
+import dev.regent.node.witness.KeptRecord;
 import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,18 +37,21 @@ final class Seat {
   private final ClusterFile cluster;
   private final ClusterLog log;
   private final Executor starts;
+  private final Journal journal;
 
   private boolean wanted = true;
   private boolean starting;
   private @Nullable Node node;
   private @Nullable RecordLock lock;
+  private @Nullable KeptRecord record;
   private String trouble = "is starting";
   private Duration pause = SHORTEST_PAUSE;
 
-  private Seat(ClusterFile cluster, Executor starts) {
+  private Seat(ClusterFile cluster, Executor starts, Journal journal) {
     this.cluster = cluster;
     this.log = new ClusterLog(cluster.name());
     this.starts = starts;
+    this.journal = journal;
   }
 
   /**
@@ -52,8 +59,8 @@ final class Seat {
    *
    * @param starts runs the start; limits how many clusters start at the same time
    */
-  static Seat open(ClusterFile cluster, Executor starts) {
-    Seat seat = new Seat(cluster, starts);
+  static Seat open(ClusterFile cluster, Executor starts, Journal journal) {
+    Seat seat = new Seat(cluster, starts, journal);
     starts.execute(seat.log.wrap(seat::start));
     return seat;
   }
@@ -86,11 +93,12 @@ final class Seat {
     }
     try {
       lock = lock();
+      record = KeptRecord.in(cluster.settings().witnessDirectory(), journal);
       Node started =
           Node.start(
               cluster.settings(),
               WrittenSettings.of(cluster.config()),
-              Surroundings.shared(cluster.name(), cluster.config(), cluster::load));
+              Surroundings.shared(cluster, record));
       runs(started);
     } catch (Node.StartException e) {
       failed(String.valueOf(e.getMessage()));
@@ -106,7 +114,16 @@ final class Seat {
         .orElseThrow(() -> new IOException("another process has it"));
   }
 
+  /** Leaves the record's file whole, for whoever takes the lock next. Blocks. */
   private void unlock() {
+    try {
+      if (record != null) {
+        record.close().join();
+      }
+    } catch (CompletionException e) {
+      LOG.warn("its record is not whole without the journal: {}", Report.reason(e));
+    }
+    record = null;
     try {
       if (lock != null) {
         lock.close();
@@ -131,23 +148,25 @@ final class Seat {
     }
   }
 
-  private synchronized void failed(String reason) {
-    if (!reason.equals(trouble)) {
-      LOG.error("{}; trying again", reason);
-    }
-    starting = false;
-    trouble = reason;
+  private void failed(String reason) {
     unlock();
-    startAgain();
-    notifyAll();
+    synchronized (this) {
+      if (!reason.equals(trouble)) {
+        LOG.error("{}; trying again", reason);
+      }
+      starting = false;
+      trouble = reason;
+      startAgain();
+      notifyAll();
+    }
   }
 
   private void ended(Node ending, Effect.Exit exit, long since) {
     ending.close();
     ending.awaitPorts();
+    unlock();
     synchronized (this) {
       node = null;
-      unlock();
       trouble = exit.sentence();
       if (System.nanoTime() - since > LONGEST_PAUSE.toNanos()) {
         pause = SHORTEST_PAUSE;

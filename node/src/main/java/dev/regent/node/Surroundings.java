@@ -2,10 +2,13 @@ package dev.regent.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.hooks.Systemd;
 import dev.regent.node.runtime.ActorSystems;
 import dev.regent.node.runtime.Lane;
+import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
+import dev.regent.node.witness.KeptRecord;
 import dev.regent.protocol.values.Member;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,26 +22,36 @@ import scala.concurrent.ExecutionContext;
  * @param libraries the configuration of its actor systems, before Regent's own settings for them
  * @param lane runs its actors in turn with those of other clusters; empty if there are no others
  * @param systemd learns of its changes
+ * @param record where its witness writes
  */
 record Surroundings(
-    Supplier<Config> configuration, Config libraries, Optional<Lane> lane, Systemd systemd) {
+    Supplier<Config> configuration,
+    Config libraries,
+    Optional<Lane> lane,
+    Systemd systemd,
+    KeptRecord record) {
 
   /** Of a member that has its process for itself. */
-  static Surroundings ofProcess() {
+  static Surroundings ofProcess(NodeSettings settings) {
     return new Surroundings(
-        SettingsReader::loadOwn, ConfigFactory.load(), Optional.empty(), Systemd.ofProcess());
+        SettingsReader::loadOwn,
+        ConfigFactory.load(),
+        Optional.empty(),
+        Systemd.ofProcess(),
+        KeptRecord.in(settings.witnessDirectory()));
   }
 
   /**
    * Of an arbiter that shares its process with those of other clusters. Its configuration cannot
    * change settings of libraries.
    */
-  static Surroundings shared(String cluster, Config own, Supplier<Config> configuration) {
+  static Surroundings shared(ClusterFile cluster, KeptRecord record) {
     return new Surroundings(
-        configuration,
-        own.withOnlyPath("regent").withFallback(ConfigFactory.defaultReference()),
-        Optional.of(new Lane(cluster)),
-        Systemd.none());
+        cluster::load,
+        cluster.config().withOnlyPath("regent").withFallback(ConfigFactory.defaultReference()),
+        Optional.of(new Lane(cluster.name())),
+        Systemd.none(),
+        record);
   }
 
   boolean shared() {

@@ -10,7 +10,9 @@ import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.witness.KeptRecord;
 import dev.regent.node.witness.Witness;
+import dev.regent.node.witness.WitnessIdentity;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -50,14 +52,14 @@ class FormerReleasesTest {
     assertThatCode(
             () ->
                 Witness.verify(
-                    new Witness.Identity(
+                    new WitnessIdentity(
                         ClusterHash.of("regent"),
                         me,
                         List.of(),
                         true,
                         Optional.empty(),
                         Duration.ofSeconds(1),
-                        release)))
+                        KeptRecord.in(release))))
         .doesNotThrowAnyException();
     History history = new History(me, release);
     assertThat(history.awaitSaved(Duration.ofSeconds(20))).isTrue();
@@ -74,7 +76,7 @@ class FormerReleasesTest {
       textBlock =
           """
           history.jsonl | regent-format 2 0.3
-          record.json   | {"format" : 7, "version" : "0.3"}
+          record.json   | {"format" : 9, "version" : "0.3"}
           """)
   void whatALaterVersionLeftKeepsTheNodeFromStarting_andStaysAsItIs(
       String file, String text, @TempDir Path folder) throws IOException {

@@ -8,6 +8,7 @@ import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.messaging.Peers;
 import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.witness.Journal;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;
@@ -39,6 +40,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.concurrent.ExecutionContext;
@@ -59,6 +61,13 @@ class SeatIT {
   private final ExecutorService starts = Executors.newFixedThreadPool(2);
   private final Map<String, Seat> seats = new HashMap<>();
   private final List<Caller> callers = new ArrayList<>();
+
+  private Journal journal;
+
+  @BeforeEach
+  void begin() throws IOException {
+    journal = Journal.open(new ClusterFolder(path).journal());
+  }
 
   @AfterEach
   void end() throws InterruptedException {
@@ -89,7 +98,7 @@ class SeatIT {
         """
             .formatted(Stream.concat(Stream.of(cluster, tls), ports.stream()).toArray()));
     ClusterFile file = folder.read(cluster);
-    seats.put(cluster, Seat.open(file, starts));
+    seats.put(cluster, Seat.open(file, starts, journal));
     return file;
   }
 
@@ -210,7 +219,7 @@ class SeatIT {
     await(() -> status(going).contains("Connection refused"));
     assertThat(status(staying)).contains("\"staying\"");
 
-    seats.put("going", Seat.open(going, starts));
+    seats.put("going", Seat.open(going, starts, journal));
     await(() -> status(going).contains("\"going\""));
   }
 

@@ -70,6 +70,11 @@ public record ClusterFolder(Path path) {
     return path.resolve(".page");
   }
 
+  /** The folder in which the process that runs the arbiters has their newest records. */
+  public Path journal() {
+    return path.resolve(".journal");
+  }
+
   /** The file of that cluster. */
   public Path file(String cluster) {
     return path.resolve(cluster + END);

@@ -9,6 +9,7 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.tls.Credentials;
+import dev.regent.node.witness.KeptRecord;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,7 @@ public final class Departures {
       }
       RecordLock ended = awaitEnd(file);
       try {
+        KeptRecord.complete(file.settings().witnessDirectory(), folder.journal());
         destination.receive(move, files(file));
       } finally {
         ended.close();

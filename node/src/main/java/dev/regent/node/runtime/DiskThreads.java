@@ -1,6 +1,7 @@
 package dev.regent.node.runtime;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -28,14 +29,22 @@ public final class DiskThreads {
 
   private DiskThreads() {}
 
-  /** Has the task run soon, and log under the caller's cluster. */
-  public static void execute(Runnable task) {
-    Runnable logging = ClusterLog.current().wrap(task);
+  /** Has the task run after this time, however busy the actors are. */
+  public static void after(Duration delay, Runnable task) {
+    if (delay.isZero()) {
+      execute(task);
+    } else {
+      CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, DiskThreads::execute)
+          .execute(task);
+    }
+  }
+
+  private static void execute(Runnable task) {
     AtomicBoolean taken = new AtomicBoolean();
     Runnable once =
         () -> {
           if (!taken.getAndSet(true)) {
-            logging.run();
+            task.run();
           }
         };
     POOL.execute(once);

@@ -1,5 +1,6 @@
 package dev.regent.node.witness;
 
+import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.protocol.messages.Answer;
@@ -19,8 +20,11 @@ import dev.regent.protocol.values.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -44,6 +48,8 @@ public final class Practice {
   private static final int LIFE = 20;
 
   private final Path scratch;
+  private final Queue<Runnable> soon = new ArrayDeque<>();
+  private final Queue<Runnable> later = new ArrayDeque<>();
   private int won;
   private WitnessRecord record = WitnessRecord.empty(CLUSTER, ARBITER);
   private Voter.Memory memory = Voter.Memory.begin(0);
@@ -69,11 +75,19 @@ public final class Practice {
     }
     Path folder = Files.createTempDirectory(scratch, "regent-practice");
     try {
-      RecordFile file = new RecordFile(new LocalDisk(), folder);
+      Disk disk = new LocalDisk();
+      Errands errands = (delay, task) -> (delay.toSeconds() == 0 ? soon : later).add(task);
+      Journal journal = Journal.open(disk, errands, folder);
+      KeptRecord kept = new KeptRecord(disk, errands, folder, Optional.of(journal));
       for (int left = elections - won; left > 0; left--) {
-        elect(file, system);
+        elect(kept, system);
+        if (won % LIFE == 0) {
+          run(later);
+        }
       }
     } finally {
+      soon.clear();
+      later.clear();
       Durable.deleteTree(folder);
     }
   }
@@ -82,7 +96,7 @@ public final class Practice {
     return won;
   }
 
-  private void elect(RecordFile file, ActorSystem<?> system) {
+  private void elect(KeptRecord kept, ActorSystem<?> system) {
     if (won % LIFE == 0) {
       record = WitnessRecord.empty(CLUSTER, ARBITER);
     }
@@ -93,12 +107,20 @@ public final class Practice {
       Voter.Result result =
           Voter.answer(record, memory, next.primary(), request, now, LEASE, false);
       if (!result.record().equals(record)) {
-        file.write(result.record());
+        CompletableFuture<Void> written = kept.write(result.record());
+        run(soon);
+        written.join();
       }
       record = result.record();
       memory = result.memory();
       send(new Reply(CLUSTER, ARBITER, won, result.answer(), false), system);
       won += result.answer() instanceof Answer.ClusterStateRecorded ? 1 : 0;
+    }
+  }
+
+  private static void run(Queue<Runnable> tasks) {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
     }
   }
 

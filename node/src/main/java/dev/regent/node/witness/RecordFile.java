@@ -32,7 +32,7 @@ final class RecordFile {
    *     the record is never replaced by a new one: it may contain a promise, and only an operator
    *     can decide that it is lost
    */
-  Optional<WitnessRecord> read() {
+  Optional<RecordFormat.Content> read() {
     try {
       Durable.createFolder(disk, folder);
       byte[] content = disk.read(file);
@@ -42,7 +42,7 @@ final class RecordFile {
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (RecordFormat.UnusableException e) {
-      throw new IllegalStateException("the witness's record " + file + " " + e.getMessage(), e);
+      throw unusable(e);
     } catch (IOException e) {
       throw new IllegalStateException(
           "cannot read the witness's record " + file + ": " + reason(e), e);
@@ -50,13 +50,55 @@ final class RecordFile {
   }
 
   /**
+   * The record that was found here, or the newer one that the journal has for it.
+   *
+   * @throws IllegalStateException if it needs another journal
+   */
+  WitnessRecord newest(RecordFormat.Content found, Optional<JournalFile.Content> journal) {
+    if (found.bookmark().isEmpty()) {
+      return found.record();
+    }
+    Bookmark bookmark = found.bookmark().get();
+    byte[] newer =
+        journal
+            .filter(it -> it.identity().equals(bookmark.journal()))
+            .orElseThrow(() -> withoutJournal(bookmark))
+            .entries()
+            .get(bookmark.entry());
+    try {
+      return newer == null ? found.record() : RecordFormat.parseJson(newer).record();
+    } catch (RecordFormat.UnusableException e) {
+      throw unusable(e);
+    }
+  }
+
+  private IllegalStateException unusable(RecordFormat.UnusableException e) {
+    return new IllegalStateException("the witness's record " + file + " " + e.getMessage(), e);
+  }
+
+  private IllegalStateException withoutJournal(Bookmark bookmark) {
+    return new IllegalStateException(
+        ("the witness's record %s is not whole: an arbiter of many clusters, which wrote it in %s,"
+                + " runs or did not end in order, and may have its last promise in .journal in its"
+                + " folder. Bring it here by regent arbiter move, or start and stop that arbiter and"
+                + " copy it again. If that journal is lost, move the record away: this member votes"
+                + " again once every other member has sent what its own record contains")
+            .formatted(file, bookmark.folder()));
+  }
+
+  /** Writes a record that needs no journal. */
+  void write(WitnessRecord record) {
+    write(new RecordFormat.Content(record, Optional.empty()));
+  }
+
+  /**
    * Writes the record to disk.
    *
    * @throws UncheckedIOException if that fails; the witness must not answer from this record then
    */
-  void write(WitnessRecord record) {
+  void write(RecordFormat.Content content) {
     try {
-      Durable.write(disk, file, RecordFormat.render(record));
+      Durable.write(disk, file, RecordFormat.render(content));
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot write the witness's record " + file + ": " + reason(e), e);

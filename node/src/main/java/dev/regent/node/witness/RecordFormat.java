@@ -5,14 +5,13 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.zip.CRC32C;
+import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /**
  * The record as bytes: JSON that begins with its format, and a last line with a checksum of
@@ -27,12 +26,13 @@ final class RecordFormat {
   /** The format of a record with neither an upgrade of PostgreSQL nor members in several sites. */
   private static final int PLAIN = 1;
 
-  /**
-   * The format that adds the upgrade and the sites. The next one will be 8, because 2 to 6 are
-   * formats of earlier releases.
-   */
+  /** The format that adds the upgrade and the sites. 2 to 6 are formats of earlier releases. */
   private static final int NUMBER = 7;
 
+  /** The format that adds a bookmark, which no version may overlook. The next one will be 9. */
+  private static final int CONTINUED = 8;
+
+  private static final String BOOKMARK = "bookmark";
   private static final String CLUSTER_STATE = "clusterState";
   private static final String UPGRADE = "upgrade";
 
@@ -40,12 +40,14 @@ final class RecordFormat {
       new ObjectMapper()
           .registerModule(new Jdk8Module())
           .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-          .enable(SerializationFeature.INDENT_OUTPUT)
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private RecordFormat() {}
+
+  /** What a record's file holds. */
+  record Content(WitnessRecord record, Optional<Bookmark> bookmark) {}
 
   /** Why bytes are not a record. */
   static final class UnusableException extends Exception {
@@ -56,19 +58,33 @@ final class RecordFormat {
     }
   }
 
-  static byte[] render(WitnessRecord record) throws JsonProcessingException {
+  static byte[] render(Content content) {
+    ObjectNode json = fields(content.record());
+    content.bookmark().ifPresent(it -> json.put(FORMAT, CONTINUED).putPOJO(BOOKMARK, it));
+    return Checksum.add(bytes(JSON.writerWithDefaultPrettyPrinter(), json));
+  }
+
+  /** The JSON alone, in one line. */
+  static byte[] line(WitnessRecord record) {
+    return bytes(JSON.writer(), fields(record));
+  }
+
+  private static byte[] bytes(ObjectWriter writer, ObjectNode json) {
+    try {
+      return writer.writeValueAsBytes(json);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static ObjectNode fields(WitnessRecord record) {
     ObjectNode fields = JSON.valueToTree(record);
     boolean hasUpgrade = record.clusterState().flatMap(ClusterState::upgrade).isPresent();
     if (!hasUpgrade && fields.path(CLUSTER_STATE) instanceof ObjectNode state) {
       state.remove(UPGRADE); // So that earlier versions can read the record.
     }
     boolean isNew = MemberSites.omitEmpty(fields) || hasUpgrade;
-    ObjectNode json = JSON.createObjectNode().put(FORMAT, isNew ? NUMBER : PLAIN);
-    byte[] body = JSON.writeValueAsBytes(json.setAll(fields));
-    byte[] line = checksum(body);
-    byte[] whole = Arrays.copyOf(body, body.length + line.length);
-    System.arraycopy(line, 0, whole, body.length, line.length);
-    return whole;
+    return JSON.createObjectNode().put(FORMAT, isNew ? NUMBER : PLAIN).setAll(fields);
   }
 
   /**
@@ -76,12 +92,12 @@ final class RecordFormat {
    *
    * @throws UnusableException if it is damaged or has a later format; the message says what to do
    */
-  static WitnessRecord parse(byte[] content) throws UnusableException {
-    byte[] body = Arrays.copyOf(content, Math.max(0, content.length - checksum(content).length));
-    byte[] line = Arrays.copyOfRange(content, body.length, content.length);
-    if (!Arrays.equals(line, checksum(body))) {
-      throw damaged("its checksum is wrong or missing");
-    }
+  static Content parse(byte[] content) throws UnusableException {
+    return parseJson(
+        Checksum.remove(content).orElseThrow(() -> damaged("its checksum is wrong or missing")));
+  }
+
+  static Content parseJson(byte[] body) throws UnusableException {
     try {
       if (!(JSON.readTree(body) instanceof ObjectNode fields)) {
         throw damaged("it is not a JSON object");
@@ -89,7 +105,7 @@ final class RecordFormat {
       int format = fields.path(FORMAT).asInt();
       if (FormerRecord.isOne(format)) {
         FormerRecord.translate(fields);
-      } else if (format != NUMBER && format != PLAIN) {
+      } else if (format != PLAIN && format != NUMBER && format != CONTINUED) {
         throw new UnusableException(
             "has format %d, which this version does not read: run %s here. Nothing was changed"
                 .formatted(format, reader(fields)));
@@ -99,12 +115,21 @@ final class RecordFormat {
       if (fields.path(CLUSTER_STATE) instanceof ObjectNode state && !state.has(UPGRADE)) {
         state.putNull(UPGRADE);
       }
-      return JSON.treeToValue(fields, WitnessRecord.class);
+      Optional<Bookmark> bookmark =
+          format == CONTINUED ? Optional.of(bookmark(fields)) : Optional.empty();
+      return new Content(JSON.treeToValue(fields, WitnessRecord.class), bookmark);
     } catch (JsonProcessingException e) {
       throw damaged(e.getOriginalMessage());
     } catch (IOException e) {
       throw damaged(e.toString());
     }
+  }
+
+  private static Bookmark bookmark(ObjectNode fields) throws IOException, UnusableException {
+    if (!(fields.remove(BOOKMARK) instanceof ObjectNode bookmark)) {
+      throw damaged("it has no bookmark");
+    }
+    return JSON.treeToValue(bookmark, Bookmark.class);
   }
 
   private static String reader(ObjectNode fields) {
@@ -123,11 +148,5 @@ final class RecordFormat {
                 + " starts. Check the disk, then move the record away: this member votes again once"
                 + " every other member has sent what its own record contains")
             .formatted(how));
-  }
-
-  private static byte[] checksum(byte[] body) {
-    CRC32C checksum = new CRC32C();
-    checksum.update(body);
-    return "\ncrc32c %08x\n".formatted(checksum.getValue()).getBytes(StandardCharsets.US_ASCII);
   }
 }

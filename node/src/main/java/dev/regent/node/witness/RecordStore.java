@@ -1,11 +1,11 @@
 package dev.regent.node.witness;
 
-import dev.regent.node.disk.LocalDisk;
+import dev.regent.node.runtime.ClusterLog;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.MemberId;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
 final class RecordStore {
   private static final Logger LOG = LoggerFactory.getLogger(RecordStore.class);
 
-  private final Path folder;
   private final ClusterHash cluster;
   private final MemberId me;
-  private final RecordFile file;
+  private final KeptRecord kept;
   private final Consumer<String> trouble;
+  private final ClusterLog log = ClusterLog.current();
   private String troubled = "";
 
   /**
@@ -30,11 +30,10 @@ final class RecordStore {
    * @param trouble receives the error when the record cannot be written, and an empty text when it
    *     can be written again
    */
-  RecordStore(Path folder, ClusterHash cluster, MemberId me, Consumer<String> trouble) {
-    this.folder = folder;
+  RecordStore(KeptRecord kept, ClusterHash cluster, MemberId me, Consumer<String> trouble) {
     this.cluster = cluster;
     this.me = me;
-    this.file = new RecordFile(new LocalDisk(), folder);
+    this.kept = kept;
     this.trouble = trouble;
   }
 
@@ -44,23 +43,32 @@ final class RecordStore {
    * @throws IllegalStateException if it belongs to another member or cannot be used
    */
   Optional<WitnessRecord> find() {
-    Optional<WitnessRecord> record = file.read();
+    Optional<WitnessRecord> record = kept.read();
     record.ifPresent(this::check);
     return record;
   }
 
+  /** Finds the record, in order to go on with it. */
+  Optional<WitnessRecord> resume() {
+    Optional<WitnessRecord> record = find();
+    record.ifPresent(kept::resume);
+    return record;
+  }
+
   /**
-   * Writes the record. Returns whether that succeeded, so that the witness may answer from it (S2).
+   * Writes the record. Tells whether that succeeded, so that the witness may answer from it (S2).
    */
-  boolean keep(WitnessRecord record) {
-    try {
-      file.write(record);
-      reportTrouble("");
-      return true;
-    } catch (UncheckedIOException e) {
-      reportTrouble(String.valueOf(e.getMessage()));
-      return false;
-    }
+  CompletableFuture<Boolean> keep(WitnessRecord record) {
+    return kept.write(record)
+        .handle(
+            (done, failure) -> {
+              log.wrap(() -> reportTrouble(failure == null ? "" : reason(failure))).run();
+              return failure == null;
+            });
+  }
+
+  private static String reason(Throwable failure) {
+    return String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
   }
 
   private void reportTrouble(String reason) {
@@ -81,13 +89,13 @@ final class RecordStore {
       throw new IllegalStateException(
           ("the witness's record in %s belongs to another cluster (%s, here %s): correct"
                   + " the cluster or the folder in the configuration")
-              .formatted(folder, record.cluster(), cluster));
+              .formatted(kept.folder(), record.cluster(), cluster));
     }
     if (!record.member().equals(me)) {
       throw new IllegalStateException(
           ("the witness's record in %s belongs to member %s, and this is %s: give each"
                   + " member its own folder")
-              .formatted(folder, record.member(), me));
+              .formatted(kept.folder(), record.member(), me));
     }
   }
 }

@@ -2,29 +2,20 @@ package dev.regent.node.witness;
 
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.messaging.Peers;
-import dev.regent.node.runtime.DiskThreads;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;
-import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
@@ -51,8 +42,9 @@ public final class Witness {
 
   private record Answered(Reply reply) implements Command {}
 
-  private enum Wake implements Command {
-    UP
+  private enum Moment implements Command {
+    TO_INQUIRE,
+    WRITE_ENDED
   }
 
   private record Mind(WitnessRecord record, Voter.Memory memory) {}
@@ -65,37 +57,21 @@ public final class Witness {
    */
   private record Step(Mind next, Runnable say, Mind otherwise) {}
 
-  /**
-   * The member that this witness belongs to.
-   *
-   * @param configured every configured member, in order
-   * @param holdsData whether the node found a data directory when it started
-   * @param toAdopt the system identifier of a database that is to be adopted
-   */
-  public record Identity(
-      ClusterHash cluster,
-      MemberId me,
-      List<MemberId> configured,
-      boolean holdsData,
-      Optional<String> toAdopt,
-      Duration lease,
-      Path folder) {}
-
-  private final Identity identity;
+  private final WitnessIdentity identity;
   private final RecordStore store;
   private final ActorRef<Event> coordinator;
-  private final ActorContext<Command> context;
+  private final ActorRef<Command> self;
   private final Queue<Command> waiting = new ArrayDeque<>(1);
 
   private Witness(
-      Identity identity,
+      WitnessIdentity identity,
       RecordStore store,
       ActorRef<Event> coordinator,
-      ActorContext<Command> context) {
+      ActorRef<Command> self) {
     this.identity = identity;
     this.store = store;
     this.coordinator = coordinator;
-    this.context = context;
+    this.self = self;
   }
 
   /**
@@ -107,22 +83,27 @@ public final class Witness {
    *     must then exit, because the record may contain a promise
    */
   public static Behavior<Command> create(
-      Identity identity, Peers peers, ActorRef<Event> coordinator, Consumer<String> trouble) {
+      WitnessIdentity identity,
+      Peers peers,
+      ActorRef<Event> coordinator,
+      Consumer<String> trouble) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  context.setLoggerName(Witness.class);
-                  RecordStore store = store(identity, trouble);
-                  Witness witness = new Witness(identity, store, coordinator, context);
-                  Voter.Memory memory = Voter.Memory.begin(EventLoop.awakeNanos());
-                  Optional<WitnessRecord> record = store.find();
-                  if (record.isPresent()) {
-                    return witness.start(record.get(), memory);
-                  }
-                  timers.startTimerWithFixedDelay(Wake.UP, Duration.ZERO, Duration.ofMillis(150));
-                  return witness.silent(memory, Map.of(), peers, timers);
-                }));
+        context -> {
+          context.setLoggerName(Witness.class);
+          RecordStore store = store(identity, trouble);
+          Witness witness = new Witness(identity, store, coordinator, context.getSelf());
+          Voter.Memory memory = Voter.Memory.begin(EventLoop.awakeNanos());
+          Optional<WitnessRecord> record = store.resume();
+          if (record.isPresent()) {
+            return witness.start(record.get(), memory);
+          }
+          return Behaviors.withTimers(
+              timers -> {
+                timers.startTimerWithFixedDelay(
+                    Moment.TO_INQUIRE, Duration.ZERO, SilentStart.AGAIN);
+                return witness.silent(new SilentStart(identity, store, peers), memory, timers);
+              });
+        });
   }
 
   /**
@@ -131,72 +112,36 @@ public final class Witness {
    * @throws IllegalStateException if it belongs to another member, is damaged, has another format
    *     or is not accessible. It is never replaced, because it may contain a promise
    */
-  public static void verify(Identity identity) {
+  public static void verify(WitnessIdentity identity) {
     var unused = store(identity, trouble -> {}).find();
   }
 
-  private static RecordStore store(Identity identity, Consumer<String> trouble) {
-    return new RecordStore(identity.folder(), identity.cluster(), identity.me(), trouble);
+  private static RecordStore store(WitnessIdentity identity, Consumer<String> trouble) {
+    return new RecordStore(identity.record(), identity.cluster(), identity.me(), trouble);
   }
 
-  /** S2: a witness without a record does not answer until enough other members have. */
   private Behavior<Command> silent(
-      Voter.Memory memory,
-      Map<MemberId, Answer.Known> known,
-      Peers peers,
-      TimerScheduler<Command> timers) {
-    return Behaviors.receiveMessage(
-        command ->
-            switch (command) {
-              case Wake now -> {
-                ActorRef<Reply> replyTo = context.messageAdapter(Reply.class, Answered::new);
-                peers.others().forEach(to -> peers.send(to, new Request.Inquire(), 0, replyTo));
-                yield Behaviors.same();
-              }
-              case Answered(Reply reply)
-                  when peers.isOurs(reply) && reply.answer() instanceof Answer.Known answer -> {
-                Map<MemberId, Answer.Known> all = new HashMap<>(known);
-                all.put(reply.from(), answer);
-                Optional<WitnessRecord> record =
-                    RecordRecovery.recover(
-                        identity.cluster(),
-                        identity.me(),
-                        identity.holdsData(),
-                        peers.others(),
-                        all);
-                if (record.isEmpty() || !EventLoop.blocking(() -> store.keep(record.get()))) {
-                  yield silent(memory, all, peers, timers);
-                }
+      SilentStart silence, Voter.Memory memory, TimerScheduler<Command> timers) {
+    return Behaviors.receive(
+        (context, command) -> {
+          switch (command) {
+            case Moment due -> silence.inquire(context.messageAdapter(Reply.class, Answered::new));
+            case Answered(Reply reply) -> {
+              Optional<WitnessRecord> record = silence.recover(reply);
+              if (record.isPresent()) {
                 timers.cancelAll();
-                yield start(record.get(), memory);
+                return start(record.get(), memory);
               }
-              case Answered other -> Behaviors.same();
-              case Asked(MemberId from, Request.Inquire asked, Consumer<Answer> reply) -> {
-                reply.accept(
-                    new Answer.Known(
-                        false,
-                        identity.holdsData(),
-                        Epoch.NONE,
-                        Optional.empty(),
-                        Optional.empty(),
-                        memory.ring(),
-                        0,
-                        identity.toAdopt(),
-                        identity.configured(),
-                        0));
-                yield Behaviors.same();
-              }
-              case Asked asked -> {
-                asked
-                    .reply()
-                    .accept(
-                        new Answer.Refused(
-                            Epoch.NONE, Optional.empty(), Optional.empty(), Refusal.NO_RECORD));
-                yield Behaviors.same();
-              }
-              case Detach detach -> Behaviors.same();
-              case JoinedRing(long number) -> silent(memory.inRing(number), known, peers, timers);
-            });
+            }
+            case Asked asked ->
+                asked.reply().accept(silence.answer(asked.request(), memory.ring()));
+            case JoinedRing(long number) -> {
+              return silent(silence, memory.inRing(number), timers);
+            }
+            case Detach detach -> {}
+          }
+          return Behaviors.same();
+        });
   }
 
   private Behavior<Command> start(WitnessRecord record, Voter.Memory memory) {
@@ -210,7 +155,7 @@ public final class Witness {
     for (Command command = waiting.poll(); command != null; command = waiting.poll()) {
       Step step = step(mind, command);
       if (!step.next().record().equals(mind.record())) {
-        return writing(mind.record(), step);
+        return writing(step);
       }
       step.say().run();
       mind = step.next();
@@ -224,47 +169,36 @@ public final class Witness {
   }
 
   /** S2: says nothing until the disk has taken the record, or refused it. */
-  private Behavior<Command> writing(WitnessRecord before, Step step) {
+  private Behavior<Command> writing(Step step) {
     WitnessRecord next = step.next().record();
     boolean resigned =
-        !next.resignation().equals(before.resignation())
+        !next.resignation().equals(step.otherwise().record().resignation())
             && next.resignation().filter(it -> !it.primary().equals(identity.me())).isPresent();
     if (resigned) {
       // The primary has resigned even if that cannot be recorded here, and clients wait for a
       // successor.
       tell(next);
     }
-    CompletableFuture<Boolean> kept =
-        CompletableFuture.supplyAsync(() -> store.keep(next), DiskThreads::execute);
-    ActorRef<Command> self = context.getSelf();
-    var unused = kept.whenComplete((done, failure) -> self.tell(Wake.UP));
-    return Behaviors.receive(Command.class)
-        .onAnyMessage(
-            command -> {
-              if (!(command instanceof Asked) || waiting.size() < MOST_WAITING) {
-                waiting.add(command);
-              }
-              if (!kept
-                  .isDone()) { // Asked at any message: a full mailbox loses the one that wakes.
-                return Behaviors.same();
-              }
-              if (!kept.join()) { // The sender gets no answer, and asks again.
-                return answering(step.otherwise());
-              }
-              if (!resigned) {
-                tell(next);
-              }
-              step.say().run();
-              return answering(step.next());
-            })
-        .onSignal(
-            PostStop.class,
-            stopped -> {
-              // This write must not land after one of the next witness in this process.
-              EventLoop.blocking(kept::join);
-              return Behaviors.same();
-            })
-        .build();
+    CompletableFuture<Boolean> kept = store.keep(next);
+    var unused = kept.whenComplete((done, failure) -> self.tell(Moment.WRITE_ENDED));
+    return Behaviors.receiveMessage(
+        command -> {
+          if (!(command instanceof Asked) || waiting.size() < MOST_WAITING) {
+            waiting.add(command);
+          }
+          // At any message, since a full mailbox loses the one that says so.
+          if (!kept.isDone()) {
+            return Behaviors.same();
+          }
+          if (!kept.join()) { // The sender gets no answer, and asks again.
+            return answering(step.otherwise());
+          }
+          if (!resigned) {
+            tell(next);
+          }
+          step.say().run();
+          return answering(step.next());
+        });
   }
 
   private Step step(Mind mind, Command command) {
@@ -283,7 +217,7 @@ public final class Witness {
         yield new Step(new Mind(next, memory), () -> {}, new Mind(record, memory));
       }
       case Answered late -> new Step(mind, () -> {}, mind);
-      case Wake late -> new Step(mind, () -> {}, mind);
+      case Moment past -> new Step(mind, () -> {}, mind);
     };
   }
 

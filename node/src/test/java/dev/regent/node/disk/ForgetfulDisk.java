@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,6 +60,7 @@ public final class ForgetfulDisk implements Disk {
   private final Map<Path, List<Optional<ForgetfulFile>>> names = new HashMap<>();
 
   private final IntFunction<Fate> fates;
+  private Predicate<Path> forced = folder -> true;
   private int steps;
 
   /**
@@ -70,11 +72,17 @@ public final class ForgetfulDisk implements Disk {
     this.fates = fates;
   }
 
-  /** With one file on it. */
-  public static ForgetfulDisk holding(Path file, String content) {
+  /** With these files on it. */
+  public static ForgetfulDisk holding(Map<Path, String> files) {
     ForgetfulDisk disk = new ForgetfulDisk(step -> Fate.GOES_WELL);
-    disk.put(file, Optional.of(ForgetfulFile.onDisk(content.getBytes(BYTES))));
+    files.forEach(
+        (file, text) -> disk.put(file, Optional.of(ForgetfulFile.onDisk(text.getBytes(BYTES)))));
     return disk;
+  }
+
+  /** From now on it only pretends to force other folders than these: the tests must notice. */
+  public void forceOnly(Predicate<Path> folders) {
+    forced = folders;
   }
 
   /** How many steps were begun. */
@@ -166,7 +174,7 @@ public final class ForgetfulDisk implements Disk {
         () ->
             names.forEach(
                 (name, history) -> {
-                  if (folder.equals(name.getParent())) {
+                  if (folder.equals(name.getParent()) && forced.test(folder)) {
                     history.subList(0, history.size() - 1).clear();
                   }
                 }));

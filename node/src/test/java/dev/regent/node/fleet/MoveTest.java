@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.witness.Records;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PipedReader;
@@ -55,8 +56,7 @@ class MoveTest {
         }
         """
             .formatted(cluster, port, port + 1, port + 2));
-    Files.createDirectories(here.home(cluster).resolve("witness"));
-    Files.writeString(here.home(cluster).resolve("witness/record.json"), "promise of " + cluster);
+    Records.keep(here.home(cluster).resolve("witness"));
   }
 
   private Arrivals arrivals(ClusterFolder folder) {
@@ -89,7 +89,7 @@ class MoveTest {
   }
 
   private void hasMoved() throws IOException {
-    assertThat(path.resolve("there").resolve(RECORD)).hasContent("promise of acme");
+    assertThat(path.resolve("there").resolve(RECORD)).hasBinaryContent(Records.file());
     assertThat(there.read("acme").settings().me().host()).isEqualTo("new");
     assertThat(there.read("acme").settings().timing().lease()).hasSeconds(3);
     assertThat(here.versions()).isEmpty();
@@ -121,7 +121,7 @@ class MoveTest {
     assertThatThrownBy(() -> move(arrivals(there))).hasMessage("its vote is needed now");
 
     assertThat(here.versions()).containsOnlyKeys("acme");
-    assertThat(path.resolve("here").resolve(RECORD)).hasContent("promise of acme");
+    assertThat(path.resolve("here").resolve(RECORD)).hasBinaryContent(Records.file());
     assertThat(there.versions()).isEmpty();
   }
 
@@ -222,6 +222,15 @@ class MoveTest {
     move(arrivals(there));
 
     assertThat(arbiters()).isZero();
+  }
+
+  @Test
+  void s2WhatOnlyTheJournalOfACrashedArbiterHasMovesToo() throws Exception {
+    Records.keepInJournal(here.home("acme").resolve("witness"), here.journal());
+
+    move(arrivals(there));
+
+    assertThat(there.path().resolve(RECORD)).hasBinaryContent(Records.file());
   }
 
   @Test

@@ -20,18 +20,19 @@ final class DiskTestProcess {
 
   private DiskTestProcess(Path folder) {
     this.folder = folder;
-    this.store = new RecordStore(folder, Records.CLUSTER, Records.ARBITER, troubles::add);
+    this.store =
+        new RecordStore(KeptRecord.in(folder), Records.CLUSTER, Records.ARBITER, troubles::add);
   }
 
-  private static Witness.Identity identity(Path folder) {
-    return new Witness.Identity(
+  private static WitnessIdentity identity(Path folder) {
+    return new WitnessIdentity(
         Records.CLUSTER,
         Records.ARBITER,
         Records.CONFIGURED,
         false,
         Optional.empty(),
         Duration.ofSeconds(1),
-        folder);
+        KeptRecord.in(folder));
   }
 
   /** The trial and its folders; ends with exit status 1 when anything is not as it should be. */
@@ -47,7 +48,7 @@ final class DiskTestProcess {
 
   private void fullDisk() throws IOException {
     assertThat(store.find()).isEmpty();
-    assertThat(store.keep(Records.empty())).isTrue();
+    assertThat(store.keep(Records.empty()).join()).isTrue();
     Path ballast = folder.resolve("ballast");
     fill(ballast);
     refused("No space left on device");
@@ -69,7 +70,7 @@ final class DiskTestProcess {
 
   private void fileSizeLimit() throws Exception {
     assertThat(store.find()).isEmpty();
-    assertThat(store.keep(Records.empty())).isTrue();
+    assertThat(store.keep(Records.empty()).join()).isTrue();
     limit("700:");
     refused("File too large");
     limit("unlimited:");
@@ -83,7 +84,7 @@ final class DiskTestProcess {
   }
 
   private void readOnlyFolder() throws IOException {
-    assertThat(store.keep(Records.empty())).isTrue();
+    assertThat(store.keep(Records.empty()).join()).isTrue();
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-xr-xr-x"));
     refused("chmod -R u+rwX " + folder);
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -91,16 +92,16 @@ final class DiskTestProcess {
   }
 
   private void refused(String why) throws IOException {
-    assertThat(store.keep(Records.full())).isFalse();
-    assertThat(store.keep(Records.full())).isFalse();
+    assertThat(store.keep(Records.full()).join()).isFalse();
+    assertThat(store.keep(Records.full()).join()).isFalse();
     assertThat(troubles).singleElement().asString().contains(why);
     assertThat(folder.resolve("record.json.tmp")).doesNotExist();
     assertThat(Files.readAllBytes(folder.resolve("record.json")))
-        .isEqualTo(RecordFormat.render(Records.empty()));
+        .isEqualTo(Records.render(Records.empty()));
   }
 
   private void takenAgain() {
-    assertThat(store.keep(Records.full())).isTrue();
+    assertThat(store.keep(Records.full()).join()).isTrue();
     assertThat(troubles).hasSize(2).last().isEqualTo("");
     assertThat(store.find()).contains(Records.full());
   }

@@ -146,7 +146,7 @@ class PowerCutTest {
   private static int read(Optional<String> content) {
     Disk disk =
         content
-            .map(bytes -> ForgetfulDisk.holding(RECORD, bytes))
+            .map(bytes -> ForgetfulDisk.holding(Map.of(RECORD, bytes)))
             .orElseGet(() -> new ForgetfulDisk(step -> Fate.GOES_WELL));
     try {
       return new RecordFile(disk, FOLDER).read().map(PowerCutTest::number).orElse(0);
@@ -155,7 +155,8 @@ class PowerCutTest {
     }
   }
 
-  private static int number(WitnessRecord record) {
+  private static int number(RecordFormat.Content content) {
+    WitnessRecord record = content.record();
     int number = (int) record.promise().number();
     assertThat(record).isEqualTo(RECORDS.get(number));
     return number;

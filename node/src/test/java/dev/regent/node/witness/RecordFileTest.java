@@ -26,10 +26,12 @@ class RecordFileTest {
   @Test
   void s2WhatWasWrittenIsReadByTheNextProcess() {
     new RecordFile(new LocalDisk(), folder).write(Records.empty());
-    assertThat(new RecordFile(new LocalDisk(), folder).read()).contains(Records.empty());
+    assertThat(new RecordFile(new LocalDisk(), folder).read().map(it -> it.record()))
+        .contains(Records.empty());
 
     new RecordFile(new LocalDisk(), folder).write(Records.full());
-    assertThat(new RecordFile(new LocalDisk(), folder).read()).contains(Records.full());
+    assertThat(new RecordFile(new LocalDisk(), folder).read().map(it -> it.record()))
+        .contains(Records.full());
   }
 
   @Test
@@ -37,10 +39,10 @@ class RecordFileTest {
     RecordFile file = new RecordFile(new LocalDisk(), folder);
     file.write(Records.full());
     Files.writeString(folder.resolve("record.json.tmp"), "{\"format\" : 1, \"clus");
-    assertThat(file.read()).contains(Records.full());
+    assertThat(file.read().map(it -> it.record())).contains(Records.full());
 
     file.write(Records.empty());
-    assertThat(file.read()).contains(Records.empty());
+    assertThat(file.read().map(it -> it.record())).contains(Records.empty());
     assertThat(folder.resolve("record.json.tmp")).doesNotExist();
   }
 
@@ -49,7 +51,7 @@ class RecordFileTest {
     RecordFile file = new RecordFile(new LocalDisk(), folder);
     Files.writeString(folder.resolve("record.json.tmp"), "x".repeat(100_000));
     file.write(Records.empty());
-    assertThat(file.read()).contains(Records.empty());
+    assertThat(file.read().map(it -> it.record())).contains(Records.empty());
   }
 
   @Test

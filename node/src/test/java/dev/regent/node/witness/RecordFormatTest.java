@@ -21,12 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** S2: what is not whole is no promise, and no proof that there was none. */
 class RecordFormatTest {
 
-  private static byte[] whole() throws Exception {
-    return RecordFormat.render(Records.full());
+  private static byte[] whole() {
+    return Records.render(Records.full());
+  }
+
+  private static WitnessRecord parse(byte[] content) throws RecordFormat.UnusableException {
+    return RecordFormat.parse(content).record();
   }
 
   private static void refuses(byte[] content, String what) {
-    assertThatThrownBy(() -> RecordFormat.parse(content))
+    assertThatThrownBy(() -> parse(content))
         .as(what)
         .isInstanceOf(RecordFormat.UnusableException.class)
         .hasMessageContaining("is damaged");
@@ -34,8 +38,8 @@ class RecordFormatTest {
 
   @Test
   void whatIsWrittenIsRead() throws Exception {
-    assertThat(RecordFormat.parse(whole())).isEqualTo(Records.full());
-    assertThat(RecordFormat.parse(RecordFormat.render(Records.empty()))).isEqualTo(Records.empty());
+    assertThat(parse(whole())).isEqualTo(Records.full());
+    assertThat(parse(Records.render(Records.empty()))).isEqualTo(Records.empty());
   }
 
   @Test
@@ -63,7 +67,7 @@ class RecordFormatTest {
   @Test
   void s2TwoRecordsMixedAreRefused() throws Exception {
     byte[] first = whole();
-    byte[] second = RecordFormat.render(Records.full().ring(9, Records.full().ringFounder()));
+    byte[] second = Records.render(Records.full().ring(9, Records.full().ringFounder()));
     assertThat(second).hasSameSizeAs(first);
     int differs = Arrays.mismatch(first, second);
     for (int at = differs + 1; at < first.length - 4; at++) {
@@ -85,8 +89,17 @@ class RecordFormatTest {
   void theFormatIsAsItWas() throws Exception {
     WitnessRecord record =
         Records.full().recording(Records.clusterState().withMemberList(Records.memberList()));
-    assertThat(RecordFormat.render(record)).isEqualTo(written());
-    assertThat(RecordFormat.parse(written())).isEqualTo(record);
+    assertThat(Records.render(record)).isEqualTo(written());
+    assertThat(parse(written())).isEqualTo(record);
+  }
+
+  @Test
+  void s2AVersionThatKnowsNoBookmarkDoesNotKnowTheFormatEither() throws Exception {
+    RecordFormat.Content content =
+        new RecordFormat.Content(Records.full(), Optional.of(new Bookmark("one", "two", "/three")));
+    byte[] file = RecordFormat.render(content);
+    assertThat(file).asString(StandardCharsets.UTF_8).startsWith("{\n  \"format\" : 8,");
+    assertThat(RecordFormat.parse(file)).isEqualTo(content);
   }
 
   @Test
@@ -95,7 +108,7 @@ class RecordFormatTest {
         new MemberList(
             Records.memberList().members().stream().map(member -> member.in("b")).toList());
     WitnessRecord record = Records.full().recording(Records.clusterState().withMemberList(sites));
-    assertThat(RecordFormat.parse(RecordFormat.render(record))).isEqualTo(record);
+    assertThat(parse(Records.render(record))).isEqualTo(record);
   }
 
   /** Release 01f0ba4e wrote format 5; what it did not record yet is filled in. */
@@ -106,13 +119,13 @@ class RecordFormatTest {
     if (format == 4) {
       state = ClusterStateBuilder.from(state).primaryCopy(Optional.empty()).build();
     }
-    assertThat(RecordFormat.parse(resource("/witness/format-%d.json".formatted(format))))
+    assertThat(parse(resource("/witness/format-%d.json".formatted(format))))
         .isEqualTo(Records.full().recording(state));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "'{\"format\" : 8, \"version\" : \"0.3\", \"new\" : 1}', has format 8, run Regent 0.3 or later here",
+    "'{\"format\" : 9, \"version\" : \"0.3\", \"new\" : 1}', has format 9, run Regent 0.3 or later here",
     "'{\"format\" : 2}', has format 2, run the version of Regent that wrote it here"
   })
   void aFormatThatIsNotKnownIsRefusedWithTheVersionThatReadsIt(
@@ -121,7 +134,7 @@ class RecordFormatTest {
     checksum.update(body.getBytes(StandardCharsets.UTF_8));
     byte[] other =
         "%s\ncrc32c %08x\n".formatted(body, checksum.getValue()).getBytes(StandardCharsets.UTF_8);
-    assertThatThrownBy(() -> RecordFormat.parse(other))
+    assertThatThrownBy(() -> parse(other))
         .isInstanceOf(RecordFormat.UnusableException.class)
         .hasMessageContainingAll(format, remedy);
   }

@@ -1,5 +1,7 @@
 package dev.regent.node.witness;
 
+import dev.regent.node.disk.Disk;
+import dev.regent.node.disk.LocalDisk;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -13,11 +15,14 @@ import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import dev.regent.protocol.values.Voters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /** Witness records of the examples: the arbiter's. */
-final class Records {
+public final class Records {
   static final MemberId MASTER = new MemberId("pg-master");
   static final MemberId SLAVE = new MemberId("pg-slave");
   static final MemberId ARBITER = new MemberId("arbiter");
@@ -27,6 +32,36 @@ final class Records {
   static final Voters EVERYBODY = Voters.of(CONFIGURED);
 
   private Records() {}
+
+  /** As in a file that needs no journal. */
+  static byte[] render(WitnessRecord record) {
+    return RecordFormat.render(new RecordFormat.Content(record, Optional.empty()));
+  }
+
+  /** The file of the full one. */
+  public static byte[] file() {
+    return render(full());
+  }
+
+  /** Leaves the full one in its file. */
+  public static void keep(Path folder) throws IOException {
+    new RecordFile(new LocalDisk(), Files.createDirectories(folder)).write(full());
+  }
+
+  /** Leaves the full one in the journal only, as a crash does. */
+  public static void keepInJournal(Path folder, Path journal) throws IOException {
+    Disk disk = new LocalDisk();
+    Errands atOnce =
+        (delay, task) -> {
+          if (delay.toSeconds() == 0) {
+            task.run();
+          }
+        };
+    KeptRecord record =
+        new KeptRecord(disk, atOnce, folder, Optional.of(Journal.open(disk, atOnce, journal)));
+    record.write(empty()).join();
+    record.write(full()).join();
+  }
 
   static WitnessRecord empty() {
     return WitnessRecord.empty(CLUSTER, ARBITER);

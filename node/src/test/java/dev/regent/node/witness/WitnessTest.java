@@ -21,10 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,16 +46,22 @@ class WitnessTest {
     stage.close();
   }
 
-  private Witness.Identity identity(ClusterHash cluster, MemberId me) {
-    return new Witness.Identity(
-        cluster, me, Records.CONFIGURED, false, Optional.empty(), Duration.ofSeconds(1), folder);
+  private WitnessIdentity identity(ClusterHash cluster, MemberId me) {
+    return new WitnessIdentity(
+        cluster,
+        me,
+        Records.CONFIGURED,
+        false,
+        Optional.empty(),
+        Duration.ofSeconds(1),
+        KeptRecord.in(folder));
   }
 
   private ActorRef<Witness.Command> witness() {
     return witness(identity(Records.CLUSTER, MessagingFixture.MASTER));
   }
 
-  private ActorRef<Witness.Command> witness(Witness.Identity who) {
+  private ActorRef<Witness.Command> witness(WitnessIdentity who) {
     return stage.spawn(
         Witness.create(who, stage.peers(), coordinator.getRef(), troubles.getRef()::tell));
   }
@@ -96,7 +100,7 @@ class WitnessTest {
     ask(witness, HEARTBEAT);
     assertThat(asker.receiveMessage()).isEqualTo(new Answer.HeartbeatAcked(FIRST, 7, 0));
     troubles.expectMessage("");
-    assertThat(file().read().map(WitnessRecord::promise)).contains(FIRST);
+    assertThat(file().read().map(it -> it.record().promise())).contains(FIRST);
   }
 
   /** A witness whose write of the first heartbeat ends only when this future does. */
@@ -110,7 +114,7 @@ class WitnessTest {
             done.join();
           }
         };
-    Witness.Identity me = identity(Records.CLUSTER, MessagingFixture.MASTER);
+    WitnessIdentity me = identity(Records.CLUSTER, MessagingFixture.MASTER);
     ActorRef<Witness.Command> witness =
         stage.spawn(Witness.create(me, stage.peers(), coordinator.getRef(), slow));
     stopTakingRecords();
@@ -137,18 +141,6 @@ class WitnessTest {
   }
 
   @Test
-  void s2AWitnessEndsAfterItsWrite() throws Exception {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    ActorRef<Witness.Command> witness = writingUntil(done);
-    Adapter.toClassic(witness).tell(PoisonPill.getInstance(), null);
-    assertThatThrownBy(() -> asker.expectTerminated(witness, Duration.ofMillis(300)))
-        .isInstanceOf(AssertionError.class);
-
-    done.complete(true);
-    troubles.expectTerminated(witness);
-  }
-
-  @Test
   void s2ASilentWitnessStaysSilentUntilTheDiskTakesWhatItWasTold() throws IOException {
     stopTakingRecords();
     ActorRef<Witness.Command> witness = witness();
@@ -163,7 +155,7 @@ class WitnessTest {
     answer(envelope);
     assertThat(coordinator.expectMessageClass(Event.WitnessReported.class).promise())
         .isEqualTo(new Epoch(3));
-    assertThat(file().read().map(WitnessRecord::promise)).contains(new Epoch(3));
+    assertThat(file().read().map(it -> it.record().promise())).contains(new Epoch(3));
     troubles.expectMessage("");
   }
 
@@ -191,15 +183,15 @@ class WitnessTest {
       file().write(WitnessRecord.empty(Records.CLUSTER, MessagingFixture.MASTER));
     }
     Optional<String> system = Optional.of("7412345678901234567");
-    Witness.Identity me =
-        new Witness.Identity(
+    WitnessIdentity me =
+        new WitnessIdentity(
             Records.CLUSTER,
             MessagingFixture.MASTER,
             Records.CONFIGURED,
             false,
             system,
             Duration.ofSeconds(1),
-            folder);
+            KeptRecord.in(folder));
     ask(witness(me), new Request.Inquire());
     assertThat(asker.receiveMessage())
         .isEqualTo(

@@ -29,7 +29,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
   private static final int LITTLE = 5;
 
   /** So many elections take two cores a second that are half as fast as {@code bench/fleet}'s. */
-  private static final int ELECTIONS_A_SECOND = 500;
+  private static final int ELECTIONS_A_SECOND = 1000;
 
   /** What the death of all primaries at once would cost, if that is a second or more. */
   public Optional<String> slowElections() {

@@ -28,6 +28,6 @@ class FleetTableTest {
   void ofManyClustersItSaysThatTheirElectionsWaitForEachOther() {
     assertThat(table(1000))
         .endsWith(
-            "if all 1000 primaries die at once, takeovers may take 2 s longer than a single one\n");
+            "if all 1000 primaries die at once, takeovers may take 1 s longer than a single one\n");
   }
 }
