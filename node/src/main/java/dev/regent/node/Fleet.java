@@ -29,18 +29,18 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -81,9 +81,6 @@ final class Fleet {
 
   private final ClusterFolder folder;
 
-  @SuppressWarnings("UnusedVariable") // Only the end of the process may free the journal.
-  private final RecordLock lock;
-
   private final Journal journal;
   private final Practice practice = new Practice(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
@@ -97,8 +94,7 @@ final class Fleet {
   private volatile Optional<String> told = Optional.empty();
   private boolean closed;
 
-  private Fleet(ClusterFolder folder, RecordLock lock, Journal journal) {
-    this.lock = lock;
+  private Fleet(ClusterFolder folder, Journal journal) {
     this.journal = journal;
     this.folder = folder;
   }
@@ -117,15 +113,17 @@ final class Fleet {
         folder.path(),
         Regent.version(),
         Runtime.version());
+    // Another one would sweep this one's journal away.
     RecordLock lock =
         RecordLock.take(folder.journal())
             .orElseThrow(
                 () ->
                     new IOException(
                         "another process is the arbiter of the clusters in " + folder.path()));
-    Fleet fleet = new Fleet(folder, lock, Journal.open(folder.journal()));
+    Fleet fleet = new Fleet(folder, Journal.begin(folder.journal()));
     Systemd systemd = Systemd.ofProcess();
-    try (WatchService changes = folder.path().getFileSystem().newWatchService();
+    try (lock;
+        WatchService changes = folder.path().getFileSystem().newWatchService();
         FleetServer server = FleetServer.open(page, fleet::status, fleet.load)) {
       LOG.info("all clusters are shown at http://{}:{}/", page.getHostString(), server.port());
       Durable.write(folder.page(), MemberRow.address(near(page), server.port()));
@@ -148,6 +146,7 @@ final class Fleet {
                   "stop"));
       fleet.look();
       systemd.ready();
+      Thread.ofPlatform().daemon().start(fleet::sweep); // A cluster's disk may hang.
       while (true) {
         WatchKey noticed = changes.poll(LOOK_SECONDS, TimeUnit.SECONDS);
         if (noticed != null) {
@@ -165,6 +164,25 @@ final class Fleet {
   /** Where the page is asked on this very machine. */
   private static String near(InetSocketAddress page) {
     return page.getAddress().isAnyLocalAddress() ? "127.0.0.1" : page.getHostString();
+  }
+
+  /** Deletes the journals of earlier runs, unless a record needs them or may do so. */
+  private void sweep() {
+    try {
+      if (noneIsRefused() && folder.moving().isEmpty()) {
+        Set<Path> witnesses = new HashSet<>(folder.witnesses());
+        all().forEach(seat -> witnesses.add(seat.cluster().settings().witnessDirectory()));
+        journal.sweep(witnesses);
+      }
+    } catch (IOException | IllegalStateException e) {
+      LOG.debug("earlier journals stay until the next start", e);
+    }
+  }
+
+  private boolean noneIsRefused() {
+    synchronized (seats) {
+      return refused.isEmpty();
+    }
   }
 
   /** Has the JVM ready for as many elections as there may be at once. */
@@ -389,9 +407,6 @@ final class Fleet {
       if (!ended.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("{} arbiters did not end in time", ended.getCount());
       }
-      journal.tidy().get(1, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("the journal keeps entries that nobody needs", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

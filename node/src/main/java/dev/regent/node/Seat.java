@@ -34,6 +34,8 @@ final class Seat {
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
+  private static final Duration ENDED = Duration.ofSeconds(15);
+
   private final ClusterFile cluster;
   private final ClusterLog log;
   private final Executor starts;
@@ -121,7 +123,7 @@ final class Seat {
         record.close().join();
       }
     } catch (CompletionException e) {
-      LOG.warn("its record is not whole without the journal: {}", Report.reason(e));
+      LOG.debug("its record is left as it is: {}", Report.reason(e));
     }
     record = null;
     try {
@@ -185,14 +187,18 @@ final class Seat {
     }
   }
 
-  /** Ends the arbiter for good. Blocks for up to some seconds. */
+  /**
+   * Ends the arbiter for good. Blocks for up to some seconds; one whose disk hangs keeps its lock,
+   * and ends later.
+   */
   synchronized void close() throws InterruptedException {
     wanted = false;
     if (node != null) {
       node.stop();
     }
-    while (starting || node != null) {
-      wait();
+    long until = System.nanoTime() + ENDED.toNanos();
+    while ((starting || node != null) && until - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
     }
   }
 }

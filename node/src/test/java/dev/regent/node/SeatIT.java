@@ -66,7 +66,7 @@ class SeatIT {
 
   @BeforeEach
   void begin() throws IOException {
-    journal = Journal.open(new ClusterFolder(path).journal());
+    journal = Journal.begin(new ClusterFolder(path).journal());
   }
 
   @AfterEach

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The folder with a file {@code NAME.conf} for each cluster.
@@ -73,6 +75,13 @@ public record ClusterFolder(Path path) {
   /** The folder in which the process that runs the arbiters has their newest records. */
   public Path journal() {
     return path.resolve(".journal");
+  }
+
+  /** The witnesses' folders that are at their usual place, those of removed clusters too. */
+  public List<Path> witnesses() throws IOException {
+    try (Stream<Path> homes = Files.list(path)) {
+      return homes.map(home -> home.resolve("witness")).filter(Files::isDirectory).toList();
+    }
   }
 
   /** The file of that cluster. */

@@ -1,11 +1,12 @@
 package dev.regent.node.witness;
 
+import java.util.UUID;
+
 /**
- * Says in a record's file that a {@link Journal} may have a newer record. Each version of the file
- * gets a new one, so an entry never applies to a later version.
+ * Says in a record's file that a {@link Journal} may have a newer record.
  *
- * @param journal the journal's identity
- * @param entry the key under which the newer record is there
- * @param folder where the file was written; a copy elsewhere must not use up the entry
+ * @param journal the name of the journal's file
+ * @param entry the key of the newer record there. Each write of the file has a new one, so an entry
+ *     never applies to a later file
  */
-record Bookmark(String journal, String entry, String folder) {}
+record Bookmark(UUID journal, UUID entry) {}

@@ -1,85 +1,107 @@
 package dev.regent.node.witness;
 
-import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
-import dev.regent.node.runtime.DiskThreads;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest records of a process's many witnesses, until each is in its own file. All that come at
- * the same time share one write. Only one process may have it open.
+ * The newest records of this process's many witnesses, until each is in its own file. All that come
+ * at the same time share one write. No other process ever writes to it.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /** Every write repeats all entries, so a large one would slow the other clusters. */
-  static final int LARGEST = 8192;
+  private static final int LARGEST = 8192;
 
   /** Between two writes, so that more records share the second. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  /** Until entries that are not needed any more leave the disk. */
-  private static final Duration UNTIDY = Duration.ofSeconds(1);
+  private record Change(Map<UUID, byte[]> entry, CompletableFuture<Void> written) {}
 
-  private record Change(Map<String, byte[]> entries, CompletableFuture<Void> written) {}
-
-  private final JournalFile file;
+  private final UUID name = UUID.randomUUID();
+  private final JournalFolder folder;
   private final Errands errands;
-  private final String identity;
 
   /** Those that are on disk for certain. */
-  private final Map<String, byte[]> entries;
+  private final Map<UUID, byte[]> entries = new ConcurrentHashMap<>();
 
   private final List<Change> waiting = new ArrayList<>();
   private boolean writing;
-  private boolean untidy;
   private boolean failing;
 
-  private Journal(JournalFile file, Errands errands, JournalFile.Content content) {
-    this.file = file;
+  private Journal(JournalFolder folder, Errands errands) {
+    this.folder = folder;
     this.errands = errands;
-    this.identity = content.identity();
-    this.entries = new ConcurrentHashMap<>(content.entries());
   }
 
-  /** Reads the journal in this folder, or begins one. Blocks. Throws if it is damaged. */
-  public static Journal open(Path folder) throws IOException {
-    return open(new LocalDisk(), DiskThreads::after, folder);
+  /** Begins a journal in this folder, beside those of earlier runs. Blocks. */
+  public static Journal begin(Path folder) throws IOException {
+    // All clusters wait for this thread, so it does nothing else and is there before it is needed.
+    var thread =
+        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("journal").factory());
+    thread.prestartCoreThread();
+    Errands errands =
+        (delay, task) -> {
+          var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        };
+    return begin(new JournalFolder(new LocalDisk(), folder), errands);
   }
 
-  static Journal open(Disk disk, Errands errands, Path folder) throws IOException {
-    Durable.createFolder(disk, folder);
-    JournalFile file = new JournalFile(disk, folder);
-    Optional<JournalFile.Content> found = file.read();
-    JournalFile.Content content =
-        found.orElseGet(() -> new JournalFile.Content(UUID.randomUUID().toString(), Map.of()));
-    if (found.isEmpty()) {
-      file.write(content);
+  static Journal begin(JournalFolder folder, Errands errands) throws IOException {
+    Journal journal = new Journal(folder, errands);
+    Durable.createFolder(folder.disk(), folder.path());
+    folder.write(journal.name, Map.of());
+    return journal;
+  }
+
+  /**
+   * Deletes the journals of earlier runs that none of these witnesses' folders needs. Blocks.
+   *
+   * @throws IllegalStateException if a record cannot be read; nothing is deleted then
+   */
+  public void sweep(Collection<Path> witnesses) throws IOException {
+    Set<UUID> needed = new HashSet<>(Set.of(name));
+    for (Path each : witnesses) {
+      new RecordFile(folder.disk(), each)
+          .read()
+          .flatMap(RecordFormat.Content::bookmark)
+          .ifPresent(bookmark -> needed.add(bookmark.journal()));
     }
-    return new Journal(file, errands, content);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.path(), "*-*-*-*-*")) {
+      for (Path file : files) {
+        if (needed.stream().noneMatch(it -> file.toString().contains(it.toString()))) {
+          folder.disk().delete(file);
+        }
+      }
+    }
   }
 
-  /** What is on disk for certain; later changes show in it. */
-  JournalFile.Content content() {
-    return new JournalFile.Content(identity, entries);
+  JournalFolder folder() {
+    return folder;
   }
 
   /** One that no file has had. */
-  Bookmark bookmark(Path folder) {
-    return new Bookmark(identity, UUID.randomUUID().toString(), folder.toString());
+  Bookmark bookmark() {
+    return new Bookmark(name, UUID.randomUUID());
   }
 
   /**
@@ -87,38 +109,22 @@ public final class Journal {
    *
    * @param record JSON in one line
    */
-  CompletableFuture<Void> put(Bookmark bookmark, byte[] record) {
-    return record.length > LARGEST
-        ? CompletableFuture.failedFuture(new IOException("the record is too large"))
-        : change(Map.of(bookmark.entry(), record));
-  }
-
-  /** Drops the entry of a bookmark that no file has any more. */
-  synchronized void forget(Bookmark bookmark) {
-    if (entries.remove(bookmark.entry()) != null && !untidy) {
-      untidy = true;
-      errands.after(
-          UNTIDY,
-          () -> {
-            var unused = tidy();
-          });
+  synchronized CompletableFuture<Void> put(Bookmark bookmark, byte[] record) {
+    if (record.length > LARGEST) {
+      return CompletableFuture.failedFuture(new IOException("the record is too large"));
     }
-  }
-
-  /** Removes from the disk what was forgotten. */
-  public synchronized CompletableFuture<Void> tidy() {
-    untidy = false;
-    return change(Map.of());
-  }
-
-  private synchronized CompletableFuture<Void> change(Map<String, byte[]> changed) {
-    Change change = new Change(changed, new CompletableFuture<>());
+    Change change = new Change(Map.of(bookmark.entry(), record), new CompletableFuture<>());
     waiting.add(change);
     if (!writing) {
       writing = true;
       errands.after(Duration.ZERO, this::work);
     }
     return change.written();
+  }
+
+  /** Leaves out of further writes the entry of a bookmark that no file has any more. */
+  void forget(Bookmark bookmark) {
+    entries.remove(bookmark.entry());
   }
 
   private synchronized List<Change> next() {
@@ -137,7 +143,7 @@ public final class Journal {
       write(changes);
       failing = false;
       changes.forEach(change -> change.written().complete(null));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) { // Each record then goes to its own file.
       if (!failing) {
         LOG.warn(
             "cannot write the journal, so many elections at once take longer: {}", e.toString());
@@ -149,9 +155,9 @@ public final class Journal {
   }
 
   private void write(List<Change> changes) throws IOException {
-    Map<String, byte[]> all = new HashMap<>(entries);
-    changes.forEach(change -> all.putAll(change.entries()));
-    file.write(new JournalFile.Content(identity, all));
-    changes.forEach(change -> entries.putAll(change.entries()));
+    Map<UUID, byte[]> all = new HashMap<>(entries);
+    changes.forEach(change -> all.putAll(change.entry()));
+    folder.write(name, all);
+    changes.forEach(change -> entries.putAll(change.entry()));
   }
 }

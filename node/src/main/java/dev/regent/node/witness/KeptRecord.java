@@ -29,13 +29,13 @@ public final class KeptRecord {
   private final Optional<Journal> journal;
   private CompletableFuture<Void> last = DONE;
 
-  /** The newest record that is on disk for certain. */
-  private Optional<WitnessRecord> kept = Optional.empty();
+  /** The newest record that the journal took, while the file may not have it. */
+  private Optional<WitnessRecord> unsettled = Optional.empty();
 
-  /** That of the last file that was on disk for certain. */
+  /** That of the last file that this has written, and that was on disk for certain. */
   private Optional<Bookmark> bookmark = Optional.empty();
 
-  /** Whether that bookmark was made here, and no other file can have taken its place. */
+  /** Whether no other file can have taken that one's place. */
   private boolean usable;
 
   private boolean settling;
@@ -64,13 +64,10 @@ public final class KeptRecord {
    *
    * @throws IOException if record or journal cannot be used
    */
-  public static void complete(Path folder, Path journal) throws IOException {
-    RecordFile file = new RecordFile(new LocalDisk(), folder);
+  public static void complete(Path folder, Path journals) throws IOException {
     try {
-      Optional<RecordFormat.Content> found = file.read().filter(it -> it.bookmark().isPresent());
-      if (found.isPresent()) {
-        file.write(file.newest(found.get(), new JournalFile(new LocalDisk(), journal).read()));
-      }
+      new RecordFile(new LocalDisk(), folder)
+          .complete(new JournalFolder(new LocalDisk(), journals));
     } catch (IllegalStateException | UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -87,23 +84,13 @@ public final class KeptRecord {
    */
   synchronized Optional<WitnessRecord> read() {
     last.join();
-    Optional<RecordFormat.Content> found = file.read();
-    Optional<WitnessRecord> record =
-        found.map(it -> file.newest(it, journal.map(Journal::content)));
-    bookmark = found.flatMap(RecordFormat.Content::bookmark);
-    usable = false;
-    return record;
+    return file.read().map(found -> file.newest(found, journal.map(Journal::folder)));
   }
 
   /** Prepares for changes of the record that was read. */
   void resume(WitnessRecord found) {
     if (journal.isPresent()) {
-      var unused =
-          next(
-              () -> {
-                kept = Optional.of(found);
-                return toFile(found, journal);
-              });
+      var unused = next(() -> toFile(found));
     }
   }
 
@@ -115,8 +102,8 @@ public final class KeptRecord {
     return next(
         () ->
             usable
-                ? toJournal(record).exceptionallyCompose(failure -> toFile(record, journal))
-                : toFile(record, journal));
+                ? toJournal(record).exceptionallyCompose(failure -> toFile(record))
+                : toFile(record));
   }
 
   /** Leaves the file whole, and writes no more. If that fails, file and journal still have all. */
@@ -124,8 +111,13 @@ public final class KeptRecord {
     return next(
         () -> {
           closed = true;
-          return journal.flatMap(it -> kept).map(it -> toFile(it, Optional.empty())).orElse(DONE);
+          return journal.map(it -> errand(() -> complete(it))).orElse(DONE);
         });
+  }
+
+  private void complete(Journal journal) {
+    file.complete(journal.folder());
+    bookmark.ifPresent(journal::forget);
   }
 
   private CompletableFuture<Void> next(Supplier<CompletableFuture<Void>> step) {
@@ -151,7 +143,7 @@ public final class KeptRecord {
         .put(bookmark.orElseThrow(), RecordFormat.line(record))
         .thenRun(
             () -> {
-              kept = Optional.of(record);
+              unsettled = Optional.of(record);
               if (!settling) {
                 settling = true;
                 long more = ThreadLocalRandom.current().nextLong(SETTLED.toNanos());
@@ -165,23 +157,24 @@ public final class KeptRecord {
         next(
             () -> {
               settling = false;
-              return toFile(kept.orElseThrow(), journal);
+              return unsettled.map(this::toFile).orElse(DONE);
             });
   }
 
-  private CompletableFuture<Void> toFile(WitnessRecord record, Optional<Journal> continued) {
-    return CompletableFuture.runAsync(
+  private CompletableFuture<Void> toFile(WitnessRecord record) {
+    return errand(
         () -> {
-          Optional<Bookmark> fresh = continued.map(it -> it.bookmark(folder));
+          Optional<Bookmark> fresh = journal.map(Journal::bookmark);
           usable = false; // A write that fails may have replaced the file all the same.
           file.write(new RecordFormat.Content(record, fresh));
-          bookmark
-              .filter(old -> old.folder().equals(folder.toString()))
-              .ifPresent(old -> journal.orElseThrow().forget(old));
-          kept = Optional.of(record);
+          bookmark.ifPresent(old -> journal.orElseThrow().forget(old));
+          unsettled = Optional.empty();
           bookmark = fresh;
           usable = fresh.isPresent();
-        },
-        task -> errands.after(Duration.ZERO, task));
+        });
+  }
+
+  private CompletableFuture<Void> errand(Runnable task) {
+    return CompletableFuture.runAsync(task, it -> errands.after(Duration.ZERO, it));
   }
 }

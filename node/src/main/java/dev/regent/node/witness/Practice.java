@@ -76,13 +76,15 @@ public final class Practice {
     Path folder = Files.createTempDirectory(scratch, "regent-practice");
     try {
       Disk disk = new LocalDisk();
-      Errands errands = (delay, task) -> (delay.toSeconds() == 0 ? soon : later).add(task);
-      Journal journal = Journal.open(disk, errands, folder);
+      Journal journal =
+          Journal.begin(new JournalFolder(disk, folder), (delay, task) -> soon.add(task));
+      Errands errands = (delay, task) -> (delay.isZero() ? soon : later).add(task);
       KeptRecord kept = new KeptRecord(disk, errands, folder, Optional.of(journal));
       for (int left = elections - won; left > 0; left--) {
         elect(kept, system);
         if (won % LIFE == 0) {
           run(later);
+          run(soon);
         }
       }
     } finally {

@@ -50,40 +50,55 @@ final class RecordFile {
   }
 
   /**
-   * The record that was found here, or the newer one that the journal has for it.
+   * The record that was found here, or the newer one that its journal has.
    *
-   * @throws IllegalStateException if it needs another journal
+   * @throws IllegalStateException if it needs a journal that is not among these, or damaged
    */
-  WitnessRecord newest(RecordFormat.Content found, Optional<JournalFile.Content> journal) {
+  WitnessRecord newest(RecordFormat.Content found, Optional<JournalFolder> journals) {
     if (found.bookmark().isEmpty()) {
       return found.record();
     }
     Bookmark bookmark = found.bookmark().get();
-    byte[] newer =
-        journal
-            .filter(it -> it.identity().equals(bookmark.journal()))
-            .orElseThrow(() -> withoutJournal(bookmark))
-            .entries()
-            .get(bookmark.entry());
     try {
-      return newer == null ? found.record() : RecordFormat.parseJson(newer).record();
+      Optional<byte[]> newer =
+          journals
+              .orElseThrow(() -> new NoSuchFileException(bookmark.journal().toString()))
+              .find(bookmark);
+      return newer.isEmpty() ? found.record() : RecordFormat.parseJson(newer.get()).record();
+    } catch (NoSuchFileException e) {
+      throw withoutJournal(bookmark, "which is not here", e);
+    } catch (IOException e) {
+      throw withoutJournal(bookmark, "which cannot be read (%s)".formatted(reason(e)), e);
     } catch (RecordFormat.UnusableException e) {
       throw unusable(e);
     }
+  }
+
+  /**
+   * Writes into the file what its journal has, so that it needs none.
+   *
+   * @throws IllegalStateException as {@link #read} and {@link #newest} do
+   * @throws UncheckedIOException as {@link #write} does
+   */
+  void complete(JournalFolder journals) {
+    read()
+        .filter(found -> found.bookmark().isPresent())
+        .ifPresent(found -> write(newest(found, Optional.of(journals))));
   }
 
   private IllegalStateException unusable(RecordFormat.UnusableException e) {
     return new IllegalStateException("the witness's record " + file + " " + e.getMessage(), e);
   }
 
-  private IllegalStateException withoutJournal(Bookmark bookmark) {
+  private IllegalStateException withoutJournal(Bookmark bookmark, String how, IOException e) {
     return new IllegalStateException(
-        ("the witness's record %s is not whole: an arbiter of many clusters, which wrote it in %s,"
-                + " runs or did not end in order, and may have its last promise in .journal in its"
-                + " folder. Bring it here by regent arbiter move, or start and stop that arbiter and"
-                + " copy it again. If that journal is lost, move the record away: this member votes"
-                + " again once every other member has sent what its own record contains")
-            .formatted(file, bookmark.folder()));
+        ("the witness's record %s is not whole: an arbiter of many clusters may have its last"
+                + " promise in .journal/%s, %s. Use it in that arbiter's folder; regent arbiter move"
+                + " takes it from there. If the journal is lost, never put a backup in its place, but"
+                + " move the record away: this member votes again once every other member has sent"
+                + " what its own record contains")
+            .formatted(file, bookmark.journal(), how),
+        e);
   }
 
   /** Writes a record that needs no journal. */

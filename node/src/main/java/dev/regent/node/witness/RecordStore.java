@@ -3,9 +3,10 @@ package dev.regent.node.witness;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.MemberId;
-import java.util.Objects;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,8 +68,12 @@ final class RecordStore {
             });
   }
 
+  /** Anything but a disk's refusal is a fault of the program, and is thrown on. */
   private static String reason(Throwable failure) {
-    return String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+    if (failure.getCause() instanceof UncheckedIOException refusal) {
+      return String.valueOf(refusal.getMessage());
+    }
+    throw new CompletionException(failure);
   }
 
   private void reportTrouble(String reason) {

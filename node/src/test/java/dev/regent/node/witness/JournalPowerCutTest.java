@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class JournalPowerCutTest {
   private static final Path JOURNAL = Path.of("/clusters/.journal");
-  private static final Path RECORDS = JOURNAL.resolve("records");
   private static final int SEEDS = 1000;
   private static final int ACTS = 100;
 
@@ -76,7 +75,7 @@ class JournalPowerCutTest {
     private final List<Seat> seats = List.of(new Seat("one"), new Seat("two"));
     private final List<Runnable> tasks = new ArrayList<>();
     private final Errands errands = (delay, task) -> tasks.add(task);
-    private final Map<Map<Path, String>, Long> read = new HashMap<>();
+    private final Map<String, RecordFormat.Content> read = new HashMap<>();
     private final List<String> wrong = new ArrayList<>();
     private Optional<Journal> journal = Optional.empty();
     private boolean killed;
@@ -109,7 +108,7 @@ class JournalPowerCutTest {
     private void act(Seat seat) throws IOException {
       int die = random.nextInt(20);
       if (journal.isEmpty()) {
-        journal = Optional.of(Journal.open(disk, errands, JOURNAL));
+        journal = Optional.of(Journal.begin(new JournalFolder(disk, JOURNAL), errands));
       } else if (die < 13 && !tasks.isEmpty()) {
         tasks.remove(random.nextInt(tasks.size())).run();
       } else if (seat.record.isEmpty()) {
@@ -177,27 +176,31 @@ class JournalPowerCutTest {
     private void cutPower() {
       for (Seat seat : seats) {
         Path own = seat.folder.resolve("record.json");
-        for (Optional<String> shared : disk.afterPowerCut(RECORDS)) {
-          for (Optional<String> file : disk.afterPowerCut(own)) {
-            Map<Path, String> left = new HashMap<>();
-            shared.ifPresent(it -> left.put(RECORDS, it));
-            file.ifPresent(it -> left.put(own, it));
-            check(seat, read.computeIfAbsent(left, it -> find(seat, ForgetfulDisk.holding(it))));
-          }
+        for (Optional<String> file : disk.afterPowerCut(own)) {
+          file.ifPresentOrElse(it -> cutPower(seat, own, it), () -> check(seat, 0));
         }
       }
     }
 
-    /** The number of the record that the next process finds; -1 if it does not start. */
-    private long find(Seat seat, Disk left) {
-      try {
-        Optional<Journal> found = Optional.of(Journal.open(left, errands, JOURNAL));
-        long number = number(new KeptRecord(left, errands, seat.folder, found).read());
-        long own = number(new RecordFile(left, seat.folder).read().map(it -> it.record()));
-        fromJournal += number > own ? 1 : 0;
-        return number;
-      } catch (IOException | IllegalStateException e) {
-        return -1;
+    private void cutPower(Seat seat, Path own, String text) {
+      RecordFile file = new RecordFile(ForgetfulDisk.holding(Map.of(own, text)), seat.folder);
+      RecordFormat.Content found = read.computeIfAbsent(text, it -> file.read().orElseThrow());
+      long inFile = found.record().promise().number();
+      if (found.bookmark().isEmpty()) {
+        check(seat, inFile);
+        return;
+      }
+      Path shared = JOURNAL.resolve(found.bookmark().get().journal().toString());
+      for (Optional<String> left : disk.afterPowerCut(shared)) {
+        Disk after = ForgetfulDisk.holding(left.map(it -> Map.of(shared, it)).orElse(Map.of()));
+        try {
+          long number =
+              file.newest(found, Optional.of(new JournalFolder(after, JOURNAL))).promise().number();
+          check(seat, number);
+          fromJournal += number > inFile ? 1 : 0;
+        } catch (IllegalStateException e) {
+          wrong.add(String.valueOf(e.getMessage()));
+        }
       }
     }
   }

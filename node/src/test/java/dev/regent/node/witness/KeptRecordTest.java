@@ -9,7 +9,6 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -40,11 +39,11 @@ class KeptRecordTest {
   void startProcess() throws IOException {
     soon.clear();
     later.clear();
-    journal = Journal.open(new LocalDisk(), errands, path.resolve(".journal"));
+    journal = Journal.begin(new JournalFolder(new LocalDisk(), path.resolve(".journal")), errands);
   }
 
   private Path journalFile() {
-    return path.resolve(".journal/records");
+    return journal.folder().file(journal.bookmark().journal());
   }
 
   private void work() {
@@ -101,7 +100,8 @@ class KeptRecordTest {
 
     secondsPass();
     IntStream.range(0, 50).forEach(i -> assertThat(inFile("c" + i)).isEqualTo(promise(i)));
-    assertThat(Files.readAllLines(journalFile())).as("its first and its last").hasSize(2);
+    done(all.getFirst().write(NEW));
+    assertThat(Files.readAllLines(journalFile())).as("format, entry and checksum").hasSize(3);
   }
 
   @Test
@@ -130,11 +130,10 @@ class KeptRecordTest {
   @Test
   void s2ACopyOfAClustersFolderTakesNothingFromIt() throws IOException {
     done(running("acme").write(NEW));
-    startProcess();
+    later.clear();
     Files.createDirectory(path.resolve("copy"));
     Files.copy(path.resolve("acme/record.json"), path.resolve("copy/record.json"));
     done(running("copy").write(promise(9)));
-    secondsPass();
 
     assertThat(record("acme").read()).contains(NEW);
   }
@@ -177,24 +176,48 @@ class KeptRecordTest {
   }
 
   @Test
-  void s2ADamagedJournalIsRefused() throws IOException {
+  void s2ADamagedJournalKeepsOutThoseThatNeedIt() throws IOException {
+    done(running("ended").close());
     done(running("acme").write(NEW));
     Files.writeString(journalFile(), Files.readString(journalFile()).replace(":3}", ":2}"));
+    startProcess();
 
-    assertThatThrownBy(this::startProcess).hasMessageContainingAll("is damaged", "move that file");
+    assertThatThrownBy(() -> running("acme"))
+        .hasMessageContainingAll("is damaged", "never put a backup");
+    assertThat(record("ended").read()).contains(OLD);
   }
 
   @Test
-  void aJournalOfALaterFormatIsRefused() throws IOException {
-    Files.write(journalFile(), Checksum.add("regent-journal 2 x".getBytes(StandardCharsets.UTF_8)));
+  void anArbiterThatEndsBeforeItsWitnessHasBegunLeavesTheFileWhole() throws IOException {
+    done(running("acme").write(NEW));
+    startProcess();
+    done(record("acme").close());
 
-    assertThatThrownBy(this::startProcess).hasMessageContaining("does not read");
+    assertThat(alone("acme")).contains(NEW);
+  }
+
+  @Test
+  void anEarlierJournalStaysWhileARecordNeedsIt() throws IOException {
+    List<Path> witnesses = List.of(path.resolve("acme"));
+    done(running("acme").write(NEW));
+    Path first = journalFile();
+    startProcess();
+    Path second = journalFile();
+    startProcess();
+    journal.sweep(witnesses);
+    assertThat(first).exists();
+    assertThat(second).doesNotExist();
+
+    running("acme");
+    journal.sweep(witnesses);
+    assertThat(first).doesNotExist();
+    assertThat(record("acme").read()).contains(NEW);
   }
 
   @Test
   void aJournalThatCannotBeWrittenStopsNobody() throws IOException {
     KeptRecord record = running("acme");
-    Files.createDirectories(path.resolve(".journal/records.tmp/x"));
+    Files.createDirectories(Path.of(journalFile() + ".tmp/x"));
     done(record.write(NEW));
 
     assertThat(inFile("acme")).isEqualTo(NEW);

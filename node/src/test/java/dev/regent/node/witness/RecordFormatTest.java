@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,7 +97,8 @@ class RecordFormatTest {
   @Test
   void s2AVersionThatKnowsNoBookmarkDoesNotKnowTheFormatEither() throws Exception {
     RecordFormat.Content content =
-        new RecordFormat.Content(Records.full(), Optional.of(new Bookmark("one", "two", "/three")));
+        new RecordFormat.Content(
+            Records.full(), Optional.of(new Bookmark(new UUID(0, 1), new UUID(0, 2))));
     byte[] file = RecordFormat.render(content);
     assertThat(file).asString(StandardCharsets.UTF_8).startsWith("{\n  \"format\" : 8,");
     assertThat(RecordFormat.parse(file)).isEqualTo(content);

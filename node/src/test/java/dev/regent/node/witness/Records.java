@@ -58,7 +58,11 @@ public final class Records {
           }
         };
     KeptRecord record =
-        new KeptRecord(disk, atOnce, folder, Optional.of(Journal.open(disk, atOnce, journal)));
+        new KeptRecord(
+            disk,
+            atOnce,
+            folder,
+            Optional.of(Journal.begin(new JournalFolder(disk, journal), atOnce)));
     record.write(empty()).join();
     record.write(full()).join();
   }
