@@ -94,9 +94,9 @@ final class Fleet {
   private volatile Optional<String> told = Optional.empty();
   private boolean closed;
 
-  private Fleet(ClusterFolder folder, Journal journal) {
-    this.journal = journal;
+  private Fleet(ClusterFolder folder) {
     this.folder = folder;
+    this.journal = Journal.in(folder.journal());
   }
 
   /**
@@ -113,19 +113,19 @@ final class Fleet {
         folder.path(),
         Regent.version(),
         Runtime.version());
-    // Another one would sweep this one's journal away.
     RecordLock lock =
         RecordLock.take(folder.journal())
             .orElseThrow(
                 () ->
                     new IOException(
                         "another process is the arbiter of the clusters in " + folder.path()));
-    Fleet fleet = new Fleet(folder, Journal.begin(folder.journal()));
+    Fleet fleet = new Fleet(folder);
     Systemd systemd = Systemd.ofProcess();
     try (lock;
         WatchService changes = folder.path().getFileSystem().newWatchService();
         FleetServer server = FleetServer.open(page, fleet::status, fleet.load)) {
       LOG.info("all clusters are shown at http://{}:{}/", page.getHostString(), server.port());
+      fleet.journal.begin(); // Not before: an attempt that finds the port taken leaves no file.
       Durable.write(folder.page(), MemberRow.address(near(page), server.port()));
       folder
           .path()
@@ -166,22 +166,13 @@ final class Fleet {
     return page.getAddress().isAnyLocalAddress() ? "127.0.0.1" : page.getHostString();
   }
 
-  /** Deletes the journals of earlier runs, unless a record needs them or may do so. */
   private void sweep() {
     try {
-      if (noneIsRefused() && folder.moving().isEmpty()) {
-        Set<Path> witnesses = new HashSet<>(folder.witnesses());
-        all().forEach(seat -> witnesses.add(seat.cluster().settings().witnessDirectory()));
-        journal.sweep(witnesses);
-      }
+      Set<Path> witnesses = new HashSet<>(folder.witnesses());
+      all().forEach(seat -> witnesses.add(seat.cluster().settings().witnessDirectory()));
+      journal.sweep(witnesses);
     } catch (IOException | IllegalStateException e) {
-      LOG.debug("earlier journals stay until the next start", e);
-    }
-  }
-
-  private boolean noneIsRefused() {
-    synchronized (seats) {
-      return refused.isEmpty();
+      LOG.warn("old files in {} are not deleted: {}", folder.journal(), e.getMessage());
     }
   }
 

@@ -10,6 +10,7 @@ import dev.regent.node.witness.Journal;
 import dev.regent.node.witness.KeptRecord;
 import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +114,7 @@ final class Seat {
 
   private RecordLock lock() throws IOException {
     return RecordLock.take(cluster.settings().witnessDirectory())
-        .orElseThrow(() -> new IOException("another process has it"));
+        .orElseThrow(() -> new IOException("another arbiter has it, or has not ended yet"));
   }
 
   /** Leaves the record's file whole, for whoever takes the lock next. Blocks. */
@@ -123,7 +124,9 @@ final class Seat {
         record.close().join();
       }
     } catch (CompletionException e) {
-      LOG.debug("its record is left as it is: {}", Report.reason(e));
+      if (e.getCause() instanceof UncheckedIOException) { // Else its start has said why.
+        LOG.warn("its record still needs the journal: {}", Report.reason(e));
+      }
     }
     record = null;
     try {

@@ -9,6 +9,7 @@ import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.messaging.Peers;
 import dev.regent.node.runtime.ActorSystems;
 import dev.regent.node.witness.Journal;
+import dev.regent.node.witness.Records;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;
@@ -66,7 +67,7 @@ class SeatIT {
 
   @BeforeEach
   void begin() throws IOException {
-    journal = Journal.begin(new ClusterFolder(path).journal());
+    journal = Journal.in(new ClusterFolder(path).journal()).begin();
   }
 
   @AfterEach
@@ -221,6 +222,18 @@ class SeatIT {
 
     seats.put("going", Seat.open(going, starts, journal));
     await(() -> status(going).contains("\"going\""));
+  }
+
+  @Test
+  void s2ItLeavesItsRecordWholeBeforeItFreesIt() throws Exception {
+    Path witness = path.resolve("regent/witness");
+    Records.keepInJournal(witness, new ClusterFolder(path).journal());
+    open("regent", false);
+    await(() -> trouble("regent").isEmpty());
+    assertThat(witness.resolve("record.json")).content().contains("\"bookmark\"");
+
+    Objects.requireNonNull(seats.get("regent")).close();
+    assertThat(witness.resolve("record.json")).hasBinaryContent(Records.file());
   }
 
   /** The answer of the cluster's arbiter, or why there is none. */

@@ -3,8 +3,10 @@ package dev.regent.node.cli;
 import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.OwnerOnly;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -34,11 +36,13 @@ import picocli.CommandLine.Spec;
       "",
       "Certificates and record of a cluster are in FOLDER/NAME/tls and FOLDER/NAME/witness, unless "
           + "its file names other folders. Each cluster needs ports of its own for its arbiter.",
-      "Exit status: 0 stopped, 1 the folder cannot be read."
+      "Exit status: 0 stopped, 1 the folder cannot be used, or another process has it."
     })
 final class ArbiterCommand implements Callable<Integer> {
   /** Where clusters are, unless something else is said. */
   static final String FOLDER = "/var/lib/regent/clusters";
+
+  private static final int ROOT = 0;
 
   private final NodeEntry node;
 
@@ -78,10 +82,23 @@ final class ArbiterCommand implements Callable<Integer> {
     if (!Files.isDirectory(folder)) {
       return ExitStatus.notDone(spec, folder + " is no folder");
     }
+    if (owner(Path.of("/proc/self")) == ROOT && owner(folder) != ROOT) {
+      return ExitStatus.notDone(
+          spec,
+          "%s belongs to %s, who could not read what root writes there: run this as that user"
+              .formatted(folder, Files.getOwner(folder).getName()));
+    }
     try {
       return node.runArbiter(folder.toAbsolutePath(), address);
     } catch (BindException e) {
       return ExitStatus.notDone(spec, "--page %s: %s".formatted(page, e.getMessage()));
+    } catch (IOException e) {
+      return ExitStatus.notDone(
+          spec, e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()));
     }
+  }
+
+  private static int owner(Path file) throws IOException {
+    return (int) Files.getAttribute(file, "unix:uid");
   }
 }

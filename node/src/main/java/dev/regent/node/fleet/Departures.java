@@ -92,10 +92,14 @@ public final class Departures {
     ClusterFile file =
         ClusterFile.read(
             cluster, stays ? folder.file(cluster) : folder.departed(cluster), folder.home(cluster));
+    Path witness = file.settings().witnessDirectory();
     Move move = new Move(departure.id(), cluster, configuration(file));
     if (!destination.prepare(move)) {
       if (stays) {
-        Optional<String> objection = consent.ask(file, host.orElse(file.settings().me().host()));
+        Optional<String> objection = KeptRecord.obstacle(witness, folder.journal());
+        if (objection.isEmpty()) {
+          objection = consent.ask(file, host.orElse(file.settings().me().host()));
+        }
         if (objection.isPresent()) {
           throw new SettingsException(objection.get());
         }
@@ -104,7 +108,7 @@ public final class Departures {
       }
       RecordLock ended = awaitEnd(file);
       try {
-        KeptRecord.complete(file.settings().witnessDirectory(), folder.journal());
+        KeptRecord.complete(witness, folder.journal());
         destination.receive(move, files(file));
       } finally {
         ended.close();

@@ -3,13 +3,10 @@ package dev.regent.node.witness;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,26 +32,27 @@ public final class Journal {
   /** Between two writes, so that more records share the second. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  private record Change(Map<UUID, byte[]> entry, CompletableFuture<Void> written) {}
+  /** Of earlier runs. A record that needs one may be where nobody looks for it. */
+  static final int SPARED = 100;
 
   private final UUID name = UUID.randomUUID();
   private final JournalFolder folder;
   private final Errands errands;
 
-  /** Those that are on disk for certain. */
+  /** A write that fails may have reached the disk, so no later one goes back behind it. */
   private final Map<UUID, byte[]> entries = new ConcurrentHashMap<>();
 
-  private final List<Change> waiting = new ArrayList<>();
+  private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
   private boolean writing;
   private boolean failing;
 
-  private Journal(JournalFolder folder, Errands errands) {
+  Journal(JournalFolder folder, Errands errands) {
     this.folder = folder;
     this.errands = errands;
   }
 
-  /** Begins a journal in this folder, beside those of earlier runs. Blocks. */
-  public static Journal begin(Path folder) throws IOException {
+  /** A journal in this folder, beside those of earlier runs. Use it after {@link #begin}. */
+  public static Journal in(Path folder) {
     // All clusters wait for this thread, so it does nothing else and is there before it is needed.
     var thread =
         new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("journal").factory());
@@ -63,35 +61,32 @@ public final class Journal {
         (delay, task) -> {
           var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         };
-    return begin(new JournalFolder(new LocalDisk(), folder), errands);
+    return new Journal(new JournalFolder(new LocalDisk(), folder), errands);
   }
 
-  static Journal begin(JournalFolder folder, Errands errands) throws IOException {
-    Journal journal = new Journal(folder, errands);
+  /** Creates its file. Blocks. */
+  public Journal begin() throws IOException {
     Durable.createFolder(folder.disk(), folder.path());
-    folder.write(journal.name, Map.of());
-    return journal;
+    folder.write(name, Map.of());
+    return this;
   }
 
   /**
-   * Deletes the journals of earlier runs that none of these witnesses' folders needs. Blocks.
+   * Deletes the journals of long ago, but for those that these witnesses' folders need. Blocks.
    *
    * @throws IllegalStateException if a record cannot be read; nothing is deleted then
    */
   public void sweep(Collection<Path> witnesses) throws IOException {
-    Set<UUID> needed = new HashSet<>(Set.of(name));
-    for (Path each : witnesses) {
+    Set<Path> old = new HashSet<>(folder.allButNewest(SPARED));
+    old.remove(folder.file(name));
+    for (Path each : old.isEmpty() ? List.<Path>of() : witnesses) {
       new RecordFile(folder.disk(), each)
           .read()
           .flatMap(RecordFormat.Content::bookmark)
-          .ifPresent(bookmark -> needed.add(bookmark.journal()));
+          .ifPresent(bookmark -> old.remove(folder.file(bookmark.journal())));
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.path(), "*-*-*-*-*")) {
-      for (Path file : files) {
-        if (needed.stream().noneMatch(it -> file.toString().contains(it.toString()))) {
-          folder.disk().delete(file);
-        }
-      }
+    for (Path file : old) {
+      folder.disk().delete(file);
     }
   }
 
@@ -105,7 +100,8 @@ public final class Journal {
   }
 
   /**
-   * Completes when the record is on disk. After a failure the disk has it, or the one before.
+   * Completes when the record is on disk. After a failure the disk has it or the one before, and
+   * nothing more may be put under this bookmark.
    *
    * @param record JSON in one line
    */
@@ -113,13 +109,14 @@ public final class Journal {
     if (record.length > LARGEST) {
       return CompletableFuture.failedFuture(new IOException("the record is too large"));
     }
-    Change change = new Change(Map.of(bookmark.entry(), record), new CompletableFuture<>());
-    waiting.add(change);
+    entries.put(bookmark.entry(), record);
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    waiting.add(written);
     if (!writing) {
       writing = true;
       errands.after(Duration.ZERO, this::work);
     }
-    return change.written();
+    return written;
   }
 
   /** Leaves out of further writes the entry of a bookmark that no file has any more. */
@@ -127,37 +124,30 @@ public final class Journal {
     entries.remove(bookmark.entry());
   }
 
-  private synchronized List<Change> next() {
-    List<Change> all = List.copyOf(waiting);
+  private synchronized List<CompletableFuture<Void>> next() {
+    List<CompletableFuture<Void>> all = List.copyOf(waiting);
     waiting.clear();
     writing = !all.isEmpty();
     return all;
   }
 
   private void work() {
-    List<Change> changes = next();
+    List<CompletableFuture<Void>> changes = next();
     if (changes.isEmpty()) {
       return;
     }
     try {
-      write(changes);
+      folder.write(name, entries);
       failing = false;
-      changes.forEach(change -> change.written().complete(null));
+      changes.forEach(change -> change.complete(null));
     } catch (IOException | RuntimeException | Error e) { // Each record then goes to its own file.
       if (!failing) {
         LOG.warn(
             "cannot write the journal, so many elections at once take longer: {}", e.toString());
       }
       failing = true;
-      changes.forEach(change -> change.written().completeExceptionally(e));
+      changes.forEach(change -> change.completeExceptionally(e));
     }
     errands.after(PAUSE, this::work);
-  }
-
-  private void write(List<Change> changes) throws IOException {
-    Map<UUID, byte[]> all = new HashMap<>(entries);
-    changes.forEach(change -> all.putAll(change.entry()));
-    folder.write(name, all);
-    changes.forEach(change -> entries.putAll(change.entry()));
   }
 }

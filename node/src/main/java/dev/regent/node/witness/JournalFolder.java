@@ -6,7 +6,12 @@ import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,6 +53,21 @@ record JournalFolder(Disk disk, Path path) {
           body.writeBytes(record);
         });
     Durable.write(disk, file(journal), Checksum.add(body.toByteArray()));
+  }
+
+  /** The files, without so many that were written last. */
+  List<Path> allButNewest(int number) throws IOException {
+    Map<Path, FileTime> written = new HashMap<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*-*-*-*-????????????")) {
+      for (Path file : files) {
+        written.put(file, Files.getLastModifiedTime(file));
+      }
+    }
+    return written.entrySet().stream()
+        .sorted(Map.Entry.<Path, FileTime>comparingByValue().reversed())
+        .skip(number)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   Path file(UUID journal) {

@@ -29,8 +29,8 @@ public final class KeptRecord {
   private final Optional<Journal> journal;
   private CompletableFuture<Void> last = DONE;
 
-  /** The newest record that the journal took, while the file may not have it. */
-  private Optional<WitnessRecord> unsettled = Optional.empty();
+  /** The newest record that this has written, and that is on disk for certain. */
+  private Optional<WitnessRecord> kept = Optional.empty();
 
   /** That of the last file that this has written, and that was on disk for certain. */
   private Optional<Bookmark> bookmark = Optional.empty();
@@ -70,6 +70,19 @@ public final class KeptRecord {
           .complete(new JournalFolder(new LocalDisk(), journals));
     } catch (IllegalStateException | UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Why {@link #complete} would fail to read; empty if it would not. Blocks, and needs no lock. */
+  public static Optional<String> obstacle(Path folder, Path journals) {
+    RecordFile file = new RecordFile(new LocalDisk(), folder);
+    try {
+      file.read()
+          .ifPresent(
+              it -> file.newest(it, Optional.of(new JournalFolder(new LocalDisk(), journals))));
+      return Optional.empty();
+    } catch (IllegalStateException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -116,7 +129,7 @@ public final class KeptRecord {
   }
 
   private void complete(Journal journal) {
-    file.complete(journal.folder());
+    kept.ifPresentOrElse(file::write, () -> file.complete(journal.folder()));
     bookmark.ifPresent(journal::forget);
   }
 
@@ -143,7 +156,7 @@ public final class KeptRecord {
         .put(bookmark.orElseThrow(), RecordFormat.line(record))
         .thenRun(
             () -> {
-              unsettled = Optional.of(record);
+              kept = Optional.of(record);
               if (!settling) {
                 settling = true;
                 long more = ThreadLocalRandom.current().nextLong(SETTLED.toNanos());
@@ -157,7 +170,7 @@ public final class KeptRecord {
         next(
             () -> {
               settling = false;
-              return unsettled.map(this::toFile).orElse(DONE);
+              return kept.map(this::toFile).orElse(DONE);
             });
   }
 
@@ -168,7 +181,7 @@ public final class KeptRecord {
           usable = false; // A write that fails may have replaced the file all the same.
           file.write(new RecordFormat.Content(record, fresh));
           bookmark.ifPresent(old -> journal.orElseThrow().forget(old));
-          unsettled = Optional.empty();
+          kept = Optional.of(record);
           bookmark = fresh;
           usable = fresh.isPresent();
         });

@@ -77,7 +77,7 @@ public final class Practice {
     try {
       Disk disk = new LocalDisk();
       Journal journal =
-          Journal.begin(new JournalFolder(disk, folder), (delay, task) -> soon.add(task));
+          new Journal(new JournalFolder(disk, folder), (delay, task) -> soon.add(task)).begin();
       Errands errands = (delay, task) -> (delay.isZero() ? soon : later).add(task);
       KeptRecord kept = new KeptRecord(disk, errands, folder, Optional.of(journal));
       for (int left = elections - won; left > 0; left--) {

@@ -93,10 +93,9 @@ final class RecordFile {
   private IllegalStateException withoutJournal(Bookmark bookmark, String how, IOException e) {
     return new IllegalStateException(
         ("the witness's record %s is not whole: an arbiter of many clusters may have its last"
-                + " promise in .journal/%s, %s. Use it in that arbiter's folder; regent arbiter move"
-                + " takes it from there. If the journal is lost, never put a backup in its place, but"
-                + " move the record away: this member votes again once every other member has sent"
-                + " what its own record contains")
+                + " promise in .journal/%s, %s. Run it in the folder that has that journal. If that is"
+                + " lost, never put a backup in its place, but move the record away: this member votes"
+                + " again once every other member has sent what its own record contains")
             .formatted(file, bookmark.journal(), how),
         e);
   }

@@ -234,6 +234,17 @@ class MoveTest {
   }
 
   @Test
+  void aRecordWithoutItsJournalStays_andItsClusterIsNotAsked() throws Exception {
+    Records.keepInJournal(here.home("acme").resolve("witness"), path.resolve("lost"));
+
+    assertThatThrownBy(() -> move(arrivals(there)))
+        .isInstanceOf(SettingsException.class)
+        .hasMessageContaining("is not whole");
+    assertThat(asked).isEmpty();
+    assertThat(here.versions()).containsOnlyKeys("acme");
+  }
+
+  @Test
   void anArbiterThatStillRunsKeepsItsRecord() throws Exception {
     Path witness = here.home("acme").resolve("witness");
     RecordLock running = RecordLock.take(witness).orElseThrow();

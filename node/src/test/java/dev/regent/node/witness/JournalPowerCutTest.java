@@ -108,7 +108,7 @@ class JournalPowerCutTest {
     private void act(Seat seat) throws IOException {
       int die = random.nextInt(20);
       if (journal.isEmpty()) {
-        journal = Optional.of(Journal.begin(new JournalFolder(disk, JOURNAL), errands));
+        journal = Optional.of(new Journal(new JournalFolder(disk, JOURNAL), errands).begin());
       } else if (die < 13 && !tasks.isEmpty()) {
         tasks.remove(random.nextInt(tasks.size())).run();
       } else if (seat.record.isEmpty()) {

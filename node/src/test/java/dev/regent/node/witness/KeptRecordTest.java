@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.ForgetfulDisk;
+import dev.regent.node.disk.ForgetfulDisk.Fate;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
@@ -11,12 +13,14 @@ import dev.regent.protocol.values.MemberList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +43,8 @@ class KeptRecordTest {
   void startProcess() throws IOException {
     soon.clear();
     later.clear();
-    journal = Journal.begin(new JournalFolder(new LocalDisk(), path.resolve(".journal")), errands);
+    journal =
+        new Journal(new JournalFolder(new LocalDisk(), path.resolve(".journal")), errands).begin();
   }
 
   private Path journalFile() {
@@ -146,7 +151,7 @@ class KeptRecordTest {
     startProcess();
 
     assertThatThrownBy(() -> alone("acme"))
-        .hasMessageContainingAll("is not whole", "regent arbiter move", "move the record away");
+        .hasMessageContainingAll("is not whole", "Run it in the folder", "move the record away");
     assertThatThrownBy(() -> running("acme")).hasMessageContaining("is not whole");
     assertThatThrownBy(() -> KeptRecord.complete(path.resolve("acme"), path.resolve("none")))
         .isInstanceOf(IOException.class)
@@ -197,21 +202,53 @@ class KeptRecordTest {
   }
 
   @Test
-  void anEarlierJournalStaysWhileARecordNeedsIt() throws IOException {
-    List<Path> witnesses = List.of(path.resolve("acme"));
-    done(running("acme").write(NEW));
-    Path first = journalFile();
-    startProcess();
-    Path second = journalFile();
-    startProcess();
-    journal.sweep(witnesses);
-    assertThat(first).exists();
-    assertThat(second).doesNotExist();
+  void anEndInOrderNeedsNoJournal() throws IOException {
+    KeptRecord record = running("acme");
+    done(record.write(NEW));
+    Durable.deleteTree(path.resolve(".journal"));
+    done(record.close());
 
-    running("acme");
-    journal.sweep(witnesses);
-    assertThat(first).doesNotExist();
-    assertThat(record("acme").read()).contains(NEW);
+    assertThat(alone("acme")).contains(NEW);
+  }
+
+  @Test
+  void aJournalStaysWhileItIsRecent_orARecordNeedsIt() throws IOException {
+    done(running("acme").write(NEW));
+    Path needed = Files.setLastModifiedTime(journalFile(), FileTime.fromMillis(0));
+    startProcess();
+    Path old = Files.setLastModifiedTime(journalFile(), FileTime.fromMillis(0));
+    for (int run = 0; run < Journal.SPARED; run++) {
+      startProcess();
+    }
+    journal.sweep(List.of(path.resolve("acme")));
+
+    assertThat(old).doesNotExist();
+    assertThat(needed).exists();
+    assertThat(path.resolve(".journal").toFile().list()).hasSize(Journal.SPARED + 1);
+  }
+
+  @Test
+  void s2WhatAFailedWriteHasLeftInTheJournalIsNotTakenBack() throws IOException {
+    AtomicInteger lastGood = new AtomicInteger(Integer.MAX_VALUE);
+    ForgetfulDisk disk =
+        new ForgetfulDisk(step -> step > lastGood.get() ? Fate.FAILS_UNDONE : Fate.GOES_WELL);
+    Optional<Journal> shared =
+        Optional.of(new Journal(new JournalFolder(disk, path), errands).begin());
+    KeptRecord acme = new KeptRecord(disk, errands, path.resolve("acme"), shared);
+    KeptRecord other = new KeptRecord(disk, errands, path.resolve("other"), shared);
+    done(acme.write(OLD));
+    int before = disk.steps();
+    done(other.write(OLD));
+    lastGood.set(2 * disk.steps() - before - 1); // All of a write but the force of the folder.
+    List<CompletableFuture<Void>> failed = List.of(acme.write(NEW), acme.close());
+    work();
+    assertThat(failed).allMatch(CompletableFuture::isCompletedExceptionally);
+
+    lastGood.set(Integer.MAX_VALUE);
+    KeptRecord again = new KeptRecord(disk, errands, path.resolve("acme"), shared);
+    assertThat(again.read()).contains(NEW);
+    done(other.write(promise(9)));
+    assertThat(again.read()).contains(NEW);
   }
 
   @Test

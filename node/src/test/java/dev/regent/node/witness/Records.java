@@ -62,7 +62,7 @@ public final class Records {
             disk,
             atOnce,
             folder,
-            Optional.of(Journal.begin(new JournalFolder(disk, journal), atOnce)));
+            Optional.of(new Journal(new JournalFolder(disk, journal), atOnce).begin()));
     record.write(empty()).join();
     record.write(full()).join();
   }
