@@ -63,6 +63,7 @@ public final class Records {
             atOnce,
             folder,
             Optional.of(new Journal(new JournalFolder(disk, journal), atOnce).begin()));
+    Files.createDirectories(folder);
     record.write(empty()).join();
     record.write(full()).join();
   }
