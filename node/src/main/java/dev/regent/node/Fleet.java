@@ -6,7 +6,6 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.fleet.FleetServer;
-import dev.regent.node.fleet.Lines;
 import dev.regent.node.fleet.Load;
 import dev.regent.node.fleet.RecordLock;
 import dev.regent.node.hooks.Systemd;
@@ -14,12 +13,9 @@ import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
-import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.witness.Journal;
 import dev.regent.node.witness.Practice;
-import dev.regent.protocol.status.FleetStatus;
-import dev.regent.protocol.status.FleetStatus.Line;
 import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,13 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,40 +56,26 @@ final class Fleet {
   /** So many start at the same time; each needs a processor. */
   private static final int STARTS = 2;
 
-  /** How long a status is shown again: pages and Prometheus ask often. */
-  private static final long FRESH_NANOS = 2_000_000_000L;
-
-  /** For longer where there are many, so that whoever looks takes little of the thread. */
-  private static final long FRESH_NANOS_EACH = 10_000_000;
-
-  /** Asked all at once, the last clusters' answers would be read too late to count. */
-  private static final long BETWEEN_QUESTIONS_NANOS = 1_000_000;
-
-  private static final long FINDINGS_NANOS = 60_000_000_000L;
-
-  private static final long STATUS_SECONDS = 3;
-
   /** Elections played for each cluster. With a thousand, the JVM compiles all that they need. */
   private static final int PRACTICE_EACH = 15;
 
   private final ClusterFolder folder;
 
   private final Journal journal;
+  private final FleetOverview overview;
   private final Practice practice = new Practice(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
-  private FleetStatus status = FleetStatus.NOTHING;
-  private long statusAt = System.nanoTime() - FINDINGS_NANOS;
   private final ExecutorService starts =
       Executors.newFixedThreadPool(STARTS, Thread.ofPlatform().daemon().name("start").factory());
   private final SortedMap<String, Seat> seats = new TreeMap<>();
   private final Map<String, String> refused = new TreeMap<>();
   private Map<String, Map<String, Object>> seen = new HashMap<>();
-  private volatile Optional<String> told = Optional.empty();
   private boolean closed;
 
   private Fleet(ClusterFolder folder) {
     this.folder = folder;
     this.journal = Journal.in(folder.journal());
+    this.overview = new FleetOverview(folder, load, this::all, this::refusals);
   }
 
   /**
@@ -123,7 +102,7 @@ final class Fleet {
     Systemd systemd = Systemd.ofProcess();
     try (lock;
         WatchService changes = folder.path().getFileSystem().newWatchService();
-        FleetServer server = FleetServer.open(page, fleet::status, fleet.load)) {
+        FleetServer server = FleetServer.open(page, fleet.overview::status, fleet.load)) {
       LOG.info("all clusters are shown at http://{}:{}/", page.getHostString(), server.port());
       fleet.journal.begin(); // Not before: an attempt that finds the port taken leaves no file.
       Durable.write(folder.page(), MemberRow.address(near(page), server.port()));
@@ -155,7 +134,7 @@ final class Fleet {
           noticed.reset();
         }
         fleet.look();
-        fleet.tellLoad();
+        fleet.overview.watch();
         fleet.practise();
       }
     }
@@ -186,91 +165,6 @@ final class Fleet {
     } catch (IOException | RuntimeException e) { // The first elections just take longer.
       LOG.debug("cannot practise elections", e);
     }
-  }
-
-  private void tellLoad() {
-    load.measure();
-    Optional<String> excess = load.excess();
-    if (!excess.equals(told)) {
-      excess.ifPresentOrElse(
-          reason -> LOG.warn("no more clusters fit here: {}", reason),
-          () -> LOG.info("more clusters fit here again"));
-    }
-    told = excess;
-    if (isOld()) {
-      status(); // So that findings are told even if nobody looks.
-    }
-  }
-
-  private synchronized boolean isOld() {
-    return System.nanoTime() - statusAt > FINDINGS_NANOS;
-  }
-
-  /** How all clusters are, as their arbiters see them. Blocks for some seconds at most. */
-  private synchronized FleetStatus status() {
-    if (System.nanoTime() - statusAt < Math.max(FRESH_NANOS, all().size() * FRESH_NANOS_EACH)) {
-      return status;
-    }
-    Map<String, String> troubles;
-    synchronized (seats) {
-      troubles = new TreeMap<>(refused);
-    }
-    moving()
-        .forEach(
-            (name, where) ->
-                troubles.put(
-                    name,
-                    "its move to %2$s was interrupted, go on: regent arbiter move %1$s --to %2$s"
-                        .formatted(name, where)));
-    List<CompletableFuture<Line>> asked = new ArrayList<>();
-    for (Seat seat : all()) {
-      troubles.remove(seat.cluster().name());
-      asked.add(line(seat));
-      LockSupport.parkNanos(BETWEEN_QUESTIONS_NANOS);
-    }
-    List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
-    troubles.forEach((name, reason) -> lines.add(Lines.withoutArbiter(name, reason)));
-    lines.sort(Lines.WORST_FIRST);
-    FleetStatus before = status;
-    status = new FleetStatus(lines, told, load.room(all().size()));
-    statusAt = System.nanoTime();
-    warn(before, status);
-    return status;
-  }
-
-  /** Says each limit once, when it comes near. */
-  private static void warn(FleetStatus before, FleetStatus now) {
-    if (now.hasLittleRoom() && !before.hasLittleRoom()) {
-      LOG.warn("{}: prepare another arbiter (regent arbiter move)", now.room().orElseThrow());
-    }
-    if (before.slowElections().isEmpty()) {
-      now.slowElections()
-          .ifPresent(
-              said ->
-                  LOG.warn("{}: spread clusters that share a rack over several arbiters", said));
-    }
-  }
-
-  private Map<String, String> moving() {
-    try {
-      return folder.moving();
-    } catch (IOException e) { // Told by the next look at the folder.
-      return Map.of();
-    }
-  }
-
-  private static CompletableFuture<Line> line(Seat seat) {
-    String name = seat.cluster().name();
-    NodeSettings settings = seat.cluster().settings();
-    Supplier<Line> without = () -> Lines.withoutArbiter(name, seat.trouble());
-    return seat.status()
-        .map(
-            told ->
-                told.toCompletableFuture()
-                    .thenApply(it -> Lines.of(name, settings.management().page(settings.me()), it))
-                    .completeOnTimeout(without.get(), STATUS_SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(failure -> Lines.withoutArbiter(name, failure.toString())))
-        .orElseGet(() -> CompletableFuture.completedFuture(without.get()));
   }
 
   /** Compares the folder with what runs. */
@@ -369,6 +263,12 @@ final class Fleet {
   private List<Seat> all() {
     synchronized (seats) {
       return List.copyOf(seats.values());
+    }
+  }
+
+  private Map<String, String> refusals() {
+    synchronized (seats) {
+      return Map.copyOf(refused);
     }
   }
 
