@@ -31,7 +31,8 @@ function row(line) {
   sign.textContent = SIGNS[line.tone] ?? '?';
   const first = cell(sign);
   first.append(name(line));
-  row.append(first, cell(line.primary ?? 'no primary'), cell(line.commits), cell(line.next));
+  const none = line.commits === 'not known here' ? 'unknown' : 'no primary';
+  row.append(first, cell(line.primary ?? none), cell(line.commits), cell(line.next));
   return row;
 }
 

@@ -93,7 +93,7 @@ final class Fleet {
         Regent.version(),
         Runtime.version());
     RecordLock lock =
-        RecordLock.take(folder.journal())
+        RecordLock.take(folder.lock())
             .orElseThrow(
                 () ->
                     new IOException(
@@ -134,6 +134,7 @@ final class Fleet {
           noticed.reset();
         }
         fleet.look();
+        fleet.journal.restore();
         fleet.overview.watch();
         fleet.practise();
       }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tells how the clusters of a {@link Fleet} are, and how much room is left. It changes nothing. */
 final class FleetOverview {
-  private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
+  private static final Logger LOG = LoggerFactory.getLogger(FleetOverview.class);
 
   /** How long a status is shown again: pages and Prometheus ask often. */
   private static final long FRESH_NANOS = 2_000_000_000L;

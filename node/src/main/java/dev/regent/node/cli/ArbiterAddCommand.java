@@ -64,7 +64,8 @@ final class ArbiterAddCommand implements Callable<Integer> {
           spec,
           json
               ? JsonNodeFactory.instance.objectNode().put("cluster", added.name())
-              : "%s is added: regent status --all shows it".formatted(added.name()));
+              : "%s is added: regent status --all shows it in some seconds"
+                  .formatted(added.name()));
       return ExitStatus.OK;
     } catch (IOException | SettingsException e) {
       return ExitStatus.notDone(spec, String.valueOf(e.getMessage()));

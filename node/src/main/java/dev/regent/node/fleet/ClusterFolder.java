@@ -77,6 +77,11 @@ public record ClusterFolder(Path path) {
     return path.resolve(".journal");
   }
 
+  /** The folder of the {@link RecordLock} that the process holds that runs the arbiters. */
+  public Path lock() {
+    return path.resolve(".lock");
+  }
+
   /** The witnesses' folders that are at their usual place, those of removed clusters too. */
   public List<Path> witnesses() throws IOException {
     try (Stream<Path> homes = Files.list(path)) {

@@ -85,9 +85,8 @@ final class FleetMetrics {
         .labelNames("cluster")
         .callback(
             gauge ->
-                status
-                    .get()
-                    .clusters()
+                status.get().clusters().stream()
+                    .filter(Line::known)
                     .forEach(line -> gauge.call(value.applyAsDouble(line), line.cluster())))
         .register(registry);
   }

@@ -40,7 +40,7 @@ public final class Lines {
         cluster,
         Tone.BAD,
         Optional.empty(),
-        "not known here",
+        Line.NOT_KNOWN,
         "its arbiter does not run: " + reason,
         "",
         0);

@@ -6,6 +6,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ public final class Diagnosis {
             why.tone()),
         new SummaryLine(
             "Commits",
-            known ? "stopped until a primary accepts clients" : "not known here",
+            known ? "stopped until a primary accepts clients" : FleetStatus.Line.NOT_KNOWN,
             why.tone()),
         new SummaryLine("What now", sentence(why), why.tone()));
   }

@@ -3,6 +3,8 @@ package dev.regent.node.witness;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +69,7 @@ public final class Journal {
   /** Creates its file. Blocks. */
   public Journal begin() throws IOException {
     Durable.createFolder(folder.disk(), folder.path());
-    folder.write(name, Map.of());
+    folder.write(name, entries);
     return this;
   }
 
@@ -110,6 +112,22 @@ public final class Journal {
       return CompletableFuture.failedFuture(new IOException("the record is too large"));
     }
     entries.put(bookmark.entry(), record);
+    return write();
+  }
+
+  /** Writes the journal anew if somebody has deleted it: after a crash every record needs it. */
+  public void restore() {
+    if (Files.notExists(folder.file(name))) {
+      var unused =
+          write()
+              .thenRun(
+                  () ->
+                      LOG.warn(
+                          "{} was gone, and is there again: do not delete it", folder.file(name)));
+    }
+  }
+
+  private synchronized CompletableFuture<Void> write() {
     CompletableFuture<Void> written = new CompletableFuture<>();
     waiting.add(written);
     if (!writing) {
@@ -131,13 +149,21 @@ public final class Journal {
     return all;
   }
 
+  private void save() throws IOException {
+    try {
+      folder.write(name, entries);
+    } catch (NoSuchFileException deleted) {
+      begin();
+    }
+  }
+
   private void work() {
     List<CompletableFuture<Void>> changes = next();
     if (changes.isEmpty()) {
       return;
     }
     try {
-      folder.write(name, entries);
+      save();
       failing = false;
       changes.forEach(change -> change.complete(null));
     } catch (IOException | RuntimeException | Error e) { // Each record then goes to its own file.

@@ -202,6 +202,17 @@ class KeptRecordTest {
   }
 
   @Test
+  void aJournalThatSomebodyDeletesComesBackWhole() throws IOException {
+    done(running("acme").write(NEW));
+    Durable.deleteTree(path.resolve(".journal"));
+    journal.restore();
+    work();
+    startProcess();
+
+    assertThat(record("acme").read()).contains(NEW);
+  }
+
+  @Test
   void anEndInOrderNeedsNoJournal() throws IOException {
     KeptRecord record = running("acme");
     done(record.write(NEW));

@@ -53,7 +53,9 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
         findings.add(
             Finding.of(
                     line.tone(),
-                    line.primary().map(it -> it + " is primary").orElse("no primary"),
+                    line.primary()
+                        .map(it -> it + " is primary")
+                        .orElse(line.known() ? "no primary" : "it may have a primary"),
                     line.commits(),
                     line.next())
                 .on(List.of(line.cluster())));
@@ -108,6 +110,9 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       String next,
       String page,
       long epoch) {
+    /** What is said of the commits of a cluster that may be well or not. */
+    public static final String NOT_KNOWN = "not known here";
+
     /** Another version may leave out what this one knows. */
     public Line {
       cluster = text(cluster);
@@ -116,6 +121,11 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       commits = text(commits);
       next = text(next);
       page = text(page);
+    }
+
+    /** Whether the arbiter can tell that the cluster has a primary, or that it has none. */
+    public boolean known() {
+      return primary.isPresent() || !commits.equals(NOT_KNOWN);
     }
   }
 }

@@ -45,7 +45,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
                 rows.add(
                     List.of(
                         line.cluster(),
-                        line.primary().orElse("none"),
+                        line.primary().orElse(line.known() ? "none" : "unknown"),
                         line.commits(),
                         line.next())));
     StringBuilder text = new StringBuilder();

@@ -2,10 +2,12 @@ package dev.regent.node.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.fleet.Lines;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,6 +18,15 @@ class FleetTableTest {
     Optional<FleetStatus.Room> room = Optional.of(new FleetStatus.Room(300, "open files"));
     return new FleetTable(CommandSpec.create(), false, false)
         .render(new FleetStatus(Collections.nCopies(clusters, line), Optional.empty(), room));
+  }
+
+  @Test
+  void aClusterWhoseArbiterDoesNotRunMayHaveAPrimary() {
+    List<Line> lines = List.of(Lines.withoutArbiter("acme", "is starting"));
+    FleetStatus status = new FleetStatus(lines, Optional.empty(), Optional.empty());
+    assertThat(new FleetTable(CommandSpec.create(), false, false).render(status))
+        .containsPattern("acme +unknown +not known here");
+    assertThat(status.findings().toString()).contains("it may have a primary");
   }
 
   @Test
