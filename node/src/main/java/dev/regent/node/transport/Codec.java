@@ -23,6 +23,9 @@ final class Codec {
   /** Its manifests of a quarantine, of a system's end, and of a handshake's question and answer. */
   private static final Set<String> UNDERSTOOD = Set.of("a", "b", "d", "e");
 
+  /** Members never use it, but it starts with their gossip and speaks now and then. */
+  private static final String RECEPTIONIST = "/system/clusterReceptionist/";
+
   private final ExtendedActorSystem system;
   private final Filter filter;
   private final OncePerMinute<Class<?>> complaints = new OncePerMinute<>();
@@ -51,6 +54,9 @@ final class Codec {
     byte[] bytes = frame.message();
     if (frame.serializer() == REMOTING) {
       return UNDERSTOOD.contains(frame.manifest()) ? read(frame, bytes) : Optional.empty();
+    }
+    if (frame.sender().contains(RECEPTIONIST)) {
+      return Optional.empty();
     }
     return filter.admits(frame.serializer(), frame.manifest(), bytes)
         ? read(frame, bytes)

@@ -2,6 +2,7 @@ package dev.regent.node.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -164,6 +165,17 @@ class SharedTransportIT extends ControlSystems {
             occupy(busy);
           }
         });
+  }
+
+  @Test
+  void whatAMembersReceptionistSaysIsNotEvenLookedAt() {
+    Codec codec =
+        new Codec(
+            extended(startArbiter()),
+            (serializer, manifest, message) -> fail("a refusal would be logged as a warning"));
+    String sender = path(member, "system/clusterReceptionist/replicator");
+
+    assertThat(codec.read(new Frame(1, 6, sender, "/", "", ByteBuffer.allocate(0)))).isEmpty();
   }
 
   /** A member says so on each of its streams, in the same words, and counts the answers. */
