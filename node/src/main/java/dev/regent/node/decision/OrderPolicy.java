@@ -122,10 +122,7 @@ final class OrderPolicy {
     }
     Optional<String> objection = SuccessorPolicy.objection(target.get(), primary, context);
     if (objection.isPresent()) {
-      // Gossip notices a standby's return some seconds later than replication does.
-      boolean passing =
-          context.facts().lost().contains(target.get())
-              || SuccessorPolicy.maySoonTakeOverThere(target.get(), context);
+      boolean passing = SuccessorPolicy.mayPass(target.get(), context);
       return context.decline(replyId, objection.get(), passing).to(phase);
     }
     String sentence =

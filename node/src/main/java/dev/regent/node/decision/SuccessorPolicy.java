@@ -95,6 +95,14 @@ final class SuccessorPolicy {
         .or(() -> lag(target, lag, context));
   }
 
+  /**
+   * Whether an objection to this member may be gone in a moment. Gossip notices a standby's return
+   * some seconds later than replication does.
+   */
+  static boolean mayPass(MemberId target, DecisionContext context) {
+    return context.facts().lost().contains(target) || maySoonTakeOverThere(target, context);
+  }
+
   private static Optional<String> lag(MemberId target, long bytes, DecisionContext context) {
     return bytes > context.rules().commits().maximumLag()
         ? Optional.of("%s lags by %d bytes: clients would wait for it".formatted(target, bytes))
@@ -112,7 +120,7 @@ final class SuccessorPolicy {
   }
 
   /** Whether a member in another site can take over as soon as it has caught up. */
-  static boolean maySoonTakeOverThere(MemberId target, DecisionContext context) {
+  private static boolean maySoonTakeOverThere(MemberId target, DecisionContext context) {
     return context.rules().isRemote(target)
         && lastingObjectionInAnotherSite(target, context).isEmpty();
   }

@@ -50,7 +50,8 @@ final class UpgradePolicy {
             ? Optional.of("no standby is in sync, so there would be no way back")
             : SuccessorPolicy.objection(target.get(), phase, context);
     if (objection.isPresent()) {
-      return context.decline(replyId, objection.get(), false).to(phase);
+      boolean passing = target.filter(it -> SuccessorPolicy.mayPass(it, context)).isPresent();
+      return context.decline(replyId, objection.get(), passing).to(phase);
     }
     context.accept(
         replyId,

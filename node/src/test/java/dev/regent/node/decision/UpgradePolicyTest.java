@@ -33,6 +33,7 @@ import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** S15: the way to another major version, and back. */
@@ -117,6 +118,15 @@ class UpgradePolicyTest {
     assertThat(node.effects(Effect.BlockClientAccess.class)).isEmpty();
     node.on(new Event.Checkpointed(Optional.of("there is no PostgreSQL 18")));
     assertThat(node.phase()).isInstanceOf(Primary.class);
+  }
+
+  /** {the standby has just restarted: in sync, and not back in the gossip yet} => ask again. */
+  @Test
+  void aStandbyThatGossipHasLostIsAPassingReason() {
+    TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR);
+    ordered(node.knows(new Event.GossipObserved(Set.of(SLAVE))));
+    Answer answer = new Answer.Declined("pg-slave is unreachable, so it cannot be elected", true);
+    assertThat(node.effects()).containsExactly(new Effect.Reply(7, answer));
   }
 
   @Test

@@ -13,7 +13,9 @@ import java.util.function.Consumer;
 
 /** Has the primary upgrade PostgreSQL, and follows that until a standby is in sync again. */
 final class UpgradeRun {
-  private static final Duration ORDER = Duration.ofSeconds(10);
+  /** Long enough for a standby that has just restarted to be back in the gossip. */
+  private static final Duration ORDER = Duration.ofSeconds(30);
+
   private static final Duration LOOK = Duration.ofMillis(300);
 
   private final NodeSettings settings;
