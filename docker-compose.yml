@@ -7,9 +7,9 @@
 #   docker compose --profile pooler up --build --wait   PgBouncer, too: port 6432, for applications
 #   docker compose --profile haproxy up --build --wait  HAProxy, too: port 5000 is the primary, 5001 the standbys
 #   docker compose --profile observe up --build --wait  Prometheus, too: http://localhost:9090
-#   docker compose --profile backup up --build --wait   pgBackRest, too: docs/backups.md
+#   docker compose --profile backup up --build --wait   pgBackRest, too: docs/backup/backups.md
 # Ports, subnet, PostgreSQL's version and more are variables, in the environment or in a file .env beside this one:
-# docs/configuration.md#environment has them all.
+# docs/reference/environment.md has them all.
 name: regent
 
 x-member: &member
@@ -239,7 +239,7 @@ services:
     <<: *pgbackrest
     volumes: ["pg-slave:/var/lib/regent", *tls-backup, *configuration]
 
-  # PgBouncer for applications, which notice no planned change of primary: docs/applications.md
+  # PgBouncer for applications, which notice no planned change of primary: docs/applications/pgbouncer.md
   pooler:
     profiles: [pooler]
     image: *image

@@ -1,4 +1,4 @@
-# One member on its host's network, for a cluster of several hosts: docs/machines.md says what to type on each.
+# One member on its host's network, for a cluster of several hosts: docs/install/docker.md says what to type on each.
 #   docker compose run --rm setup …     makes this host a member: `regent setup`, in a container
 #   docker compose up --detach          starts the member
 #   docker compose exec member regent status

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** One member in a container on each of three hosts, as {@code docs/machines.md} says. */
+/** One member in a container on each of three hosts, as {@code docs/install/docker.md} says. */
 @OnContainers
 @Order(Order.DEFAULT + 6) // No other cluster is needed any more.
 final class HostsIT {
@@ -20,7 +20,7 @@ final class HostsIT {
   private static final Host SECOND = new Host("pg-2", 2);
   private static final Host ARBITER = new Host("arbiter", 3);
   private static final List<Host> ALL = List.of(FIRST, SECOND, ARBITER);
-  private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/machines.md"));
+  private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/install/docker.md"));
 
   /** As the page has it for a second cluster. */
   private static final String OTHER_PORTS = "setup --ports 8355,8356,8626,5433 --data";
@@ -35,13 +35,13 @@ final class HostsIT {
     List<Host> second = ALL.stream().map(each -> each.in("second", 8626)).toList();
     try {
       ALL.forEach(Host::addDockersFirewallRules);
-      PAGE.type("In containers", HostsIT::type);
+      PAGE.type("One container per host", HostsIT::type);
       await(ALL, "pg-2 is in sync", now -> now.serves("pg-1") && now.standsBy("pg-2"));
       assertThat(ARBITER.type("docker compose exec member regent doctor"))
           .startsWith("Nothing to mend");
 
       PAGE.type(
-          "In containers",
+          "One container per host",
           (host, lines) -> named(second, host).type(lines.replace("setup --data", OTHER_PORTS)));
       await(second, "pg-2 is in sync", now -> now.serves("pg-1") && now.standsBy("pg-2"));
 

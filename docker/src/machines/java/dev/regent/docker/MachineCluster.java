@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The machines of {@code docs/machines.md}, and the cluster that is on them once it is typed. */
+/** The machines of {@code docs/install/debian.md}, and the cluster that is on them once it is typed. */
 final class MachineCluster {
   static final Machine FIRST = new Machine("pg-1", 1);
   static final Machine SECOND = new Machine("pg-2", 2);
@@ -29,8 +29,6 @@ final class MachineCluster {
 
   /** Less than {@code timing.witness-gone-after}: nothing waits for a dead member. */
   static final Duration TIMEOUT = Duration.ofMinutes(4);
-
-  private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/machines.md"));
 
   final Await await = new Await().every(Duration.ofSeconds(1));
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
@@ -53,11 +51,12 @@ final class MachineCluster {
   }
 
   /** One machine after the other: what is typed next may need the cluster as it was. */
-  void type(String section) {
-    PAGE.type(
+  void type(String page, String section) {
+    TypedPage commands = TypedPage.read(Path.of("../docs", page));
+    commands.type(
         section,
         (machine, lines) -> {
-          if (section.equals("Upgrade")) {
+          if (page.equals("upgrades/regent.md")) {
             awaitRedundant(FIRST, SECOND);
           }
           boolean again = lines.contains("regent remove"); // Until the new one has its data.

@@ -54,9 +54,9 @@ final class MachineUpgradeIT {
 
   @Test
   void applicationsWaitAtThePooler_andNothingFails() {
-    cluster.type("Set up");
+    cluster.type("install/debian.md", "Create the cluster");
     cluster.awaitRedundant(FIRST, SECOND);
-    cluster.type("An application's machine");
+    cluster.type("applications/pgbouncer.md", "Install on an application server");
     for (Machine each : List.of(FIRST, SECOND)) {
       install(each, "18");
     }

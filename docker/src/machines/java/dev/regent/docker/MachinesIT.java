@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Machines with plain Debian, on which all is typed that {@code docs/machines.md} says. */
+/** Machines with plain Debian, on which all is typed that {@code docs/install/debian.md} says. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MachinesIT {
   private static final String VIRTUAL_ADDRESS = "10.0.7.100";
@@ -55,7 +55,7 @@ final class MachinesIT {
         systemctl restart postgresql@17-main""");
     sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
 
-    cluster.type("Set up");
+    cluster.type("install/debian.md", "Create the cluster");
 
     cluster.awaitRedundant(FIRST, SECOND);
     assertThat(sql(SECOND, KEPT)).isEqualTo("1000");
@@ -93,7 +93,7 @@ final class MachinesIT {
     cluster.awaitRedundant(FIRST, SECOND);
   }
 
-  /** As docs/security.md has it. */
+  /** As docs/reference/security.md has it. */
   @Test
   @Order(2)
   void superuserAndOtherUsers_canDoWhatTheyMay_andNoMore() {
@@ -145,7 +145,7 @@ final class MachinesIT {
   @Test
   @Order(2)
   void applicationsMachine_hasAPooler_asThePageSays() {
-    cluster.type("An application's machine");
+    cluster.type("applications/pgbouncer.md", "Install on an application server");
     RemoteWriter.start(WEB, FIRST, POOLER).finish().assertNothingLost();
   }
 
@@ -214,7 +214,7 @@ final class MachinesIT {
     RemoteWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
     RemoteWriter pooled = RemoteWriter.start(WEB, FIRST, POOLER);
 
-    cluster.type("Upgrade");
+    cluster.type("upgrades/regent.md", "Rolling upgrade on servers");
 
     cluster.awaitRedundant(FIRST, SECOND);
     Report notices = pooled.finish().assertNothingLost();
@@ -276,7 +276,7 @@ final class MachinesIT {
   void deadMachine_isReplaced_asThePageSays() {
     SECOND.kill();
 
-    cluster.type("Replace a dead machine");
+    cluster.type("administration/members.md", "Replace a failed server");
 
     cluster.awaitRedundant(FIRST, THIRD);
     assertThat(sql(THIRD, KEPT)).isEqualTo("1000");
@@ -287,7 +287,7 @@ final class MachinesIT {
   void removalOfThePackage_givesPostgresqlBack_withEveryRow() {
     sql(FIRST, "insert into kept values (1001)");
 
-    cluster.type("Give PostgreSQL back");
+    cluster.type("administration/uninstall.md", "Return to plain PostgreSQL");
 
     assertThat(FIRST.type("systemctl is-active postgresql@17-main")).isEqualTo("active\n");
     assertThat(sql(FIRST, KEPT)).isEqualTo("1001");

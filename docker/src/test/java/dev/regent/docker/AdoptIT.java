@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Order(Order.DEFAULT + 3) // It creates a cluster, which the following classes share.
 final class AdoptIT {
-  private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/move-in.md"));
+  private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/install/migrate.md"));
 
   /** The server that somebody had before; the page stops it. */
   private static final String FORMER = "old-postgres";
@@ -113,7 +113,7 @@ final class AdoptIT {
     cluster.empty(REMOTE_APPLY);
     startFormer(cluster, "owner", "none");
 
-    cluster.begin(Output.folder("move-in"), PAGE.lines("An official image's volume"));
+    cluster.begin(Output.folder("move-in"), PAGE.lines("From a Docker volume"));
     assertThat(ask(cluster, PG_MASTER, "select count(*) from sale")).isEqualTo("1000");
     assertThat(ask(cluster, PG_MASTER, "show work_mem")).isEqualTo("7MB");
     RunningWriter run = cluster.write().start();
@@ -136,8 +136,8 @@ final class AdoptIT {
     Path folder = Output.folder("move-in");
     Files.writeString(folder.resolve("old.sql"), "create table dumped as select 1 as n;\n");
 
-    cluster.begin(folder, PAGE.lines("A backup"));
-    cluster.begin(folder, PAGE.lines("A dump"));
+    cluster.begin(folder, PAGE.lines("From a pgBackRest backup"));
+    cluster.begin(folder, PAGE.lines("From a dump"));
 
     assertThat(ask(cluster, PG_MASTER, "select count(*) from sale")).isEqualTo("1000");
     assertThat(cluster.ask(PG_MASTER, "select count(*) from dumped")).isEqualTo("1");
@@ -149,7 +149,7 @@ final class AdoptIT {
     cluster.empty(REMOTE_APPLY).makeNetwork();
     startFormer(cluster, "postgres", Compose.NETWORK);
 
-    cluster.begin(Output.folder("move-in"), PAGE.lines("A running server"));
+    cluster.begin(Output.folder("move-in"), PAGE.lines("From a running server"));
 
     assertThat(ask(cluster, PG_MASTER, "select count(*) from sale")).isEqualTo("1000");
   }

@@ -19,7 +19,7 @@ final class BackupIT {
   private static final String SERVICE = "backup";
   private static final int FAILOVERS = 3;
 
-  /** As docs/backups.md has it. */
+  /** As docs/backup/backups.md has it. */
   private static final String SETTINGS =
       """
       regent.postgres.settings {

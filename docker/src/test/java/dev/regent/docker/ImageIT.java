@@ -59,7 +59,8 @@ final class ImageIT {
   /** By the lines of the manual: an extension to be preloaded, one with a library, a locale. */
   @Test
   void anImageOfOnesOwnHasExtensionsAndLocales(Cluster cluster) throws IOException {
-    Matcher recipe = RECIPE.matcher(Files.readString(Path.of("../docs/operations.md")));
+    Matcher recipe =
+        RECIPE.matcher(Files.readString(Path.of("../docs/administration/extensions.md")));
     assertThat(recipe.find()).isTrue();
     Path file = Output.file("own", "Dockerfile");
     Files.writeString(file, recipe.group(1).replace("regent:latest", cluster.image()));

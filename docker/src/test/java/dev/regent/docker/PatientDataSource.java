@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Looks for the primary until there is one, as operations.md has it. A pool by itself would look
- * after 10, 20, 40 … ms: after a long failover, late.
+ * Looks for the primary until there is one, as docs/applications/retries.md describes. A pool by
+ * itself would look after 10, 20, 40 … ms: after a long failover, late.
  */
 final class PatientDataSource extends PGSimpleDataSource {
   private static final long serialVersionUID = 1;

@@ -51,7 +51,8 @@ final class StrangersIT {
         Stream.concat(
             Stream.of(trouble(member, Stranger.MANAGEMENT, 300)),
             Stranger.OF_MEMBERS.stream().map(port -> trouble(member, port, MANY)));
-    // Whoever keeps connections to PostgreSQL open takes them from others: see docs/security.md.
+    // Whoever keeps connections to PostgreSQL open takes them from others: see
+    // docs/reference/security.md.
     return member.hasData()
         ? Stream.concat(idleToo, Stream.of(trouble(member, Stranger.POSTGRES, 0)))
         : idleToo;

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 @OnContainers
 final class TwoSitesIT {
   private static final List<String> BLOCKS =
-      TypedPage.read(Path.of("../docs/operations.md")).blocks("A copy in another site");
+      TypedPage.read(Path.of("../docs/backup/disaster-recovery.md"))
+          .blocks("A copy in another site");
 
   private static final Pattern FOLLOWS =
       Pattern.compile("site b: pg-slave-new follows, \\S+ behind");

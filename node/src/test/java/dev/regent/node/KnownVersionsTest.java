@@ -24,7 +24,11 @@ class KnownVersionsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"README.md", "docs/configuration.md", "node/src/main/resources/reference.conf"})
+      strings = {
+        "README.md",
+        "docs/reference/settings.md",
+        "node/src/main/resources/reference.conf"
+      })
   void isNamedIn(String file) throws IOException {
     assertThat(read(file)).contains(KnownVersions.RANGE);
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whoever adds a key, or changes a default, says so on the page for operators. */
 class ConfigurationPageTest {
-  private static final Path PAGE = Path.of("../docs/configuration.md");
+  private static final Path PAGE = Path.of("../docs/reference/settings.md");
   private static final Path DEFAULTS = Path.of("src/main/resources/reference.conf");
 
   /** A row of a table: key, default, meaning. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each {@link Situation} is a row of the manual, too. */
 class DiagnosisTest {
-  private static final Path MANUAL = Path.of("../docs/operations.md");
+  private static final Path MANUAL = Path.of("../docs/troubleshooting.md");
   private static final String HEAD =
       "| it says | what it means | what to do |\n| --- | --- | --- |\n";
 

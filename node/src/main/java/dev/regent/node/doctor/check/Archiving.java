@@ -59,7 +59,7 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
             Finding.here(
                 "after a failover the archive has a gap: that takes archive_command and"
                     + " restore_command",
-                "set both (docs/backups.md)"));
+                "set both (docs/backup/backups.md)"));
   }
 
   private static Optional<Finding> backup(Archive archive, Duration overdue) {
@@ -70,7 +70,7 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
             Finding.here(
                 last.map(ended -> "no backup since " + ended)
                     .orElse("WAL is archived, and there is no backup"),
-                "take one, and have it repeated (docs/backups.md);"
+                "take one, and have it repeated (docs/backup/backups.md);"
                     + " regent.postgres.backup-overdue-after is how old the last one may be"));
   }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ExitStatusTest {
-  private static final Path PAGE = Path.of("../docs/operations.md");
+  private static final Path PAGE = Path.of("../docs/reference/commands.md");
 
   /** A row of the table: the status, what it means of a command, what of a node. */
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| \\w[^|]* \\| [^|]*\\|$");
