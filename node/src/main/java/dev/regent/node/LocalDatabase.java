@@ -331,7 +331,7 @@ record LocalDatabase(
             DatabaseProbe.ofReplication(postgres, Pace.BRISK.replication(), events),
             "replication-probe");
     context.spawn(DiskSpaceProbe.create(postgres::shortage, DISK_SPACE_PERIOD, events), "room");
-    SlotKeeping slotKeeping = new SlotKeeping(postgres::peers, postgres::keepSlots);
+    SlotKeeping slotKeeping = new SlotKeeping(postgres::peers, postgres::runMaintenance);
     ActorRef<Repeated.Command> slots = context.spawn(slotKeeping.every(SLOTS), "slots");
     postgres.onReplicationLogLine(
         () -> {

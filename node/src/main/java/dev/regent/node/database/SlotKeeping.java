@@ -34,7 +34,7 @@ public final class SlotKeeping {
    * Keeps the slots of one PostgreSQL server.
    *
    * @param peers {@link Postgres#peers}
-   * @param slots {@link Postgres#keepSlots}
+   * @param slots {@link Postgres#runMaintenance}
    */
   public SlotKeeping(
       Function<List<Upstream>, CompletionStage<Void>> peers,

@@ -35,8 +35,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs PostgreSQL as a child process, and connects to it by JDBC on its own socket. Owns the data
@@ -44,8 +42,6 @@ import org.slf4j.LoggerFactory;
  * PostgresComponents}; this class adds a deadline to each call and cancels superseded orders.
  */
 public final class JdbcPostgres implements Postgres {
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcPostgres.class);
-
   private static final Duration SHORT = Duration.ofSeconds(10);
 
   /**
@@ -70,6 +66,7 @@ public final class JdbcPostgres implements Postgres {
 
   private final PostgresSettings settings;
   private final PostgresComponents components;
+  private final Maintenance maintenance;
 
   /**
    * Increases with each start and stop, so that an order for one run of the server is not carried
@@ -115,6 +112,7 @@ public final class JdbcPostgres implements Postgres {
   public JdbcPostgres(MemberId me, PostgresSettings settings, List<Upstream> peers) {
     this.settings = settings;
     components = new PostgresComponents(me, settings, peers);
+    maintenance = MaintenanceJobs.create(components, () -> upstream);
     components.postmaster.onComplaint(this::complain);
     components.streamCheck.onRefusal(this::complain);
   }
@@ -667,33 +665,7 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public CompletionStage<Void> keepSlots() {
-    return Calls.run(
-        "updating replication slots",
-        SHORT,
-        () -> {
-          if (components.postmaster.runs()) {
-            components.certificate.keep();
-            components.supervisor.keep();
-            components.memberRoles.keep();
-            components.slots.keep(upstream);
-            upstream.ifPresent(components.slotCopies::dropObstructing);
-            components.lastBackup.keep();
-            components.subscriptions.keep();
-            components.checkpointer.prepare();
-            components.textIndexes.keep();
-            components.afterUpgrade.keep();
-            var unused =
-                Calls.run("deleting the replaced data", AS_LONG_AS_IT_TAKES, this::deleteReplaced);
-          }
-        });
-  }
-
-  private void deleteReplaced() {
-    try {
-      components.folder.side.deleteReplaced();
-    } catch (IOException e) {
-      LOG.warn("the data that an upgrade has replaced still takes room: {}", e.toString());
-    }
+  public CompletionStage<Void> runMaintenance() {
+    return maintenance.run();
   }
 }

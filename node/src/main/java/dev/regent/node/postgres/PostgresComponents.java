@@ -77,9 +77,9 @@ import java.util.List;
 
 /** Creates the classes that {@link JdbcPostgres} uses for its data directory. */
 final class PostgresComponents {
-  private static final Duration KEEPING = Duration.ofSeconds(2);
-  private static final Duration QUESTIONS = Duration.ofSeconds(3);
-  private static final Duration ORDERS = Duration.ofSeconds(2);
+  private static final Duration MAINTENANCE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
 
   final Configuration configuration;
   private final Commands commands;
@@ -94,6 +94,8 @@ final class PostgresComponents {
 
   /** Answers queries of operators and dashboards. */
   final PersistentSession questions;
+
+  final PersistentSession maintenanceSession;
 
   final SupervisorRole supervisor;
   final MemberRoles memberRoles;
@@ -147,17 +149,19 @@ final class PostgresComponents {
     ServerSocketFolder sockets = new ServerSocketFolder(data, settings.port());
     sessions = new Sessions(settings, sockets.socket, () -> Databases.in(data), secrets);
     insideClients = new InsideClients(postmaster::children, sessions::mayServe);
-    PersistentSession keeping = new PersistentSession(sessions, KEEPING);
-    questions = new PersistentSession(sessions, QUESTIONS);
-    supervisor = new SupervisorRole(sessions, keeping);
+    maintenanceSession = new PersistentSession(sessions, MAINTENANCE_TIMEOUT);
+    questions = new PersistentSession(sessions, QUERY_TIMEOUT);
+    supervisor = new SupervisorRole(sessions, maintenanceSession);
     slots = new Slots(me, peers.stream().map(Upstream::member).toList(), sessions);
     slotCopies = new SlotCopies(sessions);
     RolesAndDatabases rolesAndDatabases = new RolesAndDatabases(secrets, new SingleUser(commands));
     firstWrite = new FirstWrite(data, questions);
-    memberRoles = new MemberRoles(secrets, rolesAndDatabases, keeping, sessions, firstWrite);
-    lastBackup = new LastBackup(keeping);
-    subscriptions = new Subscriptions(keeping, this::synchronousCommit);
-    textIndexes = new TextIndexes(data, sessions, keeping, new FormerConfiguration(data)::isKept);
+    memberRoles =
+        new MemberRoles(secrets, rolesAndDatabases, maintenanceSession, sessions, firstWrite);
+    lastBackup = new LastBackup(maintenanceSession);
+    subscriptions = new Subscriptions(maintenanceSession, this::synchronousCommit);
+    textIndexes =
+        new TextIndexes(data, sessions, maintenanceSession, new FormerConfiguration(data)::isKept);
     InheritedSettings inheritedSettings = new InheritedSettings(folder, configuration, commands);
     Initdb initdb = new Initdb(commands, secrets.superuserFile());
     bootstrap = new Bootstrap(me, folder, configuration, initdb, rolesAndDatabases);
@@ -180,7 +184,7 @@ final class PostgresComponents {
     archivedWal = new ArchivedWal(data, configuration, commands, sessions, slots::renewOn);
     rewinding = new Rewinding(me, folder, adaptation, versions.commands(), conninfo, sessions);
     // Kept open, because clients may be waiting for an order.
-    PersistentSession orders = new PersistentSession(sessions, ORDERS);
+    PersistentSession orders = new PersistentSession(sessions, COMMAND_TIMEOUT);
     ConnectionCheck connection = new ConnectionCheck(sockets.socket, settings.port());
     Reload reload = new Reload(folder, postmaster, connection, orders, commands);
     admission =
@@ -214,14 +218,20 @@ final class PostgresComponents {
     majorUpgrade = new MajorUpgrade(me, folder, versions, configuration, questions);
     afterUpgrade =
         new AfterUpgrade(
-            data, sockets.folder, settings.port(), untilDone, sessions, keeping, firstWrite);
+            data,
+            sockets.folder,
+            settings.port(),
+            untilDone,
+            sessions,
+            maintenanceSession,
+            firstWrite);
     ownSessions =
         new OwnSessions(
             sessions,
             postmaster,
             List.of(
                 questions::closeIfIdle,
-                keeping::closeIfIdle,
+                maintenanceSession::closeIfIdle,
                 orders::closeIfIdle,
                 replication::closeIfIdle,
                 probes::closeIfIdle,

@@ -24,7 +24,7 @@ import java.util.function.Function;
  * <p>No method blocks. Each call runs on a virtual thread with its own deadline, and fails with a
  * {@link PostgresException} whose message helps an operator. All methods are idempotent. Callers
  * must not run two of them at the same time, except {@link #probe}, {@link #replication}, {@link
- * #admit}, {@link #peers} and {@link #keepSlots}.
+ * #admit}, {@link #peers} and {@link #runMaintenance}.
  */
 public interface Postgres {
 
@@ -293,5 +293,5 @@ public interface Postgres {
    * roles of members, and records when a backup ended; a standby prepares for its promotion. Loads
    * a new certificate. Does nothing if no server runs.
    */
-  CompletionStage<Void> keepSlots();
+  CompletionStage<Void> runMaintenance();
 }

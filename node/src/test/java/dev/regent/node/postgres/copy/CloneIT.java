@@ -221,7 +221,7 @@ class CloneIT {
               })
           .hasMessageContaining("max_wal_senders");
       assertThat(readers).hasSizeGreaterThan(2);
-      one.ask("keep slots", one.postgres.keepSlots());
+      one.ask("keep slots", one.postgres.runMaintenance());
       two.asStandbyOf(one);
       assertThat(readers.getFirst().isValid(1)).isTrue();
       assertThat(readers.getLast().isValid(1)).isFalse();

@@ -84,7 +84,7 @@ class CopySpeedIT {
     standby.ask("start", standby.postgres.start());
     standby.ask("follow", standby.postgres.follow(primary.upstream()));
     primary.awaitStreaming(standby);
-    standby.ask("slots", standby.postgres.keepSlots()); // As its node does every few seconds.
+    standby.ask("slots", standby.postgres.runMaintenance()); // As its node does every few seconds.
   }
 
   private static void changeOnePercent(TestMember member, int part) throws Exception {

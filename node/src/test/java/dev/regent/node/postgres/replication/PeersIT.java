@@ -26,7 +26,7 @@ class PeersIT {
   void whoIsRemovedStreamsNoMoreAndWhoIsAddedDoes() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
-      one.ask("slots", one.postgres.keepSlots());
+      one.ask("slots", one.postgres.runMaintenance());
       assertThat(slots(one)).isEqualTo("regent_three,regent_two");
       removes(one);
 
@@ -60,7 +60,7 @@ class PeersIT {
               () ->
                   one.postgres.peers(List.of(unknown, two.upstream())).toCompletableFuture().join())
           .hasMessageContaining("nobody.invalid");
-      one.ask("slots", one.postgres.keepSlots());
+      one.ask("slots", one.postgres.runMaintenance());
       one.awaitStreaming(two);
     }
   }
@@ -71,7 +71,7 @@ class PeersIT {
       one.ask("stop", one.postgres.stop());
       one.ask("peers", one.postgres.peers(List.of(THREE)));
       one.ask("start", one.postgres.start());
-      one.ask("slots", one.postgres.keepSlots());
+      one.ask("slots", one.postgres.runMaintenance());
       assertThat(slots(one)).isEqualTo("regent_three");
       assertThat(addresses(one)).contains("192.0.2.3").doesNotContain("127.0.0.1");
     }
@@ -81,7 +81,7 @@ class PeersIT {
     serve(one, THREE);
     String streams = "select count(*) from pg_stat_replication";
     assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, streams).equals("0"))).isTrue();
-    one.ask("slots", one.postgres.keepSlots());
+    one.ask("slots", one.postgres.runMaintenance());
     assertThat(slots(one)).isEqualTo("regent_three");
     assertThat(addresses(one)).contains("192.0.2.3").doesNotContain("127.0.0.1");
     assertThatThrownBy(() -> one.sessions().replicator(one.upstream(), TIMEOUT).close())
@@ -91,7 +91,7 @@ class PeersIT {
 
   private static void serve(TestMember member, Upstream... others) {
     member.ask("peers", member.postgres.peers(List.of(others)));
-    member.ask("slots", member.postgres.keepSlots());
+    member.ask("slots", member.postgres.runMaintenance());
   }
 
   private static String addresses(TestMember member) throws Exception {

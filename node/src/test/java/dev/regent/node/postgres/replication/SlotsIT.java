@@ -36,15 +36,15 @@ class SlotsIT {
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {
       one.app("create table t (n int)");
-      keepSlots(one);
-      keepSlots(two);
+      runMaintenance(one);
+      runMaintenance(two);
       assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("2");
       assertThat(text(two, "select count(*) from pg_replication_slots")).isEqualTo("2");
       three.ask("stop", three.postgres.stop());
       writeSegments(one, 3);
       awaitReplayed(one, two);
       two.checkpoint();
-      keepSlots(two);
+      runMaintenance(two);
       one.ask("kill", one.postgres.kill());
       two.ask("promote", two.postgres.promote(new Epoch(2)));
       writeSegments(two, 3);
@@ -77,12 +77,12 @@ class SlotsIT {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one)) {
       one.app("create table t (n int)");
-      keepSlots(two);
+      runMaintenance(two);
       Lsn before = kept(two, "regent_one");
       writeSegments(one, 3);
       awaitReplayed(one, two);
       two.checkpoint();
-      keepSlots(two);
+      runMaintenance(two);
       Lsn redo = Lsn.parse(text(two, "select redo_lsn from pg_control_checkpoint()"));
       assertThat(kept(two, "regent_one")).isEqualTo(redo).isGreaterThan(before);
     }
@@ -92,14 +92,14 @@ class SlotsIT {
   void slotThatFellBehindItsCapIsMadeAnewAndOneOfNobodyIsDropped() throws Exception {
     try (TestMember one = member("one").asFirstPrimary()) {
       one.app("create table t (n int)");
-      keepSlots(one);
+      runMaintenance(one);
       try (Session session = one.superuser()) {
         session.run("select pg_create_physical_replication_slot('regent_0123456789abcdef', true)");
       }
       writeSegments(one, 13);
       String status = "select wal_status from pg_replication_slots where slot_name = 'regent_two'";
       assertThat(text(one, status)).isEqualTo("lost");
-      keepSlots(one);
+      runMaintenance(one);
       assertThat(text(one, status)).isEqualTo("reserved");
       assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("2");
     }
@@ -151,8 +151,8 @@ class SlotsIT {
     }
   }
 
-  private static void keepSlots(TestMember member) {
-    member.ask("slots", member.postgres.keepSlots());
+  private static void runMaintenance(TestMember member) {
+    member.ask("slots", member.postgres.runMaintenance());
   }
 
   /**

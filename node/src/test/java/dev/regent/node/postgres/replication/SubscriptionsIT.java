@@ -48,10 +48,10 @@ class SubscriptionsIT {
       pair.source.run("insert into public.t values (1)");
       await("it goes on", () -> pair.has(1));
       pair.target.run("alter subscription s set (synchronous_commit = local)");
-      one.ask("slots", one.postgres.keepSlots());
+      one.ask("slots", one.postgres.runMaintenance());
       assertThat(pair.target.text(LEVEL)).isEqualTo("on");
       pair.target.run("alter subscription s set (synchronous_commit = remote_apply)");
-      one.ask("slots", one.postgres.keepSlots());
+      one.ask("slots", one.postgres.runMaintenance());
       assertThat(pair.target.text(LEVEL)).as("a stronger one stays").isEqualTo("remote_apply");
     }
   }

@@ -37,7 +37,7 @@ class RolesIT {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
       one.ask("probe", one.postgres.probe()); // Has a session from before.
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       List<String> acts =
           new ArrayList<>(
               List.of(
@@ -58,7 +58,7 @@ class RolesIT {
         assertThat(one.ask("probe", one.postgres.probe()))
             .as(act)
             .isNotInstanceOf(Health.Unresponsive.class);
-        one.ask("keep", one.postgres.keepSlots());
+        one.ask("keep", one.postgres.runMaintenance());
         try (Session fresh = one.superuser()) {
           assertThat(fresh.text("select session_user")).as(act).isEqualTo("regent");
           fresh.run("create temporary table writes()");
@@ -79,11 +79,11 @@ class RolesIT {
   void noSuperuserAtItsLimitLocksNobodyOut() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       boss.execute("alter role regent nosuperuser connection limit 0");
       boss.execute(
           "select pg_terminate_backend(pid, 10000) from pg_stat_activity where usename = 'regent'");
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       try (Session fresh = one.superuser()) {
         assertThat(fresh.text("select session_user")).isEqualTo("regent");
       }
@@ -103,7 +103,7 @@ class RolesIT {
         assertThatThrownBy(() -> one.sessions().position(one.upstream(), TIMEOUT))
             .as(act)
             .isInstanceOf(SQLException.class);
-        one.ask("keep", one.postgres.keepSlots());
+        one.ask("keep", one.postgres.runMaintenance());
         assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();
       }
     }
@@ -125,7 +125,7 @@ class RolesIT {
         for (String statement : act.split(";", -1)) {
           boss.execute(statement);
         }
-        one.ask("keep", one.postgres.keepSlots());
+        one.ask("keep", one.postgres.runMaintenance());
         try (Session session = one.sessions().rewind(one.upstream(), "test", TIMEOUT)) {
           assertThat(session.text("select current_database()")).isEqualTo("regent_members");
           RewindRights.check(session, one.upstream());
@@ -179,11 +179,11 @@ class RolesIT {
   @Test
   void lostSecretsStopNoStandby() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       for (String secret : List.of("superuser", "replicator", "rewind", "app")) {
         Files.delete(one.settings.secrets().resolve(secret));
       }
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();
       assertThat(one.ask("probe", one.postgres.probe())).isInstanceOf(Health.Well.class);
     }

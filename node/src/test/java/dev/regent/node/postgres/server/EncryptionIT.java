@@ -71,7 +71,7 @@ class EncryptionIT {
   void an_address_of_ipv6_is_checked_too() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       new TestCertificates(folder.resolve("certificates")).issue(one.me, "::1", Instant.now());
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       Upstream upstream = new Upstream(one.me, "::1", one.settings.port());
 
       assertThatThrownBy(() -> one.sessions().replicator(upstream, TIMEOUT))
@@ -105,11 +105,11 @@ class EncryptionIT {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       BigInteger before = serialNumber(one);
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       assertThat(serialNumber(one)).isEqualTo(before);
 
       new TestCertificates(folder.resolve("certificates")).issue(one.me, Instant.now());
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
 
       assertThat(Polling.until(TIMEOUT, LOOK, () -> !serialNumber(one).equals(before))).isTrue();
       assertThat(session.yes("select true")).as("the session from before").isTrue();

@@ -208,7 +208,7 @@ class NoLoginIT {
               "drop database postgres with (force)")) {
         administrator.execute(act);
         one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
-        one.ask("keep", one.postgres.keepSlots());
+        one.ask("keep", one.postgres.runMaintenance());
         assertThat(one.ask("look", one.postgres.replication()).standbys()).hasSize(1);
         one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
         told.add(one.ask("caveats", one.postgres.caveats()).stream().map(Caveat::problem).toList());

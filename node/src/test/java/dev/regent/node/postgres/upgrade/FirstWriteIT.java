@@ -78,7 +78,7 @@ class FirstWriteIT {
       one.ask("use", one.postgres.useUpgraded());
       serve(one, 2);
       Path mark = one.settings.dataDirectory().resolve(AfterUpgrade.MARK);
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       until("statistics are there", () -> !Files.exists(mark));
       until("autovacuum has run", () -> yes(one, "count(autovacuum_count > 0 or null) > 0"));
       for (String other : OTHERS) {

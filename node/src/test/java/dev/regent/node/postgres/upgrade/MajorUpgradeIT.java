@@ -79,7 +79,7 @@ class MajorUpgradeIT {
         two.asStandbyOf(one);
         assertThat(text(two, "select count(*) from t")).isEqualTo("1002");
         assertThat(two.copy()).isNotEqualTo(former);
-        one.ask("keep", one.postgres.keepSlots());
+        one.ask("keep", one.postgres.runMaintenance());
         assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
             .as("extensions and statistics are up to date")
             .isTrue();
@@ -115,7 +115,7 @@ class MajorUpgradeIT {
       one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
       one.ask("promote", one.postgres.promote(new Epoch(2)));
       one.postgres.admitInside(true);
-      one.ask("keep", one.postgres.keepSlots());
+      one.ask("keep", one.postgres.runMaintenance());
       assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
           .isTrue();
 
@@ -158,7 +158,7 @@ class MajorUpgradeIT {
       one.ask("use", one.postgres.useUpgraded());
       one.ask("start", one.postgres.start());
       one.ask("promote", one.postgres.promote(new Epoch(3)));
-      one.ask("keep, which deletes the old copy", one.postgres.keepSlots());
+      one.ask("keep, which deletes the old copy", one.postgres.runMaintenance());
 
       assertThat(text(one, "select n from t")).isEqualTo("7");
       assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> files(disk).size() == 1))

@@ -64,12 +64,12 @@ class ArchiveIT {
       String first = segments(one, 2);
       await("the first are archived", () -> archived().contains(first));
       archiveIs(false);
-      one.ask("slots", one.postgres.keepSlots());
-      two.ask("slots", two.postgres.keepSlots());
+      one.ask("slots", one.postgres.runMaintenance());
+      two.ask("slots", two.postgres.runMaintenance());
       String last = segments(one, 5);
       awaitReplayed(one, two);
       two.checkpoint();
-      two.ask("slots", two.postgres.keepSlots());
+      two.ask("slots", two.postgres.runMaintenance());
       two.checkpoint();
       two.ask("detach", two.postgres.detach());
       String other = segments(one, 1);
@@ -181,7 +181,7 @@ class ArchiveIT {
       session.run("select pg_backup_start('a backup', true)");
       session.run("select pg_backup_stop(false)");
     }
-    primary.ask("slots", primary.postgres.keepSlots());
+    primary.ask("slots", primary.postgres.runMaintenance());
     return lastBackup(primary).orElseThrow();
   }
 

@@ -1,0 +1,66 @@
+package dev.regent.node.postgres;
+
+import dev.regent.node.postgres.Maintenance.Job;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.directory.SideFolder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists the jobs that {@link Maintenance} runs, with their order and their dependencies. */
+final class MaintenanceJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(MaintenanceJobs.class);
+  private static final Duration JOB_DEADLINE = Duration.ofSeconds(10);
+
+  private MaintenanceJobs() {}
+
+  static Maintenance create(PostgresComponents components, Supplier<Optional<Upstream>> upstream) {
+    // Without this job, every other job would wait for a server that hangs or is still starting.
+    Job session =
+        Job.of("connecting to PostgreSQL", () -> components.maintenanceSession.run("select 1"));
+    List<Job> jobs =
+        List.of(
+            Job.of("reloading the TLS certificate", components.certificate::keep),
+            session,
+            // The role is repaired early, because later jobs open new sessions with it.
+            Job.of("checking the role regent", components.supervisor::keep, session),
+            Job.of("checking the replication roles", components.memberRoles::keep, session),
+            Job.of(
+                "updating replication slots", () -> components.slots.keep(upstream.get()), session),
+            Job.of(
+                "dropping logical slots that block slot synchronization",
+                () -> upstream.get().ifPresent(components.slotCopies::dropObstructing),
+                session),
+            Job.of("recording the last backup", components.lastBackup::keep, session),
+            Job.of("checking subscriptions", components.subscriptions::keep, session),
+            Job.of("monitoring the checkpointer", components.checkpointer::prepare, session),
+            Job.of("checking collation versions", components.textIndexes::keep, session),
+            Job.of("completing the major upgrade", components.afterUpgrade::keep, session),
+            // The old data is deleted only after the server has proved that the new data works.
+            Job.of(
+                "deleting the data that an upgrade replaced",
+                () -> deleteReplacedInBackground(components.folder.side),
+                session));
+    return new Maintenance(jobs, JOB_DEADLINE, components.postmaster::runs, LOG::warn);
+  }
+
+  private static void deleteReplacedInBackground(SideFolder side) {
+    Thread.ofVirtual()
+        .name("postgres: deleting replaced data")
+        .start(
+            () -> {
+              try {
+                side.deleteReplaced();
+              } catch (IOException e) {
+                LOG.warn(
+                    "cannot delete the data that an upgrade replaced, so it still uses disk space;"
+                        + " check the owner and permissions of {}",
+                    e.getMessage());
+              }
+            });
+  }
+}

@@ -1,0 +1,111 @@
+package dev.regent.node.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.Maintenance.Job;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class MaintenanceTest {
+  private final List<String> ran = new CopyOnWriteArrayList<>();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean serverRuns = new AtomicBoolean(true);
+
+  @Test
+  void aFailedJobDoesNotSkipLaterJobsAndEachFailureNamesItsJob() {
+    Maintenance maintenance = of(failing("roles"), working("slots"), failing("backup"));
+
+    assertThat(failureOf(maintenance)).isEqualTo("roles: denied; backup: denied");
+    assertThat(ran).containsExactly("slots");
+  }
+
+  @Test
+  void aJobIsSkippedUnlessItsPrerequisitesSucceeded() {
+    Job session = failing("session");
+    Job slots = working("slots", session);
+    Job certificate = working("certificate");
+    Maintenance maintenance =
+        of(session, slots, working("delete", slots), certificate, working("log", certificate));
+
+    assertThat(failureOf(maintenance)).isEqualTo("session: denied");
+    assertThat(ran).containsExactly("certificate", "log");
+  }
+
+  @Test
+  void aJobThatHangsDoesNotUseUpTheDeadlineOfLaterJobs() {
+    List<Job> jobs = List.of(Job.of("roles", new CountDownLatch(1)::await), working("slots"));
+    Maintenance maintenance =
+        new Maintenance(jobs, Duration.ofSeconds(1), serverRuns::get, warnings::add);
+
+    assertThat(failureOf(maintenance)).startsWith("roles: ").doesNotContain("slots");
+    assertThat(ran).containsExactly("slots");
+  }
+
+  @Test
+  void noJobStartsAfterTheServerHasStopped() {
+    assertThat(failureOf(of(Job.of("stop", () -> serverRuns.set(false)), working("slots"))))
+        .isEmpty();
+    assertThat(ran).isEmpty();
+  }
+
+  @Test
+  void onlyAPersistentFailureIsLoggedAndOnlyOnce() {
+    AtomicBoolean broken = new AtomicBoolean(true);
+    Maintenance maintenance =
+        of(
+            Job.of(
+                "roles",
+                () -> {
+                  if (broken.get()) {
+                    throw new SQLException("denied");
+                  }
+                }));
+    repeat(maintenance, Maintenance.FAILURES_BEFORE_WARNING - 1);
+    broken.set(false);
+    repeat(maintenance, 1);
+    broken.set(true);
+    repeat(maintenance, Maintenance.FAILURES_BEFORE_WARNING - 1);
+    assertThat(warnings).isEmpty();
+
+    repeat(maintenance, 3);
+    assertThat(warnings).singleElement().asString().endsWith("roles: denied");
+  }
+
+  private Maintenance of(Job... jobs) {
+    return new Maintenance(List.of(jobs), Duration.ofMinutes(1), serverRuns::get, warnings::add);
+  }
+
+  private Job working(String name, Job... prerequisites) {
+    return Job.of(name, () -> ran.add(name), prerequisites);
+  }
+
+  private static Job failing(String name) {
+    return Job.of(
+        name,
+        () -> {
+          throw new SQLException("denied");
+        });
+  }
+
+  private static void repeat(Maintenance maintenance, int rounds) {
+    for (int round = 0; round < rounds; round++) {
+      failureOf(maintenance);
+    }
+  }
+
+  private static String failureOf(Maintenance maintenance) {
+    try {
+      maintenance.run().toCompletableFuture().join();
+      return "";
+    } catch (CompletionException e) {
+      return String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
+    }
+  }
+}
