@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  */
 public final class PromotionRequests {
   /** Checks for the file. */
-  public enum Look {
+  public enum Poll {
     DUE
   }
 
@@ -35,13 +35,13 @@ public final class PromotionRequests {
   }
 
   /** Creates the actor. */
-  public static Behavior<Look> create(Path triggerFile, ActorRef<Event> coordinator) {
+  public static Behavior<Poll> create(Path triggerFile, ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   context.setLoggerName(PromotionRequests.class);
-                  timers.startTimerWithFixedDelay(Look.DUE, Duration.ofSeconds(1));
+                  timers.startTimerWithFixedDelay(Poll.DUE, Duration.ofSeconds(1));
                   return new PromotionRequests(triggerFile, coordinator, context.getLog()).in("");
                 }));
   }
@@ -51,11 +51,11 @@ public final class PromotionRequests {
    *
    * @param logged the problem that was logged last; empty if there is none
    */
-  private Behavior<Look> in(String logged) {
-    return Behaviors.receiveMessage(look -> in(look(logged)));
+  private Behavior<Poll> in(String logged) {
+    return Behaviors.receiveMessage(due -> in(poll(logged)));
   }
 
-  private String look(String logged) {
+  private String poll(String logged) {
     try {
       BasicFileAttributes found =
           Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -78,7 +78,7 @@ public final class PromotionRequests {
       return ""; // There is no trigger file, or PostgreSQL's promotion has just removed it.
     } catch (IOException e) {
       if (!e.toString().equals(logged)) {
-        log.warn("the trigger file {} cannot be read or removed: {}", file, e.toString());
+        log.warn("the trigger file {} cannot be read or removed: check its permissions", file);
       }
       return e.toString();
     }

@@ -10,11 +10,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a question. The next one is asked a period after the last answer, or earlier if something
- * may have changed.
+ * An actor that polls. It repeats its query one period after the last answer, or earlier on
+ * request.
  */
 public final class Repeated {
-  /** The longest delay after a failed question. */
+  /** The longest delay after a failed query. */
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final Runnable question;
@@ -37,12 +37,12 @@ public final class Repeated {
   private enum Tick implements Command {
     PERIOD,
     /**
-     * Timer of the first of several requests to ask early, so that later ones cannot delay the
-     * question for ever.
+     * The timer for the first of several requests to poll early. Later requests do not restart it,
+     * so they cannot delay the query for ever.
      */
     FIRST,
     /**
-     * Timer of the last such request, which may concern something that the previous question
+     * The timer for the last such request, which may concern a change that the previous query
      * missed.
      */
     LAST
@@ -55,11 +55,11 @@ public final class Repeated {
 
   private enum Asking {
     NOTHING,
-    /** A question waits for its answer. */
+    /** A query is in progress. */
     ONCE,
     /**
-     * A question waits for its answer, and has to be repeated because something may have changed
-     * since.
+     * A query is in progress, and must be repeated because something may have changed since it
+     * began.
      */
     TWICE
   }

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Turns the result of an order into an event for the coordinator. */
+/** Turns the result of an operation into an event for the coordinator. */
 public final class Report {
   private Report() {}
 
   /**
-   * Reports the result of an operation, or why it failed. Reports nothing if a later order has
-   * replaced the operation, because that order has its own report.
+   * Reports the result of an operation, or why it failed. Reports nothing if a later operation has
+   * superseded it, because that one has its own report.
    */
   public static <T> void to(
       ActorRef<Event> coordinator,

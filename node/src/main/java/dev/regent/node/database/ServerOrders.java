@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the decision's orders to the local PostgreSQL and reports their results. Also reports
- * when PostgreSQL exits by itself.
+ * Executes the decision's instructions on the local PostgreSQL and reports their results. Also
+ * reports when PostgreSQL exits by itself.
  */
 public final class ServerOrders {
   private static final Logger LOG = LoggerFactory.getLogger(ServerOrders.class);
@@ -37,7 +37,7 @@ public final class ServerOrders {
 
   private record Exited() implements Command {}
 
-  /** An ordered stop is complete. */
+  /** A requested stop is complete. */
   private record Ended() implements Command {}
 
   public static Behavior<Command> create(

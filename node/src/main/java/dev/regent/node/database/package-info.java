@@ -1,5 +1,6 @@
 /**
- * Executes orders to the local PostgreSQL and probes it; reports the results and decides nothing.
+ * Executes instructions on the local PostgreSQL and probes it. Reports the results and decides
+ * nothing.
  */
 @NullMarked
 package dev.regent.node.database;

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 final class CandidatePriorityPolicy {
   private CandidatePriorityPolicy() {}
 
-  /** Longer than an undisturbed election takes, detaching included. */
+  /**
+   * The head start per place in the priority order. It is longer than an undisturbed election,
+   * including the detach step.
+   */
   private static final long HEAD_START_NANOS = 100_000_000;
 
   /**
@@ -110,11 +113,11 @@ final class CandidatePriorityPolicy {
   static Answer.Detached winner(
       Collection<Answer.Detached> told,
       Standby phase,
-      ClusterState bound,
+      ClusterState newest,
       DecisionContext context) {
     boolean mine =
-        isDesignated(phase, bound, context)
-            || context.now() >= earliestElection(bound, context) + context.rules().lease();
+        isDesignated(phase, newest, context)
+            || context.now() >= earliestElection(newest, context) + context.rules().lease();
     ToIntFunction<MemberId> place =
         member -> mine && member.equals(context.me()) ? -1 : context.rules().place(member);
     return told.stream()
@@ -128,7 +131,8 @@ final class CandidatePriorityPolicy {
   private static boolean isDesignated(
       Standby phase, ClusterState clusterState, DecisionContext context) {
     return phase.isCandidacyRequested(context.now())
-        || isOrderedByOperator(phase) // For one vote round, which may outlast the request.
+        // An operator's request counts for a whole vote round, even if it expires earlier.
+        || isOrderedByOperator(phase)
         || clusterState.primary().equals(context.me())
         || target(clusterState, context).filter(context.me()::equals).isPresent();
   }

@@ -29,7 +29,7 @@ final class ClusterStateChange {
     return sentences;
   }
 
-  /** Which standbys may take over from a new primary. */
+  /** Describes which standbys can take over from a new primary. */
   static String standbys(ClusterState clusterState, Rules rules) {
     if (!clusterState.inSync().isEmpty()) {
       return "in sync: " + names(members(clusterState.inSync().copies()));

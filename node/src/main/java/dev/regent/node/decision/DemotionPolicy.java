@@ -23,8 +23,11 @@ import java.util.Set;
  * standby.
  */
 final class DemotionPolicy {
-  /** What keeps {@code initdb} from its work rarely ends by itself. */
-  private static final long FOUNDING_REST_NANOS = 10_000_000_000L;
+  /**
+   * The delay before {@code initdb} is tried again. It is long, because the cause of a failure
+   * rarely goes away by itself.
+   */
+  private static final long INITDB_RETRY_NANOS = 10_000_000_000L;
 
   private DemotionPolicy() {}
 
@@ -89,10 +92,8 @@ final class DemotionPolicy {
     long candidateAt = context.now() + timeout;
     if (context.facts().copy().isEmpty()) {
       return context
-          .warn("no cluster was created; next attempt in %d s", FOUNDING_REST_NANOS / 1_000_000_000)
-          .to(
-              Standby.begin(
-                  ServerState.ABSENT, context.now(), context.now() + FOUNDING_REST_NANOS));
+          .warn("no cluster was created; next attempt in %d s", INITDB_RETRY_NANOS / 1_000_000_000)
+          .to(Standby.begin(ServerState.ABSENT, context.now(), context.now() + INITDB_RETRY_NANOS));
     }
     if (context.facts().paused() && context.facts().health().exitedUnexpectedly()) {
       return context
@@ -113,7 +114,7 @@ final class DemotionPolicy {
         .to(Standby.begin(ServerState.STARTING, context.now(), candidateAt));
   }
 
-  /** When a stop goes on without an answer that may never arrive. */
+  /** The time at which a stopping node gives up waiting for an answer. */
   static long deadline(DecisionContext context) {
     return context.now() + context.rules().timing().handover().toNanos();
   }

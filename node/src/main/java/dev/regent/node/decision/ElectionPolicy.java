@@ -56,7 +56,10 @@ final class ElectionPolicy {
             ? phase.voteRound().answered(answer, context)
             : phase.voteRound().again(context);
     if (voteRound.stage() == VoteRound.Stage.ELECTED
-        && voteRound.bound().filter(bound -> OldPrimary.isAwaited(bound, context)).isEmpty()) {
+        && voteRound
+            .newestClusterState()
+            .filter(bound -> OldPrimary.isAwaited(bound, context))
+            .isEmpty()) {
       return won(base, voteRound, context);
     }
     return voteRound.isGivenUp(context) || hasAskedTooFew(voteRound, context)
@@ -64,7 +67,10 @@ final class ElectionPolicy {
         : new Candidate(base, voteRound);
   }
 
-  /** Whether the members have just changed: the vote of a new one may be needed. */
+  /**
+   * Whether the member list has just changed. The round then starts again, because it may need the
+   * vote of a new member.
+   */
   private static boolean hasAskedTooFew(VoteRound voteRound, DecisionContext context) {
     return voteRound.stage() != VoteRound.Stage.ELECTED
         && context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
@@ -94,7 +100,7 @@ final class ElectionPolicy {
   private static Phase won(Standby base, VoteRound voteRound, DecisionContext context) {
     ClusterState bound =
         voteRound
-            .bound()
+            .newestClusterState()
             .orElseThrow(() -> new IllegalStateException("a candidate without a cluster state"));
     if (!StandbyPolicy.mayBeCandidate(base, bound, context)) {
       context.log(
@@ -213,7 +219,7 @@ final class ElectionPolicy {
       boolean more = winner.position().isAfter(mine);
       context.log(
           "not promoted: %s %s, and is asked to take over",
-          best, more ? "has more WAL" : "has as much WAL and goes first");
+          best, more ? "has more WAL" : "has as much WAL and a higher priority");
       context.ask(Set.of(best), new Request.BecomeCandidate(phase.epoch()));
       return backOff(phase.base(), context.rules().lease(), context);
     }

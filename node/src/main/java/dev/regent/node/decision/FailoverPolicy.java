@@ -59,7 +59,10 @@ public final class FailoverPolicy {
     return new Transition(new State(context.facts(), next), context.effects());
   }
 
-  /** Whether an operator has just given up the way back from an upgrade. */
+  /**
+   * Whether an operator has just finished an upgrade, so that the data of the old version is no
+   * longer needed for a rollback.
+   */
   private static boolean isFormerSystemGivenUp(
       Optional<ClusterState> before, Optional<ClusterState> now) {
     return before.flatMap(ClusterState::formerSystem).isPresent()

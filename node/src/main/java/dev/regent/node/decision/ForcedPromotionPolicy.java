@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A promotion without an election, for a cluster that has lost a majority of its voters for good.
- * The operator takes responsibility for what an election would have checked.
+ * Promotes a standby without an election, for a cluster that has permanently lost a majority of its
+ * voters. The operator takes responsibility for the checks that an election would have made.
  */
 public final class ForcedPromotionPolicy {
   private ForcedPromotionPolicy() {}
@@ -42,7 +42,7 @@ public final class ForcedPromotionPolicy {
     boolean again =
         phase instanceof Writable writable
             && writable.clusterState().epoch().generation() >= order.generation();
-    if (again) { // The operator repeats an order whose answer was lost.
+    if (again) { // The command is repeated because its answer was lost.
       return context
           .emit(
               new Effect.Reply(
@@ -155,7 +155,8 @@ public final class ForcedPromotionPolicy {
     long holders =
         last.inSync().copies().stream().filter(copy -> on.contains(copy.member())).count();
     boolean electable =
-        PrimaryCopy.isHere(last, context) // Otherwise the recorded primary is off.
+        // In all other cases the recorded primary is listed as off.
+        PrimaryCopy.isHere(last, context)
             || (!last.inSync().isEmpty() && holders >= last.inSync().votersNeeded());
     return last.voters().hasMajority(on) && electable
         ? Optional.of(

@@ -55,7 +55,7 @@ final class HandoverPolicy {
     return begin(phase, target, context);
   }
 
-  /** Hands over to the target. This node goes on as its standby. */
+  /** Hands over to the target. This member then continues as its standby. */
   static Phase switchOver(Primary phase, MemberId target, DecisionContext context) {
     context.log("switchover requested: handing over to %s", target);
     return begin(phase, Optional.of(target), context);
@@ -65,7 +65,8 @@ final class HandoverPolicy {
   static Phase leaveFullDisk(Primary phase, MemberId target, DecisionContext context) {
     context.warn(
         "handing over to %s, which has free disk space: %s",
-        target, context.facts().data().shortage().orElse("this member had none for a while"));
+        target,
+        context.facts().data().shortage().orElse("this member's disk was full until a moment ago"));
     return begin(phase, Optional.of(target), context);
   }
 
@@ -155,8 +156,8 @@ final class HandoverPolicy {
   }
 
   /**
-   * Goes on as primary until the checkpoints are complete, which may take minutes. A switchover
-   * waits as long as necessary, a node that stops until its deadline only.
+   * Keeps serving as primary until the checkpoints are complete, which may take minutes. A
+   * switchover waits as long as necessary; a node that is stopping waits only until its deadline.
    */
   private static Phase checkpointing(HandingOver before, Event event, DecisionContext context) {
     if (event instanceof Event.Exited) { // Backends can outlive the postmaster for a moment.
@@ -168,7 +169,7 @@ final class HandoverPolicy {
     Primary now = ServingPolicy.keepServing(before.before(), event, context);
     HandingOver phase = before.before(now);
     if (event instanceof Event.Checkpointed(Optional<String> hindrance)) {
-      boolean full = // The standby has every acknowledged commit, however PostgreSQL ends.
+      boolean full = // The standby has every acknowledged commit, even if the shutdown fails.
           context.facts().data().shortage().isPresent()
               && !context.rules().commits().asynchronous();
       if (hindrance.isPresent() && !context.facts().stopping() && !full) {
@@ -198,8 +199,8 @@ final class HandoverPolicy {
   }
 
   /**
-   * Gives poolers a moment to let their clients' transactions end and to keep new ones waiting, so
-   * that none of them fails. All other clients are served meanwhile.
+   * Gives poolers a moment to finish open transactions and to queue new ones, so that no
+   * transaction fails. All other clients are served meanwhile.
    */
   private static Phase demoteOncePoolersPause(HandingOver phase, DecisionContext context) {
     if (!context.facts().poolers().areOpen(context.now())) {
@@ -211,13 +212,13 @@ final class HandoverPolicy {
     if (context.now() <= phase.poolersUntil()) {
       return phase;
     }
-    context.warn("a pooler has open transactions after 1 s: they fail");
+    context.warn("a pooler did not drain within 1 s; its open transactions will be aborted");
     return demote(phase, context);
   }
 
   /**
-   * Cancels the switchover if something has prevented it for too long. Short hindrances are normal:
-   * a busy standby lags now and then, and a busy primary may fail a probe.
+   * Cancels the switchover if an obstacle has lasted too long. Brief obstacles are normal: a busy
+   * standby lags now and then, and a busy primary may fail a probe.
    */
   private static Phase demoteUnlessHindered(HandingOver phase, DecisionContext context) {
     Optional<String> hindrance =
@@ -313,11 +314,11 @@ final class HandoverPolicy {
    */
   private static Phase leave(HandingOver phase, String how, DecisionContext context) {
     if (context.facts().stopping()) {
-      // PostgreSQL may still be archiving WAL, which would end with the node.
+      // PostgreSQL may still be archiving WAL, and the node's exit would interrupt that.
       boolean archives = phase.server() == Expected.EXIT;
       return archives ? phase : context.emit(new Effect.Exit(0, how)).to(phase);
     }
-    // The target may be a candidate first.
+    // The delay lets the target become a candidate first.
     long candidateAt = context.now() + context.rules().lease();
     return context
         .log("%s: restarting PostgreSQL as a standby", how)
@@ -334,8 +335,8 @@ final class HandoverPolicy {
 
   /**
    * Whether waiting is pointless: no successor is left, and every reachable member knows of the
-   * resignation. A target that has just restarted may be in sync before gossip has it back, so one
-   * that is lost gets the time for an election, too.
+   * resignation. An unreachable target still gets the time for an election, because a standby that
+   * has just restarted may be in sync before gossip reports it as reachable.
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();

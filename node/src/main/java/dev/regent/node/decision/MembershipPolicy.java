@@ -52,17 +52,19 @@ final class MembershipPolicy {
   }
 
   /**
-   * Why the arbiter cannot move; empty if it can. It does not vote on its way, so the others have
-   * to be enough.
+   * Why the arbiter cannot be moved; empty if it can. An arbiter does not vote while it is being
+   * moved, so the other voters must form a majority without it.
    */
   static Optional<String> objection(Order.Move order, Primary primary, DecisionContext context) {
     MemberId member = order.member();
     Optional<Member> before = context.rules().memberList().member(member);
     if (before.isEmpty() || before.get().leaving()) {
-      return Optional.of("%s is no member, or is being removed".formatted(member));
+      return Optional.of("%s is not a member, or is being removed".formatted(member));
     }
     if (before.get().role() != Role.ARBITER) {
-      return Optional.of("%s has a database: add the new machine instead".formatted(member));
+      return Optional.of(
+          "%s is not an arbiter and cannot be moved: add the new machine with regent add"
+              .formatted(member));
     }
     Member after = MemberBuilder.from(before.get()).host(order.host()).build();
     Optional<String> taken = takenBy(after, context);
@@ -102,7 +104,7 @@ final class MembershipPolicy {
           "%s is a member at another address: remove it first".formatted(configured.name()));
     }
     if (before.filter(it -> !it.site().equals(configured.site())).isPresent()) {
-      // A standby that begins to confirm commits has to connect to the primary anew (S4).
+      // A standby has to reconnect to the primary before it may confirm commits (S4).
       return Optional.of(
           "%s is a member in another site: remove it first".formatted(configured.name()));
     }

@@ -19,44 +19,47 @@ final class OldPrimary {
   /** The time that a primary grants PostgreSQL for each stage of a shutdown. */
   private static final Duration SHUTDOWN_STAGE = Duration.ofSeconds(2);
 
-  /** Checking this member's own WAL again is faster than detaching. */
+  /**
+   * How long a candidate waits for the next poll of its own WAL position, which is faster than
+   * detaching.
+   */
   private static final Duration WAL_CHECK = Duration.ofMillis(100);
 
   /**
-   * S14: whether to wait for the old primary, which is shutting down or has only just ended. If it
-   * never reports its end, the standbys detach from it, but only after the lease that it may have
-   * had when it resigned.
+   * S14: whether the candidate waits for the old primary, which is shutting down or has just
+   * stopped. If the old primary never reports the end of its WAL, the standbys detach from it, but
+   * only after the lease that it may have held at its resignation has expired.
    */
-  static boolean isAwaited(ClusterState bound, DecisionContext context) {
+  static boolean isAwaited(ClusterState newest, DecisionContext context) {
     Facts facts = context.facts();
-    Optional<Resignation> resignation = facts.resignation(bound.epoch());
+    Optional<Resignation> resignation = facts.resignation(newest.epoch());
     long since = context.now() - facts.witnesses().resignedAt();
-    if (bound.primary().equals(context.me()) || resignation.isEmpty()) {
+    if (newest.primary().equals(context.me()) || resignation.isEmpty()) {
       return false;
     }
     if (resignation.get().isAhead()) {
       long lease = Math.max(facts.witnesses().lease(), context.rules().lease());
       return since < Request.Heartbeat.hold(Math.max(SHUTDOWN_STAGE.toNanos(), lease));
     }
-    return wasShutDown(bound, context)
-        && isOnlyInSync(bound, context)
-        && !hasEnded(bound, context)
+    return wasShutDown(newest, context)
+        && isOnlyInSync(newest, context)
+        && !hasEnded(newest, context)
         && since < WAL_CHECK.toNanos();
   }
 
   /**
-   * Used by the old primary itself: whether its successor may have stopped waiting. The successor
-   * then receives no more WAL, and would wait in vain for an end of WAL that it lacks.
+   * Tells the old primary whether its successor may have stopped waiting for it. Such a successor
+   * receives no more WAL, so it must not be told a final position that it can never reach.
    */
   static boolean mayBeGivenUp(DecisionContext context) {
     return context.now() - context.facts().witnesses().resignedAt() >= SHUTDOWN_STAGE.toNanos();
   }
 
   /** Whether the old primary was shut down cleanly. */
-  static boolean wasShutDown(ClusterState bound, DecisionContext context) {
+  static boolean wasShutDown(ClusterState newest, DecisionContext context) {
     return context
         .facts()
-        .resignation(bound.epoch())
+        .resignation(newest.epoch())
         .flatMap(Resignation::finalPosition)
         .isPresent();
   }
@@ -66,16 +69,16 @@ final class OldPrimary {
    * the only one in sync. If the end of the old primary's WAL is known, this copy must have reached
    * it. After a crash this copy has every commit that waited for it.
    */
-  static boolean hasEnded(ClusterState bound, DecisionContext context) {
-    if (hasLeftAllToThis(bound, context)) {
+  static boolean hasEnded(ClusterState newest, DecisionContext context) {
+    if (hasLeftAllToThis(newest, context)) {
       return true;
     }
     Position mine = context.facts().data().position();
     boolean waited = !context.rules().commits().asynchronous();
-    return isOnlyInSync(bound, context)
+    return isOnlyInSync(newest, context)
         && context
             .facts()
-            .resignation(bound.epoch())
+            .resignation(newest.epoch())
             .filter(resignation -> !resignation.isAhead())
             .filter(
                 resigned ->
@@ -90,19 +93,19 @@ final class OldPrimary {
    * S14: whether the old primary was shut down, named this member in another site as its successor,
    * and this copy has all of its WAL. Then it has every commit, although it was never in sync.
    */
-  static boolean hasLeftAllToThis(ClusterState bound, DecisionContext context) {
+  static boolean hasLeftAllToThis(ClusterState newest, DecisionContext context) {
     Position mine = context.facts().data().position();
     return context.rules().isRemote(context.me())
         && context
             .facts()
-            .resignation(bound.epoch())
+            .resignation(newest.epoch())
             .filter(resigned -> resigned.target().filter(context.me()::equals).isPresent())
             .flatMap(Resignation::finalPosition)
             .filter(end -> end.timeline() == mine.timeline() && !end.isAfter(mine))
             .isPresent();
   }
 
-  private static boolean isOnlyInSync(ClusterState bound, DecisionContext context) {
-    return bound.inSync().copies().size() == 1 && context.facts().isNamedIn(bound);
+  private static boolean isOnlyInSync(ClusterState newest, DecisionContext context) {
+    return newest.inSync().copies().size() == 1 && context.facts().isNamedIn(newest);
   }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Accepts an operator's order, or declines it with a reason. */
+/** Accepts an operator's command, or rejects it with a reason. */
 final class OrderPolicy {
   private OrderPolicy() {}
 
@@ -102,7 +102,7 @@ final class OrderPolicy {
     }
     if (!isForCurrentEpoch(order, primary.committed())) {
       String sentence =
-          "epoch %s has begun since the order was given".formatted(primary.committed().epoch());
+          "epoch %s has begun since the command was sent".formatted(primary.committed().epoch());
       return context.decline(replyId, sentence, false).to(phase);
     }
     Optional<String> temporaryObstacle = temporaryObstacle(primary, context);
@@ -149,7 +149,7 @@ final class OrderPolicy {
             .to(phase);
   }
 
-  /** Carries out what only a primary can do that has nothing else under way. */
+  /** Carries out a command that requires a primary with no other change in progress. */
   private static Phase orderOnPrimary(
       Phase phase,
       long replyId,
@@ -272,7 +272,10 @@ final class OrderPolicy {
     }
     if (context.facts().witnesses().hears(clusterState, context.now())) {
       return context
-          .decline(replyId, "%s is primary, and records it".formatted(clusterState.primary()), true)
+          .decline(
+              replyId,
+              "only the primary, %s, can resume the cluster".formatted(clusterState.primary()),
+              true)
           .to(phase);
     }
     if (standby.server() == ServerState.FAILED || standby.server() == ServerState.LEFT) {
@@ -288,7 +291,7 @@ final class OrderPolicy {
           .to(phase);
     }
     if (standby.isCandidacyRequested(context.now())) {
-      // A repeated order does not change the deadlines.
+      // A repeated command does not extend the deadlines.
       return context.accept(replyId, "%s asks for votes".formatted(context.me())).to(phase);
     }
     long from =
@@ -306,8 +309,8 @@ final class OrderPolicy {
   }
 
   /**
-   * Replaces this standby's data. S4: a copy that is in sync is not replaced. The primary is first
-   * asked not to wait for it, and the operator has to repeat the order.
+   * Replaces this standby's data. S4: a copy that is in sync is not replaced. The standby first
+   * asks to leave the in-sync set, and the command has to be repeated.
    */
   private static Phase reinitialize(
       Phase phase, Order.Reinitialize order, long replyId, DecisionContext context) {
@@ -367,7 +370,7 @@ final class OrderPolicy {
         : Optional.empty();
   }
 
-  /** Why the primary cannot hand over at this moment, but soon can. */
+  /** A temporary reason why the primary cannot hand over; empty if there is none. */
   private static Optional<String> temporaryObstacle(Primary primary, DecisionContext context) {
     if (context.facts().stopping()) {
       return Optional.of(

@@ -32,8 +32,8 @@ public final class PrimaryCopy {
   }
 
   /**
-   * Whether this member has the copy that {@code pg_upgrade} made of the primary's, and no client
-   * has been in it yet.
+   * Whether this member has the upgraded copy that {@code pg_upgrade} made, which has not accepted
+   * clients yet.
    */
   static boolean isUpgraded(ClusterState clusterState, Facts facts) {
     return clusterState
@@ -59,9 +59,9 @@ public final class PrimaryCopy {
         .clusterState()
         .filter(
             clusterState -> clusterState.primary().equals(me) && !isHere(clusterState, facts, me))
-        // It may have another one that can be elected, from before an upgrade.
+        // After the rollback of an upgrade, this member may have another copy that is in sync.
         .filter(clusterState -> clusterState.inSync().copyOf(me).isEmpty())
-        // The data directory has been read.
+        // Nothing can be reported before the data directory has been inspected.
         .filter(clusterState -> facts.data().directory().isPresent())
         .flatMap(ClusterState::primaryCopy)
         .map(

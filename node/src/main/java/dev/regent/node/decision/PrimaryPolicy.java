@@ -42,7 +42,7 @@ final class PrimaryPolicy {
                 context.now()),
             ClientAccess.blocked(context.now()),
             context.now());
-    // Clients wait, so a lone primary admits them now and not at the next tick.
+    // Clients are waiting, so a lone primary admits them now rather than at the next tick.
     return ClientAccessPolicy.updated(phase, new Event.Ticked(), context);
   }
 

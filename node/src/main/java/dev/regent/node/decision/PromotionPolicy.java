@@ -29,8 +29,8 @@ final class PromotionPolicy {
   private PromotionPolicy() {}
 
   /**
-   * Short, because no clients are served during a promotion, and another member may be able to take
-   * over.
+   * How long PostgreSQL may fail to answer during a promotion. The time is short, because no
+   * clients are served meanwhile and another member may be able to take over.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -46,7 +46,7 @@ final class PromotionPolicy {
   }
 
   static Phase begin(ClusterState first, DecisionContext context) {
-    context.emit(new Effect.AdmitReaders(false)); // S9: blocked before the promotion.
+    context.emit(new Effect.AdmitReaders(false)); // S9: readers are blocked before the promotion.
     return Promoting.begin(ClusterStateUpdate.begin(first, context));
   }
 

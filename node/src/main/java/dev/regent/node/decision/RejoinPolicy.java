@@ -41,7 +41,8 @@ final class RejoinPolicy {
   static Optional<Mismatch> mismatch(Facts.Data data, ClusterState clusterState, MemberId me) {
     if (isOfAnotherSystem(data, clusterState)) {
       return Optional.of(
-          new Mismatch("PostgreSQL was upgraded, and the data here is not", false, 0));
+          new Mismatch(
+              "the cluster was upgraded, and the data here is of another major version", false, 0));
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
       return Optional.of(
@@ -80,8 +81,8 @@ final class RejoinPolicy {
   }
 
   /**
-   * Whether the cluster goes back to the version before an upgrade, and needs the copy that this
-   * member has kept.
+   * Whether an upgrade is being rolled back, and the cluster needs the copy of the old version that
+   * this member has kept.
    */
   static boolean isFormerWanted(ClusterState clusterState, DecisionContext context) {
     return isOfAnotherSystem(context.facts().data(), clusterState)
@@ -180,9 +181,9 @@ final class RejoinPolicy {
     return stop(RejoinStep.ENDING_TO_CLONE, context);
   }
 
-  /** Replaces a healthy copy, because an operator ordered it. */
+  /** Replaces a healthy copy at an operator's request. */
   static Phase replaceOnOrder(DecisionContext context) {
-    context.log("cloning the data again, as an operator ordered");
+    context.log("cloning the data again, at an operator's request");
     context.forgetRejoinAttempts();
     return stop(RejoinStep.ENDING_AS_ORDERED, context);
   }
@@ -279,7 +280,8 @@ final class RejoinPolicy {
     return context
         .log(
             "cloning the data of %s%s",
-            standby.orElse(primary), standby.isPresent() ? ", a standby, to spare " + primary : "")
+            standby.orElse(primary),
+            standby.isPresent() ? ", a standby, to reduce the load on " + primary : "")
         .copy(standby.orElse(primary), standby.isEmpty())
         .to(new Rejoining(RejoinStep.CLONING, context.now()));
   }

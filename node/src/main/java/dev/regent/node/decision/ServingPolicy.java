@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 final class ServingPolicy {
   private ServingPolicy() {}
 
-  private static final long AGAIN_NANOS = 200_000_000;
+  private static final long RETRY_NANOS = 200_000_000;
 
   /** Serves clients as usual while a handover is prepared. */
   static Primary keepServing(Primary before, Event event, DecisionContext context) {
@@ -75,7 +75,7 @@ final class ServingPolicy {
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.SET_SYNC_STANDBYS -> {
         context.warn("setting synchronous_standby_names failed, trying again: %s", reason);
-        yield phase.replication(replication.againAt(context.now() + AGAIN_NANOS));
+        yield phase.replication(replication.againAt(context.now() + RETRY_NANOS));
       }
       case Event.Failed(Event.Operation operation, String reason) -> {
         context.warn("%s failed: %s", operation.inWords(), reason);
@@ -197,7 +197,7 @@ final class ServingPolicy {
   private static List<Copy> wanted(InSyncSet set, Standbys standbys, DecisionContext context) {
     List<Copy> wanted = standbys.wanted(set, context.rules(), context.now());
     Rules.Commits commits = context.rules().commits();
-    // Otherwise its lag would be unbounded.
+    // With asynchronous commits a standby that always stays in the set could lag without limit.
     boolean strict = commits.strict() && !commits.asynchronous();
     return strict && wanted.stream().noneMatch(set::contains)
         ? Stream.concat(wanted.stream(), set.copies().stream()).toList()

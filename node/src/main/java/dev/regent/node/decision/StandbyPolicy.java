@@ -138,8 +138,8 @@ public final class StandbyPolicy {
   }
 
   /**
-   * Whether PostgreSQL exited during a pause and is not restarted. If this member stopped it, it
-   * is.
+   * Whether PostgreSQL stays down because it exited by itself during a pause. A server that Regent
+   * stopped is restarted even then.
    */
   private static boolean isLeftDown(Standby phase, DecisionContext context) {
     return isPaused(phase, context) && context.facts().health().exitedUnexpectedly();
@@ -278,7 +278,7 @@ public final class StandbyPolicy {
       return next(staying, context);
     }
     return context
-        .log("restarting PostgreSQL, as an operator ordered")
+        .log("restarting PostgreSQL, at an operator's request")
         .emit(new Effect.AdmitReaders(false), new Effect.Stop())
         .to(staying.server(ServerState.ENDING, context.now()));
   }

@@ -32,10 +32,15 @@ final class StartPolicy {
   private static final long INQUIRY_NANOS = 250_000_000;
   private static final long SILENCE_NANOS = 1_000_000_000;
 
-  /** So long after a lease's end an arbiter asks nothing: the others have better things to do. */
+  /**
+   * An arbiter sends no inquiries for this time after a lease has expired, so that it does not slow
+   * down the election.
+   */
   private static final long ELECTION_NANOS = 2_000_000_000L;
 
-  /** Enough for a second attempt to connect. */
+  /**
+   * How long a starting member waits for other sites. The time allows a second attempt to connect.
+   */
   private static final long OTHER_SITES_NANOS = 3_000_000_000L;
 
   static Phase arbiter(Arbiter phase, DecisionContext context) {
@@ -52,7 +57,8 @@ final class StartPolicy {
       return new Arbiter(context.now(), true);
     }
     if (phase.inquiring()) {
-      context.ask(Set.of(), new Request.Inquire()); // Else a dead member is asked without end.
+      // An empty request cancels the previous one, which would be resent to a dead member for ever.
+      context.ask(Set.of(), new Request.Inquire());
       return new Arbiter(phase.inquiredAt(), false);
     }
     return phase;
@@ -114,7 +120,8 @@ final class StartPolicy {
       if (clusterState.get().upgrade().isPresent()
           && clusterState.get().formerSystem().isEmpty()
           && clusterState.get().systemId().equals(directory.systemId())) {
-        context.emit(new Effect.DropFormer()); // Where that was ordered while this member was off.
+        // The upgrade may have been finished while this member was down.
+        context.emit(new Effect.DropFormer());
       }
       long startDelay = CandidatePriorityPolicy.startDelay(clusterState.get(), context.rules());
       long candidateAt = context.now() + context.rules().lease() + startDelay;
@@ -138,7 +145,7 @@ final class StartPolicy {
       return "waiting for primary %s, to clone it".formatted(clusterState.primary());
     }
     return clusterState.systemId().isEmpty()
-        ? "going on with the creation of the cluster"
+        ? "resuming the creation of the cluster"
         : "this member was the last known primary; waiting for another one, to clone it";
   }
 
@@ -220,7 +227,7 @@ final class StartPolicy {
     if (recorded.isPresent()
         && directory.systemId().filter(clusterState.orElseThrow()::hasHad).isEmpty()) {
       return Optional.of(
-          ("the data directory is of another cluster: its system identifier is %s, this cluster's"
+          ("the data directory is that of another cluster: its system identifier is %s, this cluster's"
                   + " is %s. Nothing was touched; give this member an empty directory or the right"
                   + " one")
               .formatted(directory.systemId().orElse("unknown"), recorded.get()));

@@ -85,7 +85,8 @@ final class StreamingPolicy {
         // primary.
         context.admitReaders();
       } else if (context.facts().data().readers() && isDelayed) {
-        context.emit(new Effect.AdmitReaders(false)); // They would read old rows.
+        // Readers of a delayed standby would see old rows.
+        context.emit(new Effect.AdmitReaders(false));
       }
       setSyncStandbysAhead(clusterState, context);
       return phase.moved(true, now);

@@ -96,8 +96,8 @@ final class SuccessorPolicy {
   }
 
   /**
-   * Whether an objection to this member may be gone in a moment. Gossip notices a standby's return
-   * some seconds later than replication does.
+   * Whether the reason for rejecting this member as a successor may be temporary. Gossip notices a
+   * standby's return some seconds later than replication does.
    */
   static boolean mayPass(MemberId target, DecisionContext context) {
     return context.facts().lost().contains(target) || maySoonTakeOverThere(target, context);

@@ -28,13 +28,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes the cluster to another major version of PostgreSQL, and back (S15). The primary upgrades
- * its own copy while a standby, which has received everything, can take over with the present
- * version.
+ * Upgrades the cluster to another major version of PostgreSQL, or rolls the upgrade back (S15). The
+ * primary upgrades its own copy. Meanwhile a standby that has received all WAL can take over with
+ * the current version.
  */
 final class UpgradePolicy {
-  /** In place of an order's number, for the look for writes after PostgreSQL has shut down. */
-  private static final long LAST_LOOK = 0;
+  /**
+   * The reply id of the final check for writes, which runs after PostgreSQL has shut down and
+   * belongs to no command.
+   */
+  private static final long FINAL_CHECK_ID = 0;
 
   private UpgradePolicy() {}
 
@@ -47,7 +50,7 @@ final class UpgradePolicy {
     Optional<MemberId> target = SuccessorPolicy.target(phase, context);
     Optional<String> objection =
         target.isEmpty()
-            ? Optional.of("no standby is in sync, so there would be no way back")
+            ? Optional.of("no standby is in sync, so a failed upgrade could not be rolled back")
             : SuccessorPolicy.objection(target.get(), phase, context);
     if (objection.isPresent()) {
       boolean passing = target.filter(it -> SuccessorPolicy.mayPass(it, context)).isPresent();
@@ -112,7 +115,9 @@ final class UpgradePolicy {
       context.warn(
           "the upgrade to PostgreSQL %d is cancelled: %s",
           phase.version(),
-          context.facts().stopping() ? "this member is to stop" : "clients have waited too long");
+          context.facts().stopping()
+              ? "this member was asked to stop"
+              : "clients have waited too long");
       HandingOver ending = handingOver(phase).expecting(Expected.EXIT);
       return context
           .emit(new Effect.Kill())
@@ -149,8 +154,8 @@ final class UpgradePolicy {
   }
 
   /**
-   * S15: the upgraded copy is recorded beside the present one before it is used, and replaces it in
-   * the cluster state before clients are admitted.
+   * S15: the upgraded copy is recorded next to the current one before it is used, and replaces it
+   * in the cluster state before clients are admitted.
    */
   private static Phase elected(Upgrading phase, DecisionContext context) {
     Directory made = phase.made().orElseThrow();
@@ -176,9 +181,9 @@ final class UpgradePolicy {
   }
 
   /**
-   * Goes back to the former version. Without force only if no client has written since the upgrade,
-   * which is found out first. That none was admitted does not tell: an earlier primary may have
-   * admitted some, and a subscription is inside.
+   * Rolls back to the old version. Unless the rollback is forced, the WAL is first checked for
+   * writes since the upgrade. It is not enough that this primary has admitted no clients: an
+   * earlier primary may have, and a subscription writes without a client connection.
    */
   static Phase goBack(
       Primary phase, Order.UndoUpgrade order, long replyId, DecisionContext context) {
@@ -190,7 +195,7 @@ final class UpgradePolicy {
         : context.emit(new Effect.LookForWrites(replyId)).to(phase);
   }
 
-  /** The member that has a copy of the former version. */
+  /** The member that has kept a copy of the old version. */
   private static Optional<MemberId> keeper(Primary phase) {
     return phase
         .committed()
@@ -199,7 +204,7 @@ final class UpgradePolicy {
         .map(Copy::member);
   }
 
-  /** Goes back if nothing has been written, or says what would be lost. */
+  /** Rolls back if nothing has been written, or reports what would be lost. */
   static Phase looked(Primary phase, Event.LookedForWrites event, DecisionContext context) {
     if (phase.update().isPresent() || phase.renewal().isPresent() || keeper(phase).isEmpty()) {
       return context.decline(event.replyId(), "the cluster state is being changed", true).to(phase);
@@ -210,19 +215,22 @@ final class UpgradePolicy {
     return leave(phase, UpgradeStep.LOOKING_BACK, event.replyId(), context);
   }
 
-  /** The history begins with the upgrade, unless it is so long that its beginning was dropped. */
+  /**
+   * Describes what a rollback would lose. The first recorded promotion is that of the upgrade,
+   * unless the history has reached its maximum length.
+   */
   private static String loss(Primary phase, DecisionContext context) {
     List<PromotionRecord> history = phase.committed().history();
     long bytes = context.facts().data().position().lsn().bytesAfter(history.getFirst().switchLsn());
-    return "clients may have written since the upgrade: %d MB of WAL%s would be lost on the way back"
+    return "clients may have written since the upgrade: %d MB of WAL%s would be lost by a rollback"
         .formatted(
             Math.ceilDiv(bytes, 1L << 20),
             history.size() < context.rules().promotions() ? "" : " or more");
   }
 
   /**
-   * Blocks clients and ends PostgreSQL. Then the former system is recorded as the present one, and
-   * a member that has a copy of it is elected as ever.
+   * Blocks clients and stops PostgreSQL. The old system is then recorded as the current one, and a
+   * member that has a copy of it is elected in the usual way.
    */
   private static Phase leave(
       Primary phase, UpgradeStep step, long replyId, DecisionContext context) {
@@ -252,23 +260,23 @@ final class UpgradePolicy {
     return keeper(phase).orElseThrow() + " takes over with the data from before the upgrade";
   }
 
-  /** S15: looks again once nobody can write any more. */
-  private static Phase lookingBack(Upgrading phase, Event event, DecisionContext context) {
+  /** S15: checks for writes again after the shutdown, when no client can write any more. */
+  private static Phase checkingForWrites(Upgrading phase, Event event, DecisionContext context) {
     boolean unclean = event instanceof Event.Stopped stopped && stopped.end().isEmpty();
     boolean written = event instanceof Event.LookedForWrites looked && looked.found();
     if (unclean || written || context.now() > phase.until()) {
       context.warn(
-          "clients have written just now, or it cannot be ruled out: staying with the new version");
+          "rollback cancelled: clients may have written since the upgrade, so the new version stays");
       return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
     }
     if (event instanceof Event.Stopped) {
-      return context.emit(new Effect.LookForWrites(LAST_LOOK)).to(phase);
+      return context.emit(new Effect.LookForWrites(FINAL_CHECK_ID)).to(phase);
     }
     if (!(event instanceof Event.LookedForWrites looked)) {
       return phase;
     }
-    // A repeated order has had a look of its own, while clients could still write.
-    return looked.replyId() != LAST_LOOK
+    // A repeated command starts its own check, which ran while clients could still write.
+    return looked.replyId() != FINAL_CHECK_ID
         ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
         : phase
             .ended()
@@ -277,7 +285,7 @@ final class UpgradePolicy {
 
   private static Phase goingBack(Upgrading before, Event event, DecisionContext context) {
     if (before.step() == UpgradeStep.LOOKING_BACK) {
-      return lookingBack(before, event, context);
+      return checkingForWrites(before, event, context);
     }
     Upgrading phase = event instanceof Event.Stopped ? before.ended() : before;
     if (event instanceof Event.Answered answer) {
@@ -286,7 +294,7 @@ final class UpgradePolicy {
       phase = phase.update(phase.update().again(context));
     }
     if (phase.step() == UpgradeStep.GOING_BACK) {
-      return phase; // S3: nobody else may serve before every process has ended.
+      return phase; // S3: no other member may serve before every process has exited.
     }
     if (phase.update().isCommitted()) {
       return HandoverPolicy.resign(handingOver(phase), Optional.empty(), context);
@@ -294,11 +302,11 @@ final class UpgradePolicy {
     if (context.now() <= phase.until()) {
       return phase;
     }
-    context.warn("no majority records the way back");
+    context.warn("rollback failed: no majority of the voters recorded it in time");
     return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
   }
 
-  /** Gives up the way back, so that every member deletes its data from before the upgrade. */
+  /** Finishes the upgrade, so that every member deletes its data of the old version. */
   static Phase finish(Primary phase, long replyId, DecisionContext context) {
     return phase.committed().formerSystem().isEmpty()
         ? context.accept(replyId, "no data from before an upgrade is kept").to(phase)

@@ -73,7 +73,7 @@ final class VoterPolicy {
             "%s is no longer a voter: silent for %d s; it will be a voter again once it answers",
             member, context.rules().timing().witnessGone().toSeconds());
       } else {
-        context.warn("%s is no longer a voter: of two members only one can vote", member);
+        context.warn("%s is no longer a voter: only one of the last two members can vote", member);
       }
     }
   }
@@ -94,7 +94,7 @@ final class VoterPolicy {
       return phase;
     }
     context.warn(
-        "no majority records voters %s: going back to %s",
+        "no majority recorded the new voters %s: keeping %s",
         unrecorded.get().clusterState().voters(), inForce);
     return phase.update(
         ClusterStateUpdate.begin(unrecorded.get().clusterState().withVoters(inForce), context));

@@ -1,6 +1,6 @@
 /**
- * What to do, and nothing else: state and event in, state and effects out. No clock, log, I/O or
- * randomness, so that the simulator runs this very code.
+ * The failover decision as a pure function from a state and an event to the next state and effects.
+ * It uses no clock, log, I/O or randomness, so the simulator can run the production code.
  */
 @NullMarked
 package dev.regent.node.decision;

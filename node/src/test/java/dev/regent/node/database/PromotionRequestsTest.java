@@ -22,7 +22,7 @@ class PromotionRequestsTest {
 
   private final TestInbox<Event> events = TestInbox.create();
   private Path file = Path.of("");
-  private BehaviorTestKit<PromotionRequests.Look> watch =
+  private BehaviorTestKit<PromotionRequests.Poll> watch =
       BehaviorTestKit.create(PromotionRequests.create(file, events.getRef()));
 
   @BeforeEach
@@ -33,7 +33,7 @@ class PromotionRequestsTest {
 
   private void look(int times) {
     for (int i = 0; i < times; i++) {
-      watch.run(PromotionRequests.Look.DUE);
+      watch.run(PromotionRequests.Poll.DUE);
     }
   }
 

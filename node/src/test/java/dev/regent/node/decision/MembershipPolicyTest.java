@@ -154,7 +154,7 @@ class MembershipPolicyTest {
         four(),
         new Order.Move(SLAVE, "elsewhere"),
         false,
-        "pg-slave has a database: add the new machine instead");
+        "pg-slave is not an arbiter and cannot be moved: add the new machine with regent add");
   }
 
   /** It may have been elected meanwhile, and then nobody could take it out. */

@@ -165,7 +165,7 @@ class OrderPolicyTest {
         TestNode.primary(Fixtures.pair(SLAVE), later),
         MASTER,
         false,
-        "epoch 2 has begun since the order was given");
+        "epoch 2 has begun since the command was sent");
   }
 
   @Test

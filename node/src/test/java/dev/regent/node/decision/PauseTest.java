@@ -104,7 +104,9 @@ class PauseTest {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), PAUSED).on(RESUME);
     assertThat(node.effects())
         .containsExactly(
-            new Effect.Reply(7, new Answer.Declined("pg-master is primary, and records it", true)));
+            new Effect.Reply(
+                7,
+                new Answer.Declined("only the primary, pg-master, can resume the cluster", true)));
   }
 
   @Test

@@ -1,12 +1,12 @@
 package dev.regent.node.decision.state;
 
 /**
- * Whether clients may connect to the primary, as this member last ordered. The fence may have
- * blocked them since.
+ * Whether clients may connect to the primary, according to this member's last instruction to the
+ * fence. The fence may have blocked them since.
  *
  * @param shown whether clients may see the data of this copy (S9)
  * @param lease when the lease that a majority granted ends
- * @param ordered until when the fence was last ordered to admit clients
+ * @param ordered until when the fence was last told to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
 public record ClientAccess(boolean shown, long lease, long ordered, boolean open) {

@@ -1,12 +1,12 @@
 package dev.regent.node.decision.state;
 
 /**
- * Counts consecutive crashes of PostgreSQL. It is restarted at once, because no other member may be
- * able to take over. Only after many crashes the restart is delayed: each restart of a primary is a
- * promotion, for which PostgreSQL keeps another history file.
+ * Counts consecutive crashes of PostgreSQL. The server is restarted at once, because no other
+ * member may be able to take over. The restart is delayed only after many crashes: each restart of
+ * a primary is a promotion, for which PostgreSQL keeps another history file.
  *
  * @param inARow the number of the next attempt
- * @param at when it exited last
+ * @param at the time of the last crash
  */
 public record Crashes(int inARow, long at) {
   public static final Crashes NONE = new Crashes(0, 0);

@@ -91,7 +91,7 @@ public record DatabaseHealth(
     return new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, crashes);
   }
 
-  /** Whether PostgreSQL exited without an order, and was not killed by the fence. */
+  /** Whether PostgreSQL exited by itself: neither this member nor its fence stopped it. */
   public boolean exitedUnexpectedly() {
     return exited && !killed;
   }

@@ -107,20 +107,20 @@ public final class DecisionContext {
     return emit(new Effect.Log(false, sentence.formatted(values)));
   }
 
-  /** Logs something that an operator should look at. */
+  /** Logs a warning for the operator. */
   public DecisionContext warn(String sentence, Object... values) {
     return emit(new Effect.Log(true, sentence.formatted(values)));
   }
 
-  /** Tells the operator that the order is being carried out. */
+  /** Tells the operator that the command is being carried out. */
   public DecisionContext accept(long replyId, String sentence) {
     return emit(new Effect.Reply(replyId, new Answer.Accepted(sentence)));
   }
 
   /**
-   * Tells the operator that the order was declined.
+   * Tells the operator that the command was rejected.
    *
-   * @param passing whether the same order may be accepted moments later
+   * @param passing whether the reason is temporary, so that the command may be retried
    */
   public DecisionContext decline(long replyId, String reason, boolean passing) {
     return emit(new Effect.Reply(replyId, new Answer.Declined(reason, passing)));

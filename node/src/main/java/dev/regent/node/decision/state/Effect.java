@@ -13,13 +13,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** An order to an actuator. Every order is idempotent. */
+/** An instruction that results from a decision. Every instruction is idempotent. */
 public sealed interface Effect {
 
-  /** An order that the coordinator passes on. */
+  /** An instruction that the coordinator forwards to an actuator. */
   sealed interface ToActuator extends Effect {}
 
-  /** An order that concerns PostgreSQL or the fence. Arbiters have neither. */
+  /** An instruction to PostgreSQL or the fence. Arbiters have neither. */
   sealed interface ToDatabase extends ToActuator {}
 
   /**
@@ -36,10 +36,10 @@ public sealed interface Effect {
   /** Reads this member's configuration again, and answers the operator with the result. */
   record ReadSettings(long replyId) implements ToActuator {}
 
-  /** Looks for what would stop an upgrade of PostgreSQL, and answers whether that has begun. */
+  /** Starts the checks for a major upgrade, and tells the operator whether they have started. */
   record CheckUpgrade(long replyId, int version, boolean rehearse) implements ToActuator {}
 
-  /** Ends the configured delay of replay for some minutes. */
+  /** Suspends the configured replay delay for some minutes. */
   record CatchUp() implements ToActuator {}
 
   /** Makes this member's witness record that the member has detached for this epoch. */
@@ -58,7 +58,7 @@ public sealed interface Effect {
 
   record StopHeartbeats() implements ToActuator {}
 
-  /** An order to the fence. */
+  /** An instruction to the fence. */
   sealed interface ToFence extends ToDatabase {}
 
   /** Admits clients until this time, in monotonic nanoseconds. */
@@ -72,16 +72,16 @@ public sealed interface Effect {
   /** Blocks connections from here to the PostgreSQL of this member; empty to unblock them (S5). */
   record BlockUpstream(Optional<MemberId> upstream) implements ToFence {}
 
-  /** An order to PostgreSQL itself. */
+  /** An instruction to PostgreSQL itself. */
   sealed interface ToServer extends ToDatabase {}
 
-  /** An order to start, stop or kill PostgreSQL. */
+  /** An instruction to start, stop or kill PostgreSQL. */
   sealed interface ToLifecycle extends ToServer {}
 
-  /** An order about the data directory. */
+  /** An instruction that creates or replaces the data directory. */
   sealed interface ToRejoin extends ToServer {}
 
-  /** An order about streaming and synchronous standbys. */
+  /** An instruction about streaming or synchronous standbys. */
   sealed interface ToReplication extends ToServer {}
 
   /** Creates a new, empty database system. */
@@ -130,7 +130,7 @@ public sealed interface Effect {
   /** Replaces the data directory by a copy from this primary or standby. */
   record Clone(MemberId source) implements ToRejoin {}
 
-  /** Runs {@code pg_upgrade}. The present data directory stays in its place. */
+  /** Runs {@code pg_upgrade}. The current data directory stays in place. */
   record Upgrade(int version) implements ToRejoin {}
 
   /** Replaces the data directory by the upgraded one. */
@@ -141,7 +141,7 @@ public sealed interface Effect {
 
   /**
    * Finds out whether clients may have written since the upgrade, while PostgreSQL runs or after a
-   * clean shutdown. The answer carries the number of the order that asked.
+   * clean shutdown. The answer carries the reply id of the command that asked.
    */
   record LookForWrites(long replyId) implements ToRejoin {}
 
@@ -159,6 +159,6 @@ public sealed interface Effect {
 
   record Log(boolean warning, String sentence) implements Effect {}
 
-  /** Ends the node. */
+  /** Makes the node exit. */
   record Exit(int status, String sentence) implements ToActuator {}
 }

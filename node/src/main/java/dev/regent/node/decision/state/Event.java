@@ -117,8 +117,8 @@ public sealed interface Event {
   record Promoted(PromotionRecord promotion) implements FromDatabase {}
 
   /**
-   * The checkpoints before a handover are complete; the hindrance, if any, says why the handover
-   * should not go on.
+   * The checkpoints before a handover are complete. The hindrance, if any, says why the handover
+   * should be cancelled.
    */
   record Checkpointed(Optional<String> hindrance) implements FromDatabase {}
 
@@ -143,7 +143,7 @@ public sealed interface Event {
   /** Whether clients may have written since the upgrade. */
   record LookedForWrites(long replyId, boolean found) implements FromDatabase {}
 
-  /** PostgreSQL could not do what was ordered. */
+  /** An operation on PostgreSQL failed. */
   record Failed(Operation operation, String reason) implements FromDatabase {}
 
   /** The result of a probe of PostgreSQL. */
@@ -183,7 +183,7 @@ public sealed interface Event {
   record StopRequested() implements FromOperator {}
 
   /**
-   * An operator's order, possibly forwarded by another member. {@code replyId} identifies the
+   * An operator's command, possibly forwarded by another member. {@code replyId} identifies the
    * request to answer.
    */
   record Ordered(Order order, long replyId) implements FromOperator {}
@@ -197,7 +197,7 @@ public sealed interface Event {
    */
   record PromotionRequested() implements FromOperator {}
 
-  /** An operation that was ordered from PostgreSQL. */
+  /** An operation on PostgreSQL that the decision can request. */
   enum Operation {
     INITIALIZE("initdb"),
     START("starting PostgreSQL"),

@@ -130,7 +130,8 @@ public record Facts(
     }
 
     /**
-     * Recorded when the promotion is ordered, because it may succeed without being reported (S13).
+     * Marks the promotion as soon as it is requested, because it may succeed without being reported
+     * (S13).
      */
     public Data promoting(Epoch epoch) {
       BegunPromotion begun =
@@ -309,7 +310,10 @@ public record Facts(
     return FactsBuilder.from(this).round(round + 1).build();
   }
 
-  /** Recorded when it is ordered, because read-only clients may connect from then on. */
+  /**
+   * Notes that read-only clients may be connected, which is possible as soon as their admission is
+   * requested.
+   */
   public Facts admittingReaders() {
     return with(data.readers(true));
   }
@@ -327,8 +331,8 @@ public record Facts(
   }
 
   /**
-   * Recorded when a replacement of the directory is ordered, because the old one may be gone from
-   * then on.
+   * Notes that the data directory may be gone, which is possible as soon as its replacement is
+   * requested.
    */
   public Facts withoutDirectory() {
     return with(data.of(Directory.ABSENT));

@@ -29,10 +29,10 @@ public enum Pace {
   public static final long FIRST_WRITE_NANOS = 2_000_000_000L;
 
   /**
-   * Once there has been no primary for so long, looking often has not helped, and may be what keeps
-   * a busy machine from an election.
+   * Polling slows down after this time without a primary. Frequent polls have not helped by then,
+   * and may be delaying the election on a busy machine.
    */
-  private static final long WEARY_NANOS = 5_000_000_000L;
+  private static final long SLOW_DOWN_NANOS = 5_000_000_000L;
 
   /** WAL that has not arrived after this time may never arrive. */
   private static final long ARRIVAL_NANOS = 1_000_000_000;
@@ -58,7 +58,7 @@ public enum Pace {
   /** The pace that a member in this state needs. */
   public static Pace of(Rules configured, State state, long now) {
     Facts facts = state.facts();
-    if (isWeary(state, now, configured.lease())) {
+    if (isLongWithoutPrimary(state, now, configured.lease())) {
       return CALM;
     }
     boolean vacant = facts.clusterState().filter(it -> facts.hasResigned(it.epoch())).isPresent();
@@ -71,7 +71,7 @@ public enum Pace {
     boolean troubled =
         facts.stopping()
             || facts.health().since().isPresent()
-            // Otherwise it could expire between two checks.
+            // A shorter lease could expire between two checks.
             || rules.lease() < SHORTEST_LEASE_NANOS;
     if (state.phase() instanceof Phase.Arbiter && !troubled) {
       return RESTING;
@@ -89,9 +89,9 @@ public enum Pace {
     return calm ? CALM : BRISK;
   }
 
-  private static boolean isWeary(State state, long now, long lease) {
+  private static boolean isLongWithoutPrimary(State state, long now, long lease) {
     return (state.phase() instanceof Standby || state.phase() instanceof Phase.Candidate)
-        && now - state.facts().witnesses().leaseEnd(lease) > WEARY_NANOS;
+        && now - state.facts().witnesses().leaseEnd(lease) > SLOW_DOWN_NANOS;
   }
 
   private static boolean lacksWal(Facts facts) {
@@ -126,7 +126,7 @@ public enum Pace {
     return now - facts.fence().since() < FIRST_WRITE_NANOS;
   }
 
-  /** Whether all standbys that may be in sync are, and keep up. */
+  /** Whether every standby that is eligible for the in-sync set is in it and keeps up. */
   private static boolean isCalm(Primary primary, Rules rules) {
     SyncReplication replication = primary.replication();
     InSyncSet inSync = primary.committed().inSync();

@@ -393,7 +393,7 @@ public sealed interface Phase {
   }
 
   /**
-   * An upgrade to another major version of PostgreSQL that an operator has ordered.
+   * A major upgrade of PostgreSQL that an operator has requested.
    *
    * @param limit how long clients may be blocked, in nanoseconds
    */
@@ -405,25 +405,25 @@ public sealed interface Phase {
     /** The upgraded database needs an epoch of its own, so this member asks for its re-election. */
     ELECTING,
     /**
-     * PostgreSQL is being shut down to use the former version again, unless a client has written
+     * PostgreSQL is being shut down for a rollback, which is cancelled if a client has written
      * since the upgrade.
      */
     LOOKING_BACK,
-    /** PostgreSQL is being killed, because the former version is to be used again. */
+    /** PostgreSQL is being killed for a forced rollback. */
     GOING_BACK
   }
 
   /**
-   * The primary upgrades its PostgreSQL. It stays in office meanwhile, without clients, so that no
-   * other member is elected unless this one fails: then a standby takes over with the present
-   * version, because it has everything.
+   * The primary upgrades its PostgreSQL. It remains the primary meanwhile, with clients blocked, so
+   * no other member is elected unless this one fails. In that case a standby, which has all WAL,
+   * takes over with the current version.
    *
    * @param before the primary's state before PostgreSQL was stopped
    * @param successor the standby that takes over if the upgrade fails
-   * @param end the end of the WAL of the present version; empty on the way back
-   * @param update the revision that tells the others
+   * @param end the end of the WAL of the current version; empty during a rollback
+   * @param update the revision that informs the other members
    * @param made the upgraded directory, once it is complete
-   * @param until when a standby takes over with the present version
+   * @param until when the upgrade is cancelled and a standby takes over
    */
   @RecordBuilder
   record Upgrading(
@@ -458,7 +458,7 @@ public sealed interface Phase {
       return UpgradingBuilder.from(this).votes(round).build();
     }
 
-    /** Describes the way back after every process of PostgreSQL has ended. */
+    /** Describes a rollback after every process of PostgreSQL has exited. */
     public Upgrading ended() {
       return UpgradingBuilder.from(this).step(UpgradeStep.ELECTING).build();
     }
@@ -568,7 +568,7 @@ public sealed interface Phase {
     }
   }
 
-  /** Why PostgreSQL is being ended. */
+  /** Why PostgreSQL is being killed. */
   enum DemotionReason {
     /** Another primary was elected (S12). */
     REPLACED,

@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The poolers that ask this member whether to pause. One that has stopped asking is gone, and
- * nobody waits for it.
+ * The poolers that ask this member whether to pause. A handover does not wait for a pooler that has
+ * stopped asking.
  *
- * @param seen when each asked last, and whether it has paused
+ * @param seen when each pooler last asked, and whether it has paused
  */
 public record Poolers(Map<String, Seen> seen) {
   public static final Poolers NONE = new Poolers(Map.of());
@@ -33,7 +33,7 @@ public record Poolers(Map<String, Seen> seen) {
     return new Poolers(next);
   }
 
-  /** Whether any of them still sends its clients' transactions here. */
+  /** Whether any pooler still sends transactions to this member. */
   public boolean areOpen(long now) {
     return seen.values().stream().anyMatch(it -> !it.paused() && !it.isGone(now));
   }

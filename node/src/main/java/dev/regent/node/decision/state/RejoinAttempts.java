@@ -38,15 +38,18 @@ public record RejoinAttempts(
 
   private static final long FIRST_BACKOFF_NANOS = 1_000_000_000L;
 
-  /** Each clone causes a checkpoint on the primary, which makes one about as often anyway. */
+  /**
+   * The longest delay between two attempts. Each clone causes a checkpoint on the primary, which
+   * makes one about this often anyway.
+   */
   private static final long LONGEST_BACKOFF_NANOS = 300_000_000_000L;
 
   private static final long LONGEST_START_DELAY_NANOS = 10_000_000_000L;
 
-  /** After so many failed starts, a problem with the data is not temporary. */
+  /** After this many failed starts, a problem with the data is considered permanent. */
   private static final int FAILED_STARTS_BEFORE_CLONE = 3;
 
-  /** A rewind is repeated so often if it fails before it has changed the copy. */
+  /** The maximum number of attempts at a rewind that fails before it has changed the copy. */
   private static final int MOST_REWINDS = 3;
 
   public RejoinAttempts rewinding() {

@@ -20,8 +20,8 @@ import java.util.Set;
  */
 public final class Rules {
   /**
-   * The recorded promotions are sent with every vote, some 20 kB. A copy that missed more
-   * promotions is cloned.
+   * How many promotions the cluster state keeps. They take about 20 kB and are sent with every
+   * vote. A copy that missed more promotions is cloned.
    */
   private static final int PROMOTIONS = 200;
 

@@ -133,7 +133,7 @@ public record Standbys(
       copyOf(session.applicationName(), rules)
           .ifPresent(
               copy -> {
-                // In another site it may replay late as configured, and still loses nothing.
+                // A remote standby may be delayed, so only the WAL that it has received counts.
                 ReplicationView.Standby seen =
                     rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
                 StandbyProgress before =

@@ -51,18 +51,18 @@ public record VoteRound(
   private static final long STAGE_NANOS = 400_000_000;
 
   /**
-   * How long a candidate waits for witnesses while none has refused. An arbiter that many clusters
-   * ask at once answers late, and a new round would throw its answer away.
+   * How long a candidate waits for witnesses while none has refused. An arbiter answers late when
+   * many clusters ask at once, and a new round would discard its answer.
    */
   private static final long BUSY_NANOS = 3_000_000_000L;
 
   private static final long LONGEST_STAGE_NANOS = 10_000_000_000L;
 
   /**
-   * When a witness that refused is asked again: the lease that it granted the primary may expire at
-   * any moment.
+   * The delay before a witness that refused is asked again. It is short, because the lease that the
+   * witness granted may expire at any moment.
    */
-  private static final long AGAIN_NANOS = 25_000_000;
+  private static final long RETRY_NANOS = 25_000_000;
 
   public VoteRound {
     granted = Map.copyOf(granted);
@@ -116,13 +116,14 @@ public record VoteRound(
    */
   public Optional<ClusterState> renewed(ClusterState own, DecisionContext context) {
     boolean elected =
-        stage == Stage.ELECTED && bound().filter(newest -> newest.isNewerThan(own)).isEmpty();
+        stage == Stage.ELECTED
+            && newestClusterState().filter(newest -> newest.isNewerThan(own)).isEmpty();
     return elected
         ? Optional.of(own.succeededBy(epoch, context.me(), own.inSync()))
         : Optional.empty();
   }
 
-  /** Asks for the re-election of this primary, for a reason of its own. */
+  /** Starts a re-election that the primary itself needs, as after an upgrade. */
   public static VoteRound reelection(DecisionContext context) {
     return promise(context.facts().witnesses().promise().next(), context);
   }
@@ -138,9 +139,9 @@ public record VoteRound(
   }
 
   /**
-   * The longer there has been no primary, the longer a stage may take. Where many clusters lose
-   * theirs at once, answers may be slower than any fixed time, and each new round would add to
-   * that.
+   * How long a stage may take. The time grows while there is no primary: when many clusters fail
+   * over at once, answers may be slower than any fixed timeout, and each new round would add to the
+   * load.
    */
   private static long patience(DecisionContext context) {
     long vacant = context.now() - context.facts().witnesses().leaseEnd(context.rules().lease());
@@ -188,7 +189,10 @@ public record VoteRound(
         .build();
   }
 
-  /** Whether this member's own witness would refuse again. Without it the others are no help. */
+  /**
+   * Whether this member's own witness would refuse again. Its vote is required, so asking the
+   * others would be useless.
+   */
   private boolean isHeld(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
     return refusals.get(context.me()) == Refusal.REACHES_PRIMARY
@@ -198,7 +202,7 @@ public record VoteRound(
 
   /** Whether a witness that refused may answer differently by now. */
   public boolean mayAskAgain(DecisionContext context) {
-    return context.now() - askedAt > AGAIN_NANOS;
+    return context.now() - askedAt > RETRY_NANOS;
   }
 
   private VoteRound next(DecisionContext context) {
@@ -230,8 +234,8 @@ public record VoteRound(
   }
 
   /**
-   * Whether a candidate gives this round up. It has more patience with silent witnesses, unless it
-   * has heard of a rival or from the primary.
+   * Whether a candidate gives this round up. It waits longer for silent witnesses, unless it has
+   * heard of a rival candidate or from the primary.
    */
   public boolean isGivenUp(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
@@ -248,7 +252,7 @@ public record VoteRound(
       case COLLECTING -> {
         Set<MemberId> left = context.rules().members();
         left.removeAll(refusals.keySet());
-        // After a refusal the vote may be split, and the silent ones dead.
+        // After a refusal the vote may be split, and the silent witnesses may be down.
         yield !hasMajority(left, context)
             || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
       }
@@ -262,7 +266,7 @@ public record VoteRound(
    * elect a primary of a later one.
    */
   private boolean hasMajority(Collection<MemberId> witnesses, DecisionContext context) {
-    Optional<ClusterState> bound = bound();
+    Optional<ClusterState> bound = newestClusterState();
     boolean isOfOldGeneration =
         bound.filter(it -> it.epoch().generation() < epoch.generation()).isPresent();
     Voters voters = bound.map(ClusterState::voters).orElseGet(context.rules()::initialVoters);
@@ -273,7 +277,7 @@ public record VoteRound(
    * The newest cluster state among the votes. It may be in force, so the election must respect it
    * (S4).
    */
-  public Optional<ClusterState> bound() {
+  public Optional<ClusterState> newestClusterState() {
     return granted.values().stream()
         .flatMap(vote -> vote.clusterState().stream())
         .max(ClusterState::compareTo);

@@ -1,6 +1,6 @@
 /**
- * What the decision is about: what a member knows and is doing, what happens to it, and what it can
- * be told to do. What follows from that is in {@code decision}.
+ * The inputs and outputs of the failover decision: a member's knowledge and phase, the events that
+ * it receives, and the effects that it requests. The policies are in {@code decision}.
  */
 @NullMarked
 package dev.regent.node.decision.state;

@@ -5,11 +5,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 
 /**
- * Describes the progress of a clone. The size is measured only now and then, because there may be
- * many files.
+ * Describes the progress of a clone. The size is measured at intervals, because there may be many
+ * files.
  */
 final class CloneProgress implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final long all;
   private final Measure done;
@@ -25,7 +25,7 @@ final class CloneProgress implements AutoCloseable {
   private CloneProgress(long all, Measure done) {
     this.all = all;
     this.done = done;
-    this.watch = Thread.ofVirtual().name("clone-progress").unstarted(this::look);
+    this.watch = Thread.ofVirtual().name("clone-progress").unstarted(this::poll);
   }
 
   /** Begins to measure a clone of this size. */
@@ -39,10 +39,10 @@ final class CloneProgress implements AutoCloseable {
     return words;
   }
 
-  private void look() {
+  private void poll() {
     try {
       while (true) {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
         try {
           words = inWords(done.bytes(), all, Duration.ofNanos(System.nanoTime() - start));
         } catch (IOException | UncheckedIOException e) {

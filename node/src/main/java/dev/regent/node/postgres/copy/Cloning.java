@@ -33,10 +33,10 @@ public final class Cloning {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The source may have much to write. */
+  /** The timeout for a checkpoint on the source, which may have much to write. */
   private static final Duration CHECKPOINT = Duration.ofMinutes(15);
 
-  /** Smaller copies are sent completely. */
+  /** An existing copy below this size is not reused, because comparing it would save no time. */
   private static final long WORTH_COMPARING = 256L << 20;
 
   private static final String CHECKPOINTED = "select timeline_id from pg_control_checkpoint()";
@@ -54,10 +54,10 @@ public final class Cloning {
   private volatile Optional<CloneProgress> progress = Optional.empty();
 
   /**
-   * Does not start a clone yet.
+   * Creates the object without starting a clone.
    *
    * @param backup makes a complete copy
-   * @param completion completes a copy of which much has already arrived
+   * @param completion transfers only the differences from an existing copy
    */
   public Cloning(
       MemberId me,
@@ -82,22 +82,22 @@ public final class Cloning {
   public DataDirectory.Present from(Upstream source, BooleanSupplier wanted) throws Exception {
     Path side = folder.side.clone;
     Copy copy = CopyFile.fresh(me);
-    // Not the application name of the finished copy: a clone in the making has WAL that is not on
-    // its disk yet, and must not count as a confirmation.
+    // The name differs from the application name of the finished copy: an unfinished clone has WAL
+    // that is not on disk yet, so it must not confirm commits.
     String name = Sessions.APPLICATION_NAME + "_clone_" + copy.id();
     Tablespaces.Places tablespaces;
     long bytes;
-    boolean goesOn;
+    boolean resumes;
     try (Session session = sessions.examiner(source, name, TIMEOUT)) {
-      goesOn = !Tablespaces.any(session) && isWorthGoingOn();
-      if (goesOn) {
+      resumes = !Tablespaces.any(session) && isWorthResuming();
+      if (resumes) {
         folder.side.keepInterruptedClone();
       } else {
         folder.side.clearClone();
       }
       tablespaces = folder.side.tablespaces.make(session, copy);
       bytes = Long.parseLong(session.text(SIZE));
-      checkRoom(bytes, source, tablespaces);
+      checkDiskSpace(bytes, source, tablespaces);
       checkBeginning(session, source);
     }
     LOG.debug("cloning {}", source.member());
@@ -105,7 +105,7 @@ public final class Cloning {
     BaseBackup.Place place =
         new BaseBackup.Place(
             side, folder.side.older(), tablespaces.folders(), folder.side.walOf(copy));
-    BaseBackup way = goesOn ? completion : backup;
+    BaseBackup way = resumes ? completion : backup;
     try (CloneProgress begun = CloneProgress.begin(bytes, () -> way.done(place))) {
       progress = Optional.of(begun);
       way.fetch(source, place, name, wanted);
@@ -124,7 +124,7 @@ public final class Cloning {
   }
 
   /** Whether it is worth comparing an existing copy, which also takes time. */
-  private boolean isWorthGoingOn() throws IOException {
+  private boolean isWorthResuming() throws IOException {
     return sizeOf(folder.side.clone) + sizeOf(folder.side.older()) >= WORTH_COMPARING;
   }
 
@@ -136,7 +136,7 @@ public final class Cloning {
    * Fails if there is not enough space for the clone. The old copy is kept until the clone is
    * complete (S13).
    */
-  private void checkRoom(long all, Upstream source, Tablespaces.Places tablespaces)
+  private void checkDiskSpace(long all, Upstream source, Tablespaces.Places tablespaces)
       throws IOException {
     Path parent = folder.data.resolveSibling("");
     Map<FileStore, Long> bytes = new HashMap<>(tablespaces.bytes());

@@ -29,7 +29,7 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
   /** How many chunks of 1 MB are compared by one query. */
   private static final int CHUNKS = 32;
 
-  /** A smaller file is sent as quickly as it is compared. */
+  /** A file below this size is sent, because that is as fast as comparing it. */
   private static final int WORTH_COMPARING = CHUNK / 8;
 
   private static final int DIGEST = 32;

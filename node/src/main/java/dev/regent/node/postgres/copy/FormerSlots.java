@@ -16,10 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Replication slots of a former primary that should survive a failover (PostgreSQL 17 and later).
- * {@code pg_rewind} deletes all slots, including those that were created too late to be copied to a
- * standby. These are restored, so that their readers can go on when this member is the primary
- * again.
+ * The failover slots of a former primary (PostgreSQL 17 and later). {@code pg_rewind} deletes all
+ * slots, including those that were created too late to be synchronized to a standby. This class
+ * restores them, so that their consumers can continue when this member is the primary again.
  */
 final class FormerSlots {
   private static final String FOLDER = "pg_replslot";
@@ -42,7 +41,7 @@ final class FormerSlots {
   }
 
   /**
-   * Restores the slots that the primary lacks, unless their readers have already received changes
+   * Restores the slots that the primary lacks, unless their consumers have already received changes
    * that the rewind has undone.
    *
    * @param output the output of {@code pg_rewind}

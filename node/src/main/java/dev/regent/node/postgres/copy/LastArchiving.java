@@ -16,16 +16,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Archives the remaining WAL of an old primary before its copy is rewound or replaced, because no
- * other member may have it. Done without PostgreSQL, which would not archive in recovery.
+ * other member may have it. This class runs {@code archive_command} itself, because PostgreSQL does
+ * not archive in recovery.
  */
 public final class LastArchiving {
   private static final Logger LOG = LoggerFactory.getLogger(LastArchiving.class);
 
-  /** Limited, because an unreachable archive must not prevent the member from rejoining. */
+  /**
+   * The timeout for all files. An unreachable archive must not prevent the member from rejoining.
+   */
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   /** The timeout for the first file. */
-  private static final Duration ANSWER = Duration.ofSeconds(10);
+  private static final Duration FIRST_FILE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Path data;
   private final ArchiveStatus status;
@@ -63,7 +66,8 @@ public final class LastArchiving {
     List<String> archived = new ArrayList<>();
     for (String name : waiting) {
       Path file = Path.of("pg_wal", name);
-      Duration left = (archived.isEmpty() ? ANSWER : LIMIT).minusNanos(System.nanoTime() - start);
+      Duration left =
+          (archived.isEmpty() ? FIRST_FILE_TIMEOUT : LIMIT).minusNanos(System.nanoTime() - start);
       if (left.isPositive() && Files.exists(data.resolve(file))) {
         try {
           status.archiveAgain(name); // The new primary may already have archived it.

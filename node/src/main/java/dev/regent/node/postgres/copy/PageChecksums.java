@@ -39,9 +39,9 @@ final class PageChecksums {
   private final Set<String> damaged = new LinkedHashSet<>();
 
   /**
-   * Begins without findings.
+   * Creates a checker for one backup.
    *
-   * @param enabled whether the server has checksums
+   * @param enabled whether the server has data checksums
    * @param start where the backup began
    */
   PageChecksums(boolean enabled, Lsn start) {

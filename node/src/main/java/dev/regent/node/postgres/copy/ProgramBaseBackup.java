@@ -44,9 +44,10 @@ public final class ProgramBaseBackup implements BaseBackup {
   private volatile int major;
 
   /**
-   * Does not start a copy yet.
+   * Creates the object without starting a copy.
    *
-   * @param versions has the program of the source's version, which may be newer than the copy here
+   * @param versions provides the program of the source's version, which may be newer than the local
+   *     copy
    * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
    */
   public ProgramBaseBackup(
@@ -82,7 +83,8 @@ public final class ProgramBaseBackup implements BaseBackup {
                 "--checkpoint=fast",
                 "--no-clean", // The next attempt can continue with the copied files.
                 "--no-password"));
-    // Unlike a temporary slot it also keeps the WAL that the new copy will stream later.
+    // Unlike a temporary slot, this member's own slot also keeps the WAL that the new copy will
+    // stream later.
     command.add(reservation.on(source).map(slot -> "--slot=" + slot).orElse("--no-slot"));
     if (megabytesPerSecond > 0) {
       command.add("--max-rate=%dM".formatted(megabytesPerSecond));
@@ -106,8 +108,9 @@ public final class ProgramBaseBackup implements BaseBackup {
   }
 
   /**
-   * Completes a copy with damaged pages. pg_basebackup ends after it has copied all files, but
-   * before the last WAL. A primary with damaged pages needs a second copy more than any other.
+   * Completes a copy with damaged pages. In that case pg_basebackup exits after it has copied all
+   * files, but before the last WAL. The copy is kept, because a damaged primary needs a standby
+   * most.
    */
   private void complete(Upstream source, Place to, String name)
       throws SQLException, IOException, InterruptedException {

@@ -39,10 +39,10 @@ public final class Rewinding {
   private static final Logger LOG = LoggerFactory.getLogger(Rewinding.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** A checkpoint may have much to write. */
+  /** The timeout for a checkpoint on the primary, which may have much to write. */
   private static final Duration CHECKPOINT = Duration.ofMinutes(15);
 
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** The caller's own deadline is shorter. */
   private static final Duration LIMIT = Duration.ofDays(1);
@@ -56,7 +56,7 @@ public final class Rewinding {
   private final Interruptible open = new Interruptible();
 
   /**
-   * Does not start a rewind yet.
+   * Creates the object without starting a rewind.
    *
    * @param commands runs the program; must not be shared, because cancelling kills all its programs
    */
@@ -82,7 +82,7 @@ public final class Rewinding {
    */
   public DataDirectory.Present to(Upstream primary, BooleanSupplier wanted) throws Exception {
     if (!commands.has(PROGRAM)) {
-      throw new PostgresException("there is no program " + PROGRAM);
+      throw new PostgresException("the PostgreSQL binaries do not include " + PROGRAM);
     }
     Copy copy = CopyFile.fresh(me);
     String name = Sessions.APPLICATION_NAME + "_rewind_" + copy.id();
@@ -91,7 +91,7 @@ public final class Rewinding {
     try (Session reservation = open.opened(sessions.replicator(primary, TIMEOUT), wanted);
         Session session = open.opened(sessions.rewind(primary, name, TIMEOUT), wanted)) {
       // A promotion may be recorded before it is complete.
-      if (!Polling.until(CHECKPOINT, LOOK, () -> !session.inRecovery())) {
+      if (!Polling.until(CHECKPOINT, POLL_INTERVAL, () -> !session.inRecovery())) {
         throw new PostgresException(primary.member() + " is still being promoted");
       }
       RewindRights.check(session, primary);
@@ -146,7 +146,8 @@ public final class Rewinding {
         run(List.of(PROGRAM, "-D", side.toString(), server), new EarlierWal(session, side));
     LOG.debug("pg_rewind says: {}", said);
     if (said.contains("no rewind required")) {
-      throw new PostgresException("pg_rewind finds nothing to undo, and there is: " + said);
+      throw new PostgresException(
+          "pg_rewind found nothing to undo, although the copy has diverged: " + said);
     }
     slots.restore(side, session, said);
     RewoundWal.complete(session, side, before);

@@ -37,7 +37,7 @@ public final class SqlBaseBackup implements BaseBackup {
   /** The timeout for the checkpoint at the beginning of a backup, which may have much to write. */
   private static final Duration CHECKPOINT = Duration.ofMinutes(15);
 
-  static final String DAMAGED = "{} has damaged pages, which this copy has, too: {}";
+  static final String DAMAGED = "{} has damaged pages, which were copied to this member: {}";
 
   private final Sessions sessions;
   private final Reservation reservation;
@@ -46,7 +46,7 @@ public final class SqlBaseBackup implements BaseBackup {
   private final AtomicLong done = new AtomicLong();
 
   /**
-   * Does not start a copy yet.
+   * Creates the object without starting a copy.
    *
    * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
    */

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL's archive status: an empty file for each segment and history file that is archived or
- * waits for that. Ignored while {@code archive_mode} is off.
+ * PostgreSQL's {@code archive_status} folder, with a marker file for each segment and history file
+ * that is archived or ready to be archived. PostgreSQL ignores it while {@code archive_mode} is
+ * off.
  */
 public final class ArchiveStatus {
   private static final String READY = ".ready";
@@ -73,9 +74,9 @@ public final class ArchiveStatus {
   }
 
   /**
-   * Marks a file to be archived that the archive may already have. The mark is not empty, by which
-   * {@code archive_command} recognizes such files. PostgreSQL itself only looks at the names of the
-   * marks.
+   * Marks a file as ready that the archive may already have. The marker is not empty, so that
+   * {@code archive_command} can recognize such files. PostgreSQL itself reads only the names of the
+   * markers.
    */
   public void archiveAgain(String name) throws IOException {
     Files.writeString(status.resolve(name + READY), "again\n");

@@ -40,9 +40,9 @@ public final class ArchivedWal {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   /** The timeout for all segments. The member can neither stream nor be promoted meanwhile. */
-  private static final Duration WHOLE = Duration.ofHours(1);
+  private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
 
-  private static final Duration REPORT = Duration.ofSeconds(30);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
   private static final String WAL = "pg_wal";
 
@@ -127,7 +127,7 @@ public final class ArchivedWal {
       LOG.info(
           "fetched {} segments of WAL from the archive, so no clone is needed", missing.size());
     } catch (PostgresException | SQLException | IOException e) {
-      LOG.warn("this copy gets no WAL from the archive: {}", e.getMessage());
+      LOG.warn("cannot fetch the missing WAL from the archive: {}", e.getMessage());
     } finally {
       Durable.deleteTree(side);
     }
@@ -148,19 +148,21 @@ public final class ArchivedWal {
             .filter(segment -> segment.number() <= kept.number())
             .toList();
     if (all.size() < 2) {
-      throw new PostgresException("the primary still has all WAL that it needs");
+      throw new PostgresException("the primary still has all WAL that this copy needs");
     }
     return new Gap(all.subList(0, all.size() - 1), all.getLast());
   }
 
   private void requireWorth(long bytes) throws IOException {
-    long room = Files.getFileStore(data.resolve(WAL)).getUsableSpace();
-    if (bytes > room / 2) { // The server itself also needs some space.
+    long free = Files.getFileStore(data.resolve(WAL)).getUsableSpace();
+    if (bytes > free / 2) { // The server itself also needs some space.
       throw new PostgresException(
-          "it lacks %d MB, and the disk has only %d MB left".formatted(bytes >> 20, room >> 20));
+          "%d MB of WAL are missing, and only %d MB of disk space are free"
+              .formatted(bytes >> 20, free >> 20));
     }
     if (bytes > Durable.sizeOf(data)) {
-      throw new PostgresException("it lacks %d MB, a clone is less work".formatted(bytes >> 20));
+      throw new PostgresException(
+          "%d MB of WAL are missing, so a clone is faster".formatted(bytes >> 20));
     }
   }
 
@@ -179,10 +181,11 @@ public final class ArchivedWal {
         throw new PostgresException("the primary has removed more WAL meanwhile");
       }
       long now = System.nanoTime();
-      if (now - start > WHOLE.toNanos()) {
-        throw new PostgresException("it takes more than %d min".formatted(WHOLE.toMinutes()));
+      if (now - start > TOTAL_TIMEOUT.toNanos()) {
+        throw new PostgresException(
+            "fetching took more than %d min".formatted(TOTAL_TIMEOUT.toMinutes()));
       }
-      if (now - reported > REPORT.toNanos()) {
+      if (now - reported > REPORT_INTERVAL.toNanos()) {
         reported = now;
         LOG.info(
             "fetching WAL from the archive: now {}, the last is {}",
@@ -192,7 +195,7 @@ public final class ArchivedWal {
       Path file = SIDE.resolve(WAL).resolve(segment.name());
       command.run(LIMIT, file, segment.name());
       if (Files.size(data.resolve(file)) != segment.size()) {
-        throw new PostgresException(segment.name() + " is incomplete there");
+        throw new PostgresException(segment.name() + " is incomplete in the archive");
       }
     }
   }

@@ -28,13 +28,13 @@ public record PrimaryWal(
     Session session, PrimaryTimelines primaryTimelines, Path wal, ControlFile control) {
   private static final int TIMELINE_DIGITS = 8;
 
-  /** An offset in a record's header. */
+  /** This and the next two constants are offsets in a checkpoint record. */
   private static final int INFO = 16;
 
   private static final int MANAGER = 17;
   private static final int REDO = 26;
 
-  private static final int OWN_BITS = 0xF0;
+  private static final int OPERATION_MASK = 0xF0;
   private static final int ONLINE_CHECKPOINT = 0x10;
   private static final int WAL_MANAGER = 0;
 
@@ -87,7 +87,7 @@ public record PrimaryWal(
               label.checkpoint(), record.position(), control.blockSize(), control.segmentSize());
       record.put(byteAt(place, wal, control.segmentSize()));
     }
-    int kind = record.get(INFO) & OWN_BITS;
+    int kind = record.get(INFO) & OPERATION_MASK;
     return kind <= ONLINE_CHECKPOINT
         && record.get(MANAGER) == WAL_MANAGER
         && record.getLong(REDO) == label.start().lsn().value();

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Replays a directory's WAL up to an LSN, with a server that accepts no connections. */
 public final class Replay {
-  /** The caller's own deadline is shorter. */
+  /** The timeout for the server. The caller's own deadline is shorter. */
   private static final Duration LIMIT = Duration.ofDays(1);
 
   private static final String FILE = "regent.replay.conf";
@@ -64,7 +64,7 @@ public final class Replay {
         folder.data, folder.binariesMajorVersion(), ControlFile.of(folder.data).limits());
     Durable.write(folder.data.resolve("standby.signal"), "");
     Durable.delete(folder.data.resolve("recovery.signal"));
-    // An old lock file. No server runs, but its process id may belong to a thread of this process.
+    // The lock file is stale: no server runs, but a thread of this process may have its process id.
     Durable.delete(folder.data.resolve("postmaster.pid"));
     Path own = folder.data.resolve(FILE);
     // Uses a separate file, because command-line options would conflict with other recovery targets

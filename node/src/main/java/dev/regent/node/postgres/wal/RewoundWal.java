@@ -81,8 +81,7 @@ public final class RewoundWal {
     for (; each.number() <= last.number(); each = each.next()) {
       if (!there.contains(each.name().substring(TIMELINE_DIGITS))) {
         throw new PostgresException(
-            "the primary has removed WAL that the rewound copy needs, of any timeline: "
-                + each.name());
+            "the primary has removed WAL that the rewound copy needs: " + each.name());
       }
     }
   }

@@ -88,15 +88,16 @@ public final class Timelines {
 
   /** Whether numbers below this one have no history file here. */
   public boolean lacksBefore(int timeline) throws IOException {
-    return histories().headMap(timeline, false).size() < timeline - 2; // The first has none.
+    // Timeline 1 has no history file.
+    return histories().headMap(timeline, false).size() < timeline - 2;
   }
 
   /**
-   * Reserves the numbers that the history of a primary leaves out. A standby would ask it for each
-   * of them, one after the other: after a promotion by force more than a thousand times, and only
-   * then stream.
+   * Reserves the numbers that a primary's history skips. Otherwise a standby would request each of
+   * their history files before it streams, which takes more than a thousand requests after a forced
+   * promotion.
    *
-   * @param timeline the primary's
+   * @param timeline the primary's timeline
    */
   public void reserveUnused(int timeline, String history) throws IOException {
     NavigableMap<Integer, Lsn> used = past(timeline, history);

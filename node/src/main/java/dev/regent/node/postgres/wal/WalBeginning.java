@@ -13,8 +13,9 @@ public final class WalBeginning {
   private WalBeginning() {}
 
   /**
-   * Describes missing WAL like PostgreSQL; empty if nothing is missing. PostgreSQL itself would
-   * wait for it for ever, because it starts without an upstream (S5).
+   * Reports a missing checkpoint segment in PostgreSQL's words; empty if the segment exists.
+   * PostgreSQL itself would wait for the segment for ever, because it starts without an upstream
+   * (S5).
    */
   public static Optional<String> missing(Path data) throws IOException, InterruptedException {
     ControlFile control = ControlFile.of(data);

@@ -33,7 +33,7 @@ public final class WalCopy {
   private final RemoteFiles remote;
   private final Path to;
   private WalSegment next;
-  private long lastLook = System.nanoTime();
+  private long lastPoll = System.nanoTime();
 
   /** Begins with this segment. */
   WalCopy(Session session, RemoteFiles remote, Path to, WalSegment first) {
@@ -82,14 +82,14 @@ public final class WalCopy {
 
   /** Copies new complete segments, but not more than once a second. */
   public void keepUp() throws SQLException, IOException {
-    if (System.nanoTime() - lastLook < INTERVAL.toNanos()) {
+    if (System.nanoTime() - lastPoll < INTERVAL.toNanos()) {
       return;
     }
     Lsn reached = Lsn.parse(session.text(REACHED));
     while (next.end().compareTo(reached) <= 0) {
       copyNext();
     }
-    lastLook = System.nanoTime();
+    lastPoll = System.nanoTime();
   }
 
   /** Copies the rest, up to the segment with this position. */
@@ -113,7 +113,10 @@ public final class WalCopy {
     }
   }
 
-  /** After a promotion by force there are more than a thousand of these empty files. */
+  /**
+   * Creates an empty history file without a query, because a forced promotion leaves more than a
+   * thousand of them.
+   */
   private static void reserve(Path history) throws IOException {
     if (!Files.exists(history) || Files.size(history) > 0) {
       Files.deleteIfExists(history);

@@ -25,10 +25,10 @@ public final class WalEnd {
 
   private static final int LONGEST = 1024;
 
-  /** An offset in the record's header; the number of the resource manager follows. */
+  /** The offset of {@code xl_info} in a record's header. The resource manager id follows it. */
   private static final int INFO = 16;
 
-  private static final int OWN_BITS = 0xF0;
+  private static final int OPERATION_MASK = 0xF0;
   private static final int SHUTDOWN_CHECKPOINT = 0;
   private static final int WAL_MANAGER = 0;
 
@@ -44,7 +44,7 @@ public final class WalEnd {
     ByteBuffer infoAndManager = read(directory, control, kind, 2);
     if (length <= SHORTEST
         || length > LONGEST
-        || (infoAndManager.get(0) & OWN_BITS) != SHUTDOWN_CHECKPOINT
+        || (infoAndManager.get(0) & OPERATION_MASK) != SHUTDOWN_CHECKPOINT
         || infoAndManager.get(1) != WAL_MANAGER) {
       throw new PostgresException("no shutdown checkpoint at %s".formatted(checkpoint));
     }
@@ -69,7 +69,7 @@ public final class WalEnd {
     return bytes;
   }
 
-  /** The position that is this many bytes of the record further. */
+  /** The position of the record's byte at this offset, allowing for a page header in between. */
   static Lsn behind(Lsn start, int bytes, int blockSize, int segmentSize) {
     long space = blockSize - start.value() % blockSize;
     if (bytes < space) {

@@ -4,17 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 
 /**
- * A record of the WAL, as far as it tells who wrote it. The layout and the numbers are those of
- * PostgreSQL's {@code xlogrecord.h}, {@code rmgrlist.h} and the headers of its resource managers,
- * REL_16_STABLE to REL_19_STABLE.
+ * The parts of a WAL record that show whether a client caused it. The layout and the numbers are
+ * those of PostgreSQL's {@code xlogrecord.h}, {@code rmgrlist.h} and the headers of its resource
+ * managers, REL_16_STABLE to REL_19_STABLE.
  *
- * @param manager the number of the resource manager
- * @param operation what it did
- * @param transaction the number of the transaction; 0 if it has none
- * @param data how the record goes on behind its header; valid until the next one is read
+ * @param manager the resource manager id
+ * @param operation the resource manager's operation code
+ * @param transaction the transaction id; 0 if the record has none
+ * @param data the first bytes after the header; valid until the next record is read
  */
 public record WalRecord(int manager, int operation, int transaction, ByteBuffer data) {
-  /** How many bytes of the data are kept: more than the reference to the first block takes. */
+  /** How many bytes of the data are kept. They cover the first block reference. */
   static final int BEGINNING = 64;
 
   private static final int TRANSACTION = 1;
@@ -25,10 +25,13 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final int GENERIC = 20;
   private static final int MESSAGE = 21;
 
-  /** The log itself, commit status, locks, and indexes, which change only after their tables. */
+  /**
+   * The resource managers that change no user data by themselves: XLOG, CLOG, Standby, and the
+   * index types, which change only after their tables.
+   */
   private static final Set<Integer> WITHOUT_DATA = Set.of(0, 3, 8, 11, 12, 13, 14, 16, 17, 18);
 
-  /** Tables and transactions have a flag in the highest bit. */
+  /** Masks the highest bit of the operation, which heap and transaction records use as a flag. */
   private static final int WITHOUT_FLAG = 0x70;
 
   private static final Set<Integer> ENDS_OF_TRANSACTIONS = Set.of(0x00, 0x20, 0x60);
@@ -36,29 +39,32 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final int TRUNCATE_MULTIXACTS = 0x30;
   private static final int IN_PLACE = 0x70;
 
-  /** Rewriting, inserting and locking rows. The others clean up, or repeat what others say. */
+  /**
+   * The Heap2 operations that rewrite, insert or lock rows. The others are cleanup, or accompany
+   * another record.
+   */
   private static final Set<Integer> WRITES_ROWS = Set.of(0x00, 0x50, 0x60);
 
   /**
-   * {@code pg_statistic}, {@code pg_statistic_ext_data} and the tables for their long values. No
-   * other table ever gets these numbers, because they are below those of users.
+   * The OIDs of {@code pg_statistic}, {@code pg_statistic_ext_data} and their TOAST tables. No user
+   * table ever gets these numbers.
    */
   private static final Set<Integer> STATISTICS = Set.of(2619, 2840, 3429, 3430);
 
-  /** How long a reference to a block can be up to the number of the table. */
+  /** The maximum length of a block reference up to and including the relation's file number. */
   private static final int REFERENCE = 23;
 
   private static final int HAS_IMAGE = 0x10;
   private static final int HAS_HOLE = 0x01;
   private static final int COMPRESSED = 0x1C;
 
-  /** Of a message that the node wrote in order to have the WAL flushed. */
+  /** The end of the logical message that the node writes to force a WAL flush. */
   private static final byte[] OWN_MESSAGE = {'r', 'e', 'g', 'e', 'n', 't', 0};
 
   /**
-   * Whether the record is certain to be of the kind that vacuum, {@code analyze}, checkpoints and
-   * the node itself write. False in doubt, and for all that a client's change of data, schema,
-   * sequences or roles begins with.
+   * Whether the record is certainly of a kind that vacuum, {@code analyze}, checkpoints or the node
+   * itself write. Returns false in doubt, and for the first record of any change to data, schema,
+   * sequences or roles.
    */
   public boolean isMaintenance() {
     return switch (manager) {
@@ -73,9 +79,9 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
     };
   }
 
-  /** The file of the first block that the record refers to; 0 if it begins with no reference. */
+  /** The relation file number in the record's first block reference; 0 if it has none. */
   private int table() {
-    int fields = 4; // The block's number in the record, flags, and the length of its data.
+    int fields = 4; // The reference begins with a block id, flags, and the length of its data.
     if (data.limit() < REFERENCE || data.get(0) != 0) {
       return 0;
     }
@@ -83,7 +89,7 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
       int image = data.get(fields + 4);
       fields += (image & HAS_HOLE) != 0 && (image & COMPRESSED) != 0 ? 7 : 5;
     }
-    return data.getInt(fields + 8); // Behind the tablespace and the database.
+    return data.getInt(fields + 8); // The tablespace and database OIDs come first.
   }
 
   private boolean isOwnMessage() {

@@ -27,7 +27,7 @@ public final class WalTail {
   private static final int HEADER = 24;
   private static final int LONG_HEADER = 40;
 
-  /** Offset in a page's header. */
+  /** This and the next two constants are offsets in a page header. */
   private static final int INFO = 2;
 
   private static final int ADDRESS = 8;
@@ -35,14 +35,14 @@ public final class WalTail {
   private static final int CONTINUES = 1;
   private static final int OVERWRITES = 8;
 
-  /** Offset in a record's header. */
+  /** This and the next three constants are offsets in a record header. */
   private static final int PREVIOUS = 8;
 
   private static final int TRANSACTION = 4;
   private static final int KIND = 16;
   private static final int CHECKSUM = 20;
   private static final int RECORD_HEADER = 24;
-  private static final int OWN_BITS = 0xF0;
+  private static final int OPERATION_MASK = 0xF0;
   private static final int SWITCH = 0x40;
   private static final int WAL_MANAGER = 0;
 
@@ -53,7 +53,7 @@ public final class WalTail {
   private final int segmentSize;
   private final ByteBuffer page;
 
-  /** What the last record begins with, behind its header. */
+  /** The first bytes after the header of the last record. */
   private final byte[] beginning = new byte[WalRecord.BEGINNING];
 
   private final int timeline;
@@ -67,7 +67,7 @@ public final class WalTail {
   private long last;
   private long end;
 
-  /** Does not read WAL yet. */
+  /** Creates the reader without reading any WAL. */
   public WalTail(Path data, ControlFile control) {
     this.data = data;
     timelines = new Timelines(data);
@@ -104,7 +104,8 @@ public final class WalTail {
   }
 
   /**
-   * Reads records up to the end of the WAL, and returns that; empty if one of them does not pass.
+   * Reads all records and returns the end of the WAL; empty as soon as a record fails the
+   * predicate.
    *
    * @param from the beginning of a record
    */
@@ -120,7 +121,7 @@ public final class WalTail {
         if (!passes.test(
             new WalRecord(
                 header[KIND + 1],
-                header[KIND] & OWN_BITS,
+                header[KIND] & OPERATION_MASK,
                 fields.getInt(TRANSACTION),
                 ByteBuffer.wrap(
                         beginning, 0, Math.min(fields.getInt(0) - RECORD_HEADER, beginning.length))
@@ -203,7 +204,7 @@ public final class WalTail {
     }
     last = start;
     end = (at + 7) & ~7L;
-    boolean fills = (header[KIND] & OWN_BITS) == SWITCH && header[KIND + 1] == WAL_MANAGER;
+    boolean fills = (header[KIND] & OPERATION_MASK) == SWITCH && header[KIND + 1] == WAL_MANAGER;
     next = fills ? end + (segmentSize - end % segmentSize) % segmentSize : end;
     end = next;
     return true;

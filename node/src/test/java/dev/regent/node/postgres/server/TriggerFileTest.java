@@ -21,11 +21,11 @@ class TriggerFileTest {
     Path file = folder.resolve("promote_me");
     TriggerFile trigger = new TriggerFile(file);
     TestInbox<Event> events = TestInbox.create();
-    BehaviorTestKit<PromotionRequests.Look> watch =
+    BehaviorTestKit<PromotionRequests.Poll> watch =
         BehaviorTestKit.create(PromotionRequests.create(file, events.getRef()));
 
     trigger.write("epoch 5");
-    watch.run(PromotionRequests.Look.DUE);
+    watch.run(PromotionRequests.Poll.DUE);
 
     assertThat(file).exists();
     assertThat(trigger.consume()).isTrue();
