@@ -1,31 +1,31 @@
-# Regent on one machine: two database nodes and an arbiter; with the profile `quorum` a third and a second.
+# Regent on one machine: two databases and an arbiter. The profile `quorum` adds a third database and a second arbiter.
 #   docker compose up --build --wait                    start; returns when the standby is in sync
 #   docker compose run --rm writer --seconds 60         write under load and prove that nothing is lost
-#   docker compose exec arbiter regent status           who is primary, who is in sync
-#   docker compose --profile quorum up --build --wait   three databases and two arbiters, from the first start on
+#   docker compose exec arbiter regent status           show the primary and the standbys
+#   docker compose --profile quorum up --build --wait   three databases and two arbiters, for a new cluster only
 #   docker compose up --detach --no-deps pg-slave-new   a third database for a running cluster: then regent add
 #   docker compose --profile pooler up --build --wait   PgBouncer, too: port 6432, for applications
 #   docker compose --profile haproxy up --build --wait  HAProxy, too: port 5000 is the primary, 5001 the standbys
 #   docker compose --profile observe up --build --wait  Prometheus, too: http://localhost:9090
 #   docker compose --profile backup up --build --wait   pgBackRest, too: docs/backup/backups.md
-# Ports, subnet, PostgreSQL's version and more are variables, in the environment or in a file .env beside this one:
-# docs/reference/environment.md has them all.
+# You can set the ports, the subnet, the PostgreSQL version and more in the environment or in a .env file in this folder.
+# docs/reference/environment.md lists them all.
 name: regent
 
 x-member: &member
   image: &image "${REGENT_IMAGE:-regent:latest}"
-  # Built here, by the service `secrets`; no registry has it.
+  # The service `secrets` builds the image locally. It is not in any registry.
   pull_policy: &ours never
-  # A container that crashed is restarted, also after a reboot; one that an operator stopped or killed stays down.
+  # Restart after a crash or a reboot, but not after an operator has stopped or killed the container.
   restart: unless-stopped
   cap_drop: [ALL]
-  # Whatever a member writes is on its volume, or in memory.
+  # A member writes only to its volume and to tmpfs.
   read_only: true
   # PID 1 is the image's own tini.
   init: false
-  # Longer than a node takes at most: timing.handover, postgres.stop-deadline and 15 s more (20 + 10 + 15).
+  # Longer than the slowest graceful stop: timing.handover + postgres.stop-deadline + 15 s (20 + 10 + 15).
   stop_grace_period: 60s
-  # Empty at every start, so that no old socket lock of PostgreSQL and no old request to promote is found there.
+  # These folders are empty at every start, so no stale socket lock or trigger file survives a restart.
   tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
   sysctls:
     # After a network failure connections recover within a second instead of most of a minute.
@@ -38,19 +38,19 @@ x-member: &member
     interval: 1s
     timeout: 610s
     retries: 10
-    # Cloning a large database may take long; the period ends with the first successful check.
+    # Cloning a large database can take a long time. The start period ends with the first successful check.
     start_period: 10m
 
 x-data: &data
   <<: *member
   cap_add: [NET_ADMIN] # For the fence's firewall rules only.
-  # PostgreSQL's parallel workers share memory there. A limit: it takes what queries need, and gives it back.
+  # Shared memory for PostgreSQL's parallel workers. This is a limit; memory is used only while queries need it.
   shm_size: "${REGENT_SHARED_MEMORY:-1g}"
 
 x-log-level: &log-level "${REGENT_LOG_LEVEL:-INFO}"
 x-environment: &environment
   REGENT_LOG_LEVEL: *log-level
-  # Passed on where they are set; otherwise application.conf decides.
+  # These variables are passed through if they are set. Otherwise application.conf applies.
   REGENT_SYNCHRONOUS_COMMIT:
   REGENT_WITNESS_GONE_AFTER:
   REGENT_JAVA_OPTIONS:
@@ -64,25 +64,25 @@ x-environment: &environment
   REGENT_PG_SLAVE_NEW_PAGE_PORT:
   REGENT_ARBITER_NEW_PAGE_PORT:
 
-# The folder with application.conf, not the file: an editor that replaces the file by another one changes only what the folder
-# has, and a mounted file would stay the old one.
+# Mount the folder instead of application.conf itself. Many editors save by replacing the file, and a mounted file would
+# keep its old content.
 x-configuration: &configuration "${REGENT_CONFIGURATION:-./}:/etc/regent:ro"
 x-members: &members members:/run/regent/members:ro
-# A member that is added later finds itself in the list even if the cluster began without the profile.
+# A member that is added later must be in its own member list, even if the cluster was created without the profile.
 x-newcomers: &newcomers ./quorum.conf:/run/regent/members/members.conf:ro
 x-passwords: &passwords secrets:/run/regent/secrets:ro
-# pgBackRest's repository: with archive_mode on, members archive to it. It stands for a server of its own.
+# The pgBackRest repository, to which members archive if archive_mode is on. In production, use a separate server.
 x-backups: &backups backups:/var/lib/pgbackrest
 
 services:
-  # Makes the passwords once, into a volume, and ends. It also stands for the image's build.
+  # Generates the passwords into a volume on the first run, and exits. This service also builds the image.
   secrets:
     image: *image
     pull_policy: *ours
     build:
       context: .
       dockerfile: docker/Dockerfile
-      # Which PostgreSQL, and from where: docker/Dockerfile has the defaults.
+      # The PostgreSQL versions and their package repository. The defaults are in docker/Dockerfile.
       args: [POSTGRES_VERSION, POSTGRES_FORMER_VERSION, POSTGRES_REPOSITORY]
       network: host
       secrets: [extra_ca]
@@ -92,11 +92,12 @@ services:
     cap_drop: [ALL]
     read_only: true
     volumes: ["secrets:/run/regent/secrets"]
-    # Only with the profile `quorum`; otherwise it does not exist.
+    # The service `quorum` exists only with the profile `quorum`.
     depends_on:
       quorum: {condition: service_completed_successfully, required: false}
 
-  # Makes the cluster's authority and the members' certificates once, and ends. Each member gets a volume with its own only.
+  # Creates the certificate authority and the members' certificates on the first run, and exits. Each member mounts only its
+  # own certificate.
   certificates:
     image: *image
     pull_policy: *ours
@@ -105,7 +106,7 @@ services:
     network_mode: none
     cap_drop: [ALL]
     read_only: true
-    # The files are root's and their group's, the members' user: these can read them and not change them.
+    # The files belong to root and to the members' group, so members can read them but not change them.
     user: "0:999"
     environment:
       REGENT_CERTIFICATES: >-
@@ -123,8 +124,8 @@ services:
       - tls-backup:/certificates/backup
       - tls-pooler:/certificates/pooler
 
-  # Before anything else starts: the first start of the profile decides who the members are, and no later one changes it.
-  # (The name of a profile is hidden from the other services, the end of this one is not.)
+  # Runs first and enables the members of quorum.conf if the cluster is new. Later starts do not change the members. It is a
+  # service because other services cannot see the active profiles, but can wait for a service to finish.
   quorum:
     profiles: [quorum]
     image: *image
@@ -152,7 +153,7 @@ services:
     ports: ["${REGENT_PG_SLAVE_PORT:-15432}:5432", "127.0.0.1:${REGENT_PG_SLAVE_PAGE_PORT:-17626}:7626"]
     volumes: ["pg-slave:/var/lib/regent", "tls-pg-slave:/run/regent/tls:ro", *configuration, *members, *passwords, *backups]
 
-  # No database, no passwords, no capability.
+  # The arbiter has no database, no passwords and no capabilities.
   arbiter:
     <<: *member
     hostname: arbiter
@@ -190,19 +191,19 @@ services:
     pull_policy: *ours
     entrypoint: [tini, --, regent-entrypoint, writer]
     environment:
-      # Addresses, because the name of a stopped container does not resolve. The last one is there with the profile
-      # `quorum` only: all are asked at once, and one that does not answer delays nobody.
+      # IP addresses are used because the name of a stopped container does not resolve. The last host exists only with the
+      # profile `quorum`. All hosts are queried concurrently, so a missing one causes no delay.
       REGENT_HOSTS: ${REGENT_SUBNET:-172.28.76}.11:5432,${REGENT_SUBNET:-172.28.76}.12:5432,${REGENT_SUBNET:-172.28.76}.14:5432
     cap_drop: [ALL]
     read_only: true
     depends_on: *after-secrets
     networks: [regent]
-    # Its working folder, where it leaves the ledger of the run.
+    # The writer leaves the ledger of each run in this folder.
     working_dir: /var/lib/regent
     volumes: ["writer:/var/lib/regent", *passwords]
 
-  # Where backups are ordered: docker compose exec backup pgbackrest … It copies from the standby, and reaches both databases
-  # by the two servers below, one on each database's machine.
+  # Run backups here: docker compose exec backup pgbackrest … It backs up from the standby, and reaches the databases
+  # through the two pgBackRest servers below, one for each data member.
   backup:
     <<: &pgbackrest
       profiles: [backup]
@@ -239,12 +240,12 @@ services:
     <<: *pgbackrest
     volumes: ["pg-slave:/var/lib/regent", *tls-backup, *configuration]
 
-  # PgBouncer for applications, which notice no planned change of primary: docs/applications/pgbouncer.md
+  # PgBouncer, which hides a switchover from applications: docs/applications/pgbouncer.md
   pooler:
     profiles: [pooler]
     image: *image
     pull_policy: *ours
-    # The last one is there with the profile `quorum` only.
+    # The last host exists only with the profile `quorum`.
     command:
       - pooler
       - --listen=*
@@ -309,9 +310,9 @@ volumes:
   tls-backup:
   tls-pooler:
   backups:
-  # Which members the first start decided on: with or without quorum.conf.
+  # Records whether the cluster was created with or without the members of quorum.conf.
   members:
 
 secrets:
-  # For the build only; it gets into no layer.
+  # Used only during the build. It is not stored in any image layer.
   extra_ca: {file: "${EXTRA_CA:-/dev/null}"}

@@ -1,9 +1,9 @@
-# One image for every member: PostgreSQL, the node, the writer, and what the fence needs. Every
-# stage starts from one common base image. No `# syntax=` line: it would need a registry.
+# The image for all members: PostgreSQL, the node, the writer, and the tools that the fence needs. All stages use the same
+# base image. There is no `# syntax=` line, because it would require access to a registry.
 
 FROM debian:trixie-slim AS build
 ENV DEBIAN_FRONTEND=noninteractive LANG=C.UTF-8
-# The JDK before Maven, which would install another one.
+# Install the JDK first, or Maven would pull in another one.
 RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
     rm -f /etc/apt/apt.conf.d/docker-clean \
  && apt-get update -qq \
@@ -22,9 +22,8 @@ COPY docker/pom.xml docker/
 COPY protocol/src/main protocol/src/main
 COPY node/src/main node/src/main
 COPY writer/src/main writer/src/main
-# EXTRA_CA: certificates of a proxy that re-signs TLS. Imported in the step that needs them, because
-# a secret is no part of the build cache's key: a separate step would stay cached as it was on the
-# first try, without them.
+# EXTRA_CA holds the certificates of a TLS-intercepting proxy. They are imported in the step that needs them because secrets
+# are not part of the build cache key: a separate step could stay cached from an attempt without them.
 RUN --mount=type=secret,id=extra_ca --mount=type=cache,id=regent-m2,target=/root/.m2,sharing=locked \
     set -eu; \
     if [ -s /run/secrets/extra_ca ]; then \
@@ -37,7 +36,7 @@ RUN --mount=type=secret,id=extra_ca --mount=type=cache,id=regent-m2,target=/root
       || { echo "Maven failed. Behind a proxy that re-signs TLS: EXTRA_CA=FILE docker compose build" >&2; exit 1; }
 COPY docker/NewerClasses.java docker/
 RUN java docker/NewerClasses.java */target/lib/picocli-*.jar
-# Node and writer share their libraries; each jar names its own.
+# The node and the writer share one library folder. Each jar's manifest lists the libraries that it needs.
 RUN set -eu; \
     mkdir -p /usr/lib/regent/lib; \
     for module in node writer; do \
@@ -49,16 +48,17 @@ RUN set -eu; \
 
 FROM debian:trixie-slim AS untrained
 ENV LANG=C.UTF-8
-# The major version for new databases, another one beside it for an upgrade, and where docker/packages/install gets those that Debian
-# does not have. That also chooses the version where none is named.
+# The major version for new databases, a second version for upgrades, and the repository for versions that Debian lacks.
+# docker/packages/install chooses the versions if none is given.
 ARG POSTGRES_VERSION=
 ARG POSTGRES_FORMER_VERSION=
 ARG POSTGRES_REPOSITORY=https://apt.postgresql.org/pub/repos/apt
-# - postgres has a fixed uid, because volumes outlive images.
-# - No cluster at install: the node alone creates one. No snake-oil key: it would be the same in all containers.
-# - nft carries its one capability itself, so that nothing in the container runs as root. (Hence no `no-new-privileges`,
-#   under which the kernel ignores it. In a container without NET_ADMIN, the arbiter, nft does not even start.)
-# - Documentation and translations stay out; licences stay in.
+# - The user postgres has a fixed uid, because volumes outlive images.
+# - Installation creates no database cluster, because only the node may create one. The snake-oil key is removed, because it
+#   would be identical in all containers.
+# - nft has a file capability, so nothing in the container runs as root. Do not set `no-new-privileges`, which makes the
+#   kernel ignore it. Without NET_ADMIN, as on an arbiter, nft cannot be started at all.
+# - Documentation and translations are excluded; licenses are kept.
 RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
     --mount=type=bind,source=docker/packages,target=/packages \
     rm -f /etc/apt/apt.conf.d/docker-clean \
@@ -79,7 +79,7 @@ RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
  && install -d -o postgres -g postgres -m 0755 /run/postgresql
 ENV REGENT_POSTGRES_BINARIES=/usr/local/lib/postgresql/bin
 ENV PATH=$REGENT_POSTGRES_BINARIES:$PATH
-# That of databases which the official image made.
+# The locale of databases that the official PostgreSQL image created.
 RUN localedef -c -i en_US -f UTF-8 en_US.UTF-8
 
 COPY --from=build /usr/lib/regent /usr/lib/regent
@@ -87,7 +87,7 @@ COPY LICENSE docker/*.options machines/src/setup /usr/lib/regent/
 COPY docker/regent docker/regent-entrypoint docker/regent-health docker/regent-quorum docker/regent-secrets docker/regent-certificates /usr/local/bin/
 
 FROM untrained
-# The training run's data must not end up in anybody's volume.
+# tmpfs keeps the training run's data out of the image, from which it would be copied into new volumes.
 RUN --mount=type=bind,source=docker,target=/training \
     --mount=type=tmpfs,target=/var/lib/regent --mount=type=tmpfs,target=/tmp \
     /training/train /usr/lib/regent

@@ -1,25 +1,25 @@
-# One member on its host's network, for a cluster of several hosts: docs/install/docker.md says what to type on each.
+# One member on the host network, for a cluster that spans several hosts. See docs/install/docker.md for the steps.
 #   docker compose run --rm setup …     makes this host a member: `regent setup`, in a container
 #   docker compose up --detach          starts the member
 #   docker compose exec member regent status
-# Of the environment: REGENT_IMAGE (the image's name). For a second cluster on the same hosts also COMPOSE_PROJECT_NAME,
-# REGENT_CONFIGURATION (the folder with its configuration) and REGENT_STATUS_PORT (the third of `setup --ports`).
+# REGENT_IMAGE sets the image name. For a second cluster on the same hosts, also set COMPOSE_PROJECT_NAME,
+# REGENT_CONFIGURATION (its configuration folder) and REGENT_STATUS_PORT (the third port of `setup --ports`).
 name: regent-member
 
 services:
   member:
     image: &image "${REGENT_IMAGE:-regent:latest}"
     pull_policy: &ours never
-    # After a reboot, too; one that an operator stopped or killed stays down.
+    # Restart after a crash or a reboot, but not after an operator has stopped or killed the container.
     restart: unless-stopped
     network_mode: &network host
     cap_drop: [ALL]
     cap_add: [NET_ADMIN] # For the fence's firewall rules only; an arbiter has none.
     read_only: true
     init: false
-    # Longer than a node takes at most: timing.handover, postgres.stop-deadline and 15 s more (20 + 10 + 15).
+    # Longer than the slowest graceful stop: timing.handover + postgres.stop-deadline + 15 s (20 + 10 + 15).
     stop_grace_period: 60s
-    # PostgreSQL's parallel workers share memory there.
+    # Shared memory for PostgreSQL's parallel workers.
     shm_size: 256m
     tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
     volumes: ["data:/var/lib/regent", "${REGENT_CONFIGURATION:-/etc/regent}:/etc/regent:ro"]
@@ -28,10 +28,10 @@ services:
       interval: 1s
       timeout: 610s
       retries: 10
-      # Cloning a large database may take long; the period ends with the first successful check.
+      # Cloning a large database can take a long time. The start period ends with the first successful check.
       start_period: 10m
 
-  # It ends when that is done. This folder is its /root: bundles come from here, and are made in `regent`.
+  # Runs `regent setup` and exits. This folder is mounted as /root: bundles are read from it and written to ./regent.
   setup:
     profiles: [setup]
     image: *image

@@ -26,7 +26,7 @@ import java.util.Optional;
 final class Demo {
   static final Path CHECKOUT = Path.of(System.getProperty("playground.checkout", "."));
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final Duration CALM = Duration.ofSeconds(3);
+  private static final Duration STEADY_LOAD = Duration.ofSeconds(3);
   private static final int RATE = 200;
 
   private final Plan plan;
@@ -43,9 +43,7 @@ final class Demo {
     this.screen = screen;
   }
 
-  /**
-   * Runs the demo. When this returns, all of its processes have ended, unless the cluster is kept.
-   */
+  /** Runs the demo. On return, all of its processes have exited, unless the cluster is kept. */
   Result run(StateFolder state) {
     introduce();
     try (StateFolder.Claim claim = state.create()) {
@@ -57,19 +55,19 @@ final class Demo {
     screen.plain("  state       " + folder + ": ./regent demo --clean removes it");
     screen.plain("");
     Cluster cluster = Cluster.prepare(plan, CHECKOUT, folder);
-    // Ends all processes on Ctrl-C, a closed terminal or a failure.
+    // Kills all processes on Ctrl-C, a closed terminal or a failure.
     Thread end =
         new Thread(
             () -> {
               cluster.close();
-              screen.plain("regent demo: ended every process that it had started");
+              screen.plain("regent demo: stopped all of its processes");
             },
             "end");
     Runtime.getRuntime().addShutdownHook(end);
-    Result result = tell(cluster);
+    Result result = demonstrate(cluster);
     result.show(screen);
     if (keep) {
-      farewell(cluster);
+      showConnectionDetails(cluster);
     } else {
       cluster.close();
     }
@@ -98,26 +96,26 @@ final class Demo {
     screen.plain("  commits     synchronous_commit = " + plan.commitLevel());
   }
 
-  private Result tell(Cluster cluster) {
+  private Result demonstrate(Cluster cluster) {
     List<Path> logs = cluster.members().stream().map(Member::log).toList();
     try (LogView narrator = new LogView(screen)) {
       narrator.follow(logs);
-      screen.now("", cluster.members().size() + " members start", Tone.QUIET);
+      screen.now("", cluster.members().size() + " members are starting", Tone.QUIET);
       cluster.start();
       Status before = cluster.awaitRedundant(TIMEOUT);
-      say("redundant: " + standing(before));
-      showPage(cluster);
+      say("redundant: " + summary(before));
+      showWebUi(cluster);
       try (Load load = Load.start(cluster, RATE)) {
         awaitRows(load, RATE);
         say("the writer's first rows are acknowledged; it continues with " + RATE + " rows/s");
-        Pause.of(CALM);
+        Pause.of(STEADY_LOAD);
         return strike(cluster, load, cluster.awaitRedundant(TIMEOUT));
       }
     }
   }
 
-  /** Shows the address of the last member's page, because that member does not fail. */
-  private void showPage(Cluster cluster) {
+  /** Shows the web UI address of the last member, because the demo does not make it fail. */
+  private void showWebUi(Cluster cluster) {
     String page = "http://" + cluster.members().getLast().managementAddress() + "/";
     screen.now("", "watch it in a browser: " + page, Tone.QUIET);
     if (open) {
@@ -132,16 +130,18 @@ final class Demo {
     fault.strike(primary);
     Status served =
         cluster.await(
-            "a primary that serves in a new epoch", TIMEOUT, now -> now.servedAfter(before));
-    say(served.primary().orElseThrow() + " serves clients: " + standing(served));
+            "a primary that serves clients in a new epoch",
+            TIMEOUT,
+            now -> now.servedAfter(before));
+    say(served.primary().orElseThrow() + " serves clients: " + summary(served));
     awaitRows(load, load.acknowledged() + RATE);
     say("writes continue: %d rows so far".formatted(load.acknowledged()));
-    Pause.of(CALM);
+    Pause.of(STEADY_LOAD);
     screen.incident(primary.name() + ": " + fault.bringBack(primary));
     long began = fault.comesBackByItself() ? struck : System.nanoTime();
     Status after = cluster.awaitRedundant(TIMEOUT);
     Duration back = Duration.ofNanos(System.nanoTime() - began);
-    say("redundant again: " + standing(after));
+    say("redundant again: " + summary(after));
     awaitRows(load, load.acknowledged() + RATE);
     screen.now(
         "",
@@ -156,7 +156,7 @@ final class Demo {
     while (load.goesOn() && load.acknowledged() < rows) {
       if (System.nanoTime() - end > 0) {
         throw new ClusterException(
-            "the writer has %d rows after %d s, and should have %d"
+            "the writer has only %d acknowledged rows after %d s; expected %d"
                 .formatted(load.acknowledged(), TIMEOUT.toSeconds(), rows));
       }
       Pause.of(Duration.ofMillis(100));
@@ -167,7 +167,7 @@ final class Demo {
     screen.now("", sentence, Tone.GOOD);
   }
 
-  private static String standing(Status status) {
+  private static String summary(Status status) {
     return "%s is primary, %s in sync, epoch %d, timeline %d"
         .formatted(
             status.primary().orElse("no member"),
@@ -176,10 +176,10 @@ final class Demo {
             status.timeline());
   }
 
-  private void farewell(Cluster cluster) {
+  private void showConnectionDetails(Cluster cluster) {
     Optional<Member> first = cluster.dataMembers().stream().findFirst();
     screen.plain("");
-    screen.bold("The cluster goes on");
+    screen.bold("The cluster is still running");
     String hosts =
         String.join(",", cluster.dataMembers().stream().map(Member::postgresAddress).toList());
     screen.plain(
@@ -199,6 +199,6 @@ final class Demo {
             screen.plain(
                 "  status      REGENT_CONFIG=%s REGENT_MEMBER=%s ./regent status"
                     .formatted(cluster.configuration(), member.name())));
-    screen.plain("  end it      ./regent demo --clean");
+    screen.plain("  to stop     ./regent demo --clean");
   }
 }

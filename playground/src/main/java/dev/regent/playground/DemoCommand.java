@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code regent demo}: a real cluster on this machine, and a failover to watch. */
+/** {@code regent demo}: runs a real cluster on this machine and demonstrates a failover. */
 @Command(
     name = "regent demo",
     mixinStandardHelpOptions = true,
@@ -34,10 +34,10 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "Exit status:%n",
     exitCodeList = {
       "0:no acknowledged row is lost",
-      "1:one is, or is there twice",
+      "1:a row is lost or duplicated",
       "2:wrong usage",
-      "3:the demo could not be shown; the message says why",
-      "130:ended by Ctrl-C"
+      "3:the demo could not run; the message says why",
+      "130:interrupted by Ctrl-C"
     })
 final class DemoCommand implements Callable<Integer> {
   private static final List<String> COMMIT_LEVELS =
@@ -46,8 +46,8 @@ final class DemoCommand implements Callable<Integer> {
       IntStream.rangeClosed(KnownVersions.OLDEST, KnownVersions.NEWEST)
           .mapToObj(Integer::toString)
           .toList();
-  private static final int MOST_STANDBYS = 4;
-  private static final int MOST_MEMBERS = 25;
+  private static final int MAX_STANDBYS = 4;
+  private static final int MAX_MEMBERS = 25;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -70,14 +70,13 @@ final class DemoCommand implements Callable<Integer> {
       names = "--standbys",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How many databases stand by. Default: ${DEFAULT-VALUE}")
+      description = "The number of standbys. Default: ${DEFAULT-VALUE}")
   private int standbys;
 
   @Option(
       names = "--arbiters",
       paramLabel = "N",
-      description =
-          "How many members have no database. Default: 1 with one standby, otherwise none")
+      description = "The number of arbiters. Default: 1 with one standby, otherwise none")
   private @Nullable Integer arbiters;
 
   @Option(
@@ -85,9 +84,9 @@ final class DemoCommand implements Callable<Integer> {
       paramLabel = "WHICH",
       defaultValue = "auto",
       description =
-          "auto: the newest of this machine, else the embedded one; a version, "
+          "auto: the newest installed version, or else the embedded one; a version, "
               + KnownVersions.RANGE
-              + ": this machine's, else one that conda or Maven fetches; embedded; or a folder with"
+              + ": the installed one, or else a download by conda or Maven; embedded; or a folder with"
               + " postgres and initdb. Default: ${DEFAULT-VALUE}")
   private String postgres = "";
 
@@ -98,8 +97,7 @@ final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--open",
-      description =
-          "Opens the cluster's page in this machine's browser, and leaves the cluster running as --keep does.")
+      description = "Opens the web UI in a browser, and leaves the cluster running as --keep does.")
   private boolean open;
 
   @Option(
@@ -118,14 +116,14 @@ final class DemoCommand implements Callable<Integer> {
     if (!COMMIT_LEVELS.contains(commit)) {
       throw wrong("--commit %s: one of %s".formatted(commit, String.join(", ", COMMIT_LEVELS)));
     }
-    if (standbys < 1 || standbys > MOST_STANDBYS) {
-      throw wrong("--standbys %d: from 1 to %d".formatted(standbys, MOST_STANDBYS));
+    if (standbys < 1 || standbys > MAX_STANDBYS) {
+      throw wrong("--standbys %d: from 1 to %d".formatted(standbys, MAX_STANDBYS));
     }
     int voters = standbys + 1 + arbiters();
-    if (arbiters() < 0 || voters < 3 || voters > MOST_MEMBERS) {
+    if (arbiters() < 0 || voters < 3 || voters > MAX_MEMBERS) {
       throw wrong(
           "--arbiters %d: %d members; a cluster has from 3 to %d"
-              .formatted(arbiters(), voters, MOST_MEMBERS));
+              .formatted(arbiters(), voters, MAX_MEMBERS));
     }
     StateFolder state = StateFolder.open(temporary());
     if (clean) {
@@ -147,7 +145,7 @@ final class DemoCommand implements Callable<Integer> {
     return arbiters == null ? Plan.arbitersFor(standbys) : arbiters;
   }
 
-  /** Java itself does not look at TMPDIR. */
+  /** Returns the temporary directory. Unlike {@code java.io.tmpdir}, this honors TMPDIR. */
   private static Path temporary() {
     String wanted = System.getenv("TMPDIR");
     return Path.of(
@@ -183,7 +181,7 @@ final class DemoCommand implements Callable<Integer> {
       out.println(
           state.remove(playground)
               ? "removed " + playground
-              : playground + " is in use: end its demo first (Ctrl-C)");
+              : playground + " is in use: stop its demo first (Ctrl-C)");
     }
     if (state.removeIfEmpty()) {
       out.println("removed " + state.root());

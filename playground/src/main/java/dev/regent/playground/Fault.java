@@ -16,7 +16,7 @@ enum Fault {
       primary.kill();
     }
   },
-  hang("SIGSTOP to its node, which hangs now: its guard process has to block clients") {
+  hang("SIGSTOP to its node, so that it hangs: its guard process must block clients") {
     @Override
     void strike(Member primary) {
       primary.freeze();
@@ -28,7 +28,7 @@ enum Fault {
       return "its node runs again (SIGCONT)";
     }
   },
-  crash("SIGKILL to its PostgreSQL alone") {
+  crash("SIGKILL to its PostgreSQL server only") {
     @Override
     void strike(Member primary) {
       primary.crashPostgres();
@@ -53,10 +53,10 @@ enum Fault {
 
   abstract void strike(Member primary);
 
-  /** Undoes it, and returns a description of that. */
+  /** Undoes the fault and returns a description of what was done. */
   String bringBack(Member old) {
     old.start();
-    return "it is started again";
+    return "its node is restarted";
   }
 
   boolean comesBackByItself() {

@@ -4,11 +4,11 @@ import dev.regent.playground.cluster.ClusterException;
 import dev.regent.playground.machine.MachineException;
 import picocli.CommandLine;
 
-/** Starts the command line. */
+/** The entry point of the demo. */
 public final class Main {
   private static final int HELP_WIDTH = 100;
 
-  /** The demo could not be shown. */
+  /** The exit status if the demo could not run. */
   static final int NOT_SHOWN = 3;
 
   private Main() {}
@@ -31,10 +31,11 @@ public final class Main {
             });
   }
 
-  /** The messages of our own exceptions are complete; others need their class names. */
+  /** The playground's own exceptions have complete messages. Any other one is unexpected. */
   private static String reason(Exception failure) {
     return failure instanceof MachineException || failure instanceof ClusterException
         ? String.valueOf(failure.getMessage())
-        : failure + " (REGENT_LOG_LEVEL=DEBUG shows where)";
+        : "unexpected error: %s (set REGENT_LOG_LEVEL=DEBUG for a stack trace)"
+            .formatted((failure.getCause() == null ? failure : failure.getCause()).getMessage());
   }
 }

@@ -12,8 +12,8 @@ import java.util.Locale;
 /**
  * The result of a demo.
  *
- * @param before status before the fault
- * @param after everything
+ * @param before the status before the fault
+ * @param after the status once redundancy was restored
  * @param back how long the old primary took to become a standby again
  */
 record Result(
@@ -24,7 +24,7 @@ record Result(
     Duration back,
     Cluster cluster) {
 
-  /** 0: nothing is lost; 1: rows are lost or duplicated; 3: that could not be checked. */
+  /** Returns 0 if no row is lost, 1 if rows are lost or duplicated, and 3 if unchecked. */
   int exitStatus() {
     if (verdict.lost() < 0) {
       return Main.NOT_SHOWN;
@@ -42,7 +42,7 @@ record Result(
         screen,
         "unknown",
         "%d, of which %d exist".formatted(verdict.unknown(), verdict.unknownPresent()));
-    line(screen, "no write for", seconds(verdict.outage()));
+    line(screen, "write outage", seconds(verdict.outage()));
     line(screen, "primary", change(before.primary().orElse("?"), after.primary().orElse("?")));
     line(screen, "epoch", change(before.epoch(), after.epoch()));
     line(screen, "timeline", change(before.timeline(), after.timeline()));
@@ -50,7 +50,9 @@ record Result(
         screen,
         "redundant again",
         seconds(back)
-            + (fault.comesBackByItself() ? " after the fault" : " after its return began"));
+            + (fault.comesBackByItself()
+                ? " after the fault"
+                : " after the old primary came back"));
     line(
         screen,
         "state",
@@ -68,7 +70,7 @@ record Result(
         : verdict.lost()
             + ": under "
             + level
-            + " commits wait for no standby, and a crash may lose the last moments (a stop does not)";
+            + " commits do not wait for a standby, so a crash may lose the latest ones";
   }
 
   private static void line(Screen screen, String name, String value) {
@@ -95,12 +97,12 @@ record Result(
             .put("outageMillis", verdict.outage().toMillis())
             .put("backMillis", back.toMillis())
             .put("state", cluster.folder().toString());
-    json.set("before", standing(before));
-    json.set("after", standing(after));
+    json.set("before", summary(before));
+    json.set("after", summary(after));
     return json.toPrettyString();
   }
 
-  private static ObjectNode standing(Status status) {
+  private static ObjectNode summary(Status status) {
     return JsonNodeFactory.instance
         .objectNode()
         .put("primary", status.primary().orElse(null))

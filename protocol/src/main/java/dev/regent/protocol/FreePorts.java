@@ -10,32 +10,32 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Chooses ports of this machine for clusters on it, each once: programs that run at the same time
- * choose from different blocks.
+ * Allocates free local ports for playground and test clusters. No port is returned twice, and
+ * concurrent processes allocate from different blocks.
  */
 public final class FreePorts {
   /**
-   * Below the ports that Linux uses for outgoing connections, so that a chosen port is still free
-   * later, and between those that docker-compose.yml publishes.
+   * The range lies below Linux's ephemeral ports, so that an allocated port stays free, and avoids
+   * the ports that docker-compose.yml publishes.
    */
   private static final int FIRST = 18_000;
 
   private static final int BLOCK = 50;
   private static final int BLOCKS = 140;
 
-  /** On the first port of each block that is this program's: open, and thus its, until it ends. */
+  /** Listening sockets on the first port of each block, which reserve it until the JVM exits. */
   private static final List<ServerSocket> CLAIMS = new ArrayList<>();
 
   private static int next = FIRST;
 
   private FreePorts() {}
 
-  /** One that is free. */
+  /** Returns a free port. */
   public static int choose() {
     return choose(1).getFirst();
   }
 
-  /** So many that are free. */
+  /** Returns the given number of free ports. */
   public static synchronized List<Integer> choose(int count) {
     List<Integer> chosen = new ArrayList<>();
     while (chosen.size() < count) {

@@ -1,16 +1,16 @@
 package dev.regent.protocol;
 
-/** The major versions of PostgreSQL that Regent knows: any from the oldest to the newest. */
+/** The range of PostgreSQL major versions that Regent supports. */
 public final class KnownVersions {
   public static final int OLDEST = 15;
   public static final int NEWEST = 19;
 
-  /** In words, for messages. */
+  /** The range as text, for use in messages. */
   public static final String RANGE = OLDEST + " to " + NEWEST;
 
   private KnownVersions() {}
 
-  /** Whether that major version is one of them. */
+  /** Whether the major version is supported. */
   public static boolean include(int majorVersion) {
     return majorVersion >= OLDEST && majorVersion <= NEWEST;
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks members for a JSON document over HTTP, as any tool of an operator may. By Java's older
- * client: the newer one takes a command longer than all else that it does, most of it at the exit.
+ * Fetches a JSON document from members over the public HTTP API. It uses {@code HttpURLConnection}
+ * because {@code HttpClient} would dominate the run time of a short command, mostly at JVM exit.
  *
  * @param <T> the document's type
  */
@@ -28,7 +28,7 @@ public final class MemberClient<T> {
   private static final ObjectMapper JSON = PlainJson.mapper();
   private static final int OK = 200;
 
-  /** The longest accepted answer in bytes. Even a history of years is shorter. */
+  /** The maximum size of a response in bytes. Even several years of history are smaller. */
   public static final int LONGEST = 16 << 20;
 
   private final Connector connector;
@@ -38,18 +38,18 @@ public final class MemberClient<T> {
   /** Creates connections to members. */
   @FunctionalInterface
   public interface Connector {
-    /** For the document of the member at that address, {@code host:port}; does not connect yet. */
+    /** Creates an unconnected request for the document of the member at {@code host:port}. */
     URLConnection to(String address) throws IOException;
   }
 
-  /** Creates a client that waits this long for each answer. */
+  /** Creates a client that waits up to {@code deadline} for each response. */
   public MemberClient(Connector connector, Duration deadline, Class<T> type) {
     this.connector = connector;
     this.deadline = deadline;
     this.type = type;
   }
 
-  /** Asks for the cluster's status members that show it without a proof. */
+  /** Creates a client for the cluster status of members that serve it without authentication. */
   public static MemberClient<ClusterStatus> forStatus(Duration deadline) {
     return new MemberClient<>(
         address ->
@@ -60,7 +60,7 @@ public final class MemberClient<T> {
         ClusterStatus.class);
   }
 
-  /** A member's answer, or why there is none. */
+  /** A member's response, or the reason why there is none. */
   public sealed interface Answer<T> {
     /** The member's answer, as text and parsed. */
     record Told<T>(String text, T document) implements Answer<T> {}
@@ -70,8 +70,8 @@ public final class MemberClient<T> {
   }
 
   /**
-   * Asks the member at this address, {@code host:port}. Never fails; a problem is a {@link
-   * Answer.Silent}.
+   * Requests the document from the member at {@code host:port}. The future never fails; errors are
+   * returned as {@link Answer.Silent}.
    */
   public CompletableFuture<Answer<T>> ask(String address) {
     return CompletableFuture.supplyAsync(
@@ -103,9 +103,9 @@ public final class MemberClient<T> {
         return new Answer.Told<>(text, document);
       }
     } catch (JsonProcessingException e) {
-      // As for an empty answer.
+      // Malformed JSON is reported in the same way as an empty response.
     }
-    return new Answer.Silent<>("its answer is not what this version expects");
+    return new Answer.Silent<>("its response is not in the format that this version expects");
   }
 
   private static String why(IOException failure) {

@@ -12,21 +12,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options that name the cluster, its user and the report; for every command. */
+/** The connection and report options that all commands share. */
 final class ClusterOptions {
   @Option(
       names = "--hosts",
       paramLabel = "HOST:PORT,…",
       defaultValue = "${env:REGENT_HOSTS:-localhost:5432,localhost:15432}",
       description =
-          "The cluster's servers, whichever is primary (env REGENT_HOSTS).%nDefault: localhost:5432,localhost:15432")
+          "The cluster's servers; the writer finds the primary (env REGENT_HOSTS).%nDefault: localhost:5432,localhost:15432")
   String hosts = "";
 
   @Option(
       names = "--url",
       paramLabel = "JDBC-URL",
       description =
-          "Hosts, database and user from jdbc:postgresql://a:1,b:2/db?user=…, in place of --hosts. Without a password.")
+          "Takes hosts, database and user from jdbc:postgresql://a:1,b:2/db?user=…, instead of --hosts. Must not contain a password.")
   @Nullable String url;
 
   @Option(
@@ -48,7 +48,7 @@ final class ClusterOptions {
       paramLabel = "FILE",
       defaultValue = "${env:REGENT_PASSWORD_FILE:-/run/regent/secrets/app}",
       description =
-          "Holds the user's password (env REGENT_PASSWORD_FILE).%nDefault: /run/regent/secrets/app")
+          "The file with the user's password (env REGENT_PASSWORD_FILE).%nDefault: /run/regent/secrets/app")
   Path passwordFile = Path.of("");
 
   @Option(
@@ -64,20 +64,23 @@ final class ClusterOptions {
       paramLabel = "SECONDS",
       defaultValue = "5",
       description =
-          "A server that has not answered for so long counts as gone. Default: ${DEFAULT-VALUE}")
+          "How long a server may be unresponsive before its session is dropped. Default: ${DEFAULT-VALUE}")
   int socketTimeout;
 
   @Option(
       names = "--progress",
       paramLabel = "MILLISECONDS",
       defaultValue = "1000",
-      description = "Time between two lines of progress. Default: ${DEFAULT-VALUE}")
+      description = "The interval between progress lines. Default: ${DEFAULT-VALUE}")
   int progress;
 
-  @Option(names = "--json", description = "The final report as one JSON object on standard output.")
+  @Option(names = "--json", description = "Prints the final report as JSON on standard output.")
   boolean json;
 
-  @Option(names = "--report", paramLabel = "FILE", description = "Writes that JSON to a file, too.")
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description = "Also writes the JSON report to a file.")
   @Nullable Path report;
 
   Target target(CommandSpec command) {

@@ -33,7 +33,7 @@ final class Execution {
     this.target = target;
   }
 
-  /** Blocks until the run is over and gives its exit code. */
+  /** Blocks until the run has finished and returns its exit code. */
   int run(RunStatistics statistics, Function<LoadRun.Parts, Behavior<LoadRun.Command>> behavior) {
     CompletableFuture<Report> report = new CompletableFuture<>();
     LoadRun.Parts parts =
@@ -62,7 +62,7 @@ final class Execution {
     return exitCode.join();
   }
 
-  /** Called by the shutdown hook, also at an ordinary end, when the exit code is already set. */
+  /** Called by the shutdown hook. On a normal exit, the exit code is already known. */
   private static void stopped(
       ActorSystem<LoadRun.Command> system, CompletableFuture<Integer> exitCode) {
     system.tell(LoadRun.Stop.NOW);
@@ -72,7 +72,7 @@ final class Execution {
             .completeOnTimeout(3, GRACE.toSeconds(), TimeUnit.SECONDS)
             .exceptionally(failure -> 3)
             .join();
-    // System.exit was already called, with an exit code from before the verdict.
+    // The JVM is already shutting down with another exit code, which only halt can replace.
     Runtime.getRuntime().halt(code);
   }
 

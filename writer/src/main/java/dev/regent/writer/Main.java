@@ -4,21 +4,21 @@ import java.security.Security;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** Starts the command line. */
+/** The entry point of the load writer. */
 public final class Main {
   private static final int HELP_WIDTH = 100;
 
   private Main() {}
 
   public static void main(String[] arguments) {
-    // A restarted container may have a new address, and a stopped one has none.
+    // Do not cache DNS: a restarted container may have a new address, and a stopped one has none.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
-    // Looking up an unknown host name blocks a carrier thread for seconds, so there must be others.
+    // Resolving an unknown host blocks a carrier thread for seconds, so provide spare ones.
     if (System.getProperty("jdk.virtualThreadScheduler.parallelism") == null) {
       System.setProperty("jdk.virtualThreadScheduler.parallelism", "16");
     }
-    // Before the actor system, whose many threads would otherwise find logging half initialized.
+    // Initialize logging first, or the actor system's threads would find it half initialized.
     LoggerFactory.getILoggerFactory();
     System.exit(commandLine().execute(arguments));
   }

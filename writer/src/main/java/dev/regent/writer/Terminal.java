@@ -3,7 +3,10 @@ package dev.regent.writer;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Whether standard error is a terminal: since Java 22 a console object exists without one. */
+/**
+ * Detects whether standard error is a terminal. {@code System.console()} cannot tell, because since
+ * Java 22 it can return a console without a terminal.
+ */
 final class Terminal {
   private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
 

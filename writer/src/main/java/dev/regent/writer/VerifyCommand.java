@@ -21,8 +21,7 @@ import picocli.CommandLine.Spec;
     name = "verify",
     mixinStandardHelpOptions = true,
     description =
-        "Compares the database with the ledger of an earlier run, and says what was lost. Exit "
-            + "codes as for writing.")
+        "Compares the database with the ledger of an earlier run, and reports lost rows. The exit codes are the same as for writing.")
 final class VerifyCommand implements Callable<Integer> {
   @Spec CommandSpec command = CommandSpec.create();
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     description =
-        "Writes rows to a PostgreSQL cluster, also through failovers, and notes in a"
+        "Writes rows to a PostgreSQL cluster, across failovers, and records in a"
             + " ledger which of them were acknowledged. At the end it compares the database with"
             + " the ledger, and reports lost and duplicated rows.",
     exitCodeListHeading = "Exit codes:%n",
@@ -52,7 +52,7 @@ final class WriteCommand implements Callable<Integer> {
   @Option(
       names = "--rows",
       paramLabel = "N",
-      description = "Stop after so many rows, if that is earlier.")
+      description = "Stops after this many rows, unless the time is up first.")
   @Nullable Integer rows;
 
   @Option(
@@ -75,8 +75,7 @@ final class WriteCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "0",
-      description =
-          "Rows per second altogether; 0 is as fast as it goes. Default: ${DEFAULT-VALUE}")
+      description = "Total rows per second; 0 means no limit. Default: ${DEFAULT-VALUE}")
   double rate;
 
   @Option(
@@ -84,7 +83,7 @@ final class WriteCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Number of readers, each with one read-only session by pgjdbc's"
+          "Number of readers, each with one read-only session using pgjdbc's"
               + " targetServerType=preferSecondary: on a standby, or on the primary while no"
               + " standby accepts connections. Failed reads do not affect the exit code."
               + " Default: ${DEFAULT-VALUE}")
@@ -94,8 +93,7 @@ final class WriteCommand implements Callable<Integer> {
       names = "--read-rate",
       paramLabel = "N",
       defaultValue = "0",
-      description =
-          "Reads per second altogether; 0 is as fast as it goes. Default: ${DEFAULT-VALUE}")
+      description = "Total reads per second; 0 means no limit. Default: ${DEFAULT-VALUE}")
   double readRate;
 
   @Option(

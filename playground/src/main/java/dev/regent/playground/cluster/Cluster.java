@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * real PostgreSQL. It runs the same code as in containers; only settings, fence and clone differ.
  */
 public final class Cluster implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Path folder;
   private final Plan plan;
@@ -61,7 +61,7 @@ public final class Cluster implements AutoCloseable {
     return cluster;
   }
 
-  /** Creates certificates with the same command as an operator. */
+  /** Creates certificates with the command that an operator would use. */
   private void certify(List<MemberAddress> some) {
     List<String> command = new ArrayList<>(installation.program("node", List.of()));
     command.addAll(List.of("certificates", "--folder", folder.resolve("certificates").toString()));
@@ -107,17 +107,16 @@ public final class Cluster implements AutoCloseable {
     former.add(member);
   }
 
-  /** The folder with everything that belongs to it. */
+  /** Returns the folder that holds all files of this cluster. */
   public Path folder() {
     return folder;
   }
 
-  /** The plan of this cluster. */
   public Plan plan() {
     return plan;
   }
 
-  /** The installation from which its processes run. */
+  /** Returns the installation from which the cluster's processes run. */
   public Installation installation() {
     return installation;
   }
@@ -127,7 +126,7 @@ public final class Cluster implements AutoCloseable {
     return folder.resolve("application.conf");
   }
 
-  /** The configuration of this member, which is its own if it was added later. */
+  /** Returns a member's configuration file. A member that was added later has its own. */
   public Path configuration(String member) {
     Path own = folder.resolve(member + ".conf");
     return Files.exists(own) ? own : configuration();
@@ -148,29 +147,25 @@ public final class Cluster implements AutoCloseable {
     return members.stream().filter(Member::holdsData).toList();
   }
 
-  /** The member with this name. */
   public Member member(String name) {
     return members.stream().filter(member -> member.name().equals(name)).findFirst().orElseThrow();
   }
 
-  /** Starts every member that does not run. */
+  /** Starts every member that is not running. */
   public void start() {
     members.stream().filter(member -> !member.runs()).forEach(Member::start);
   }
 
-  /**
-   * The current status of the cluster, without members that do not answer. Blocks for a second at
-   * most.
-   */
+  /** Returns the current status, omitting members that do not respond. Blocks for at most 1 s. */
   public Status status() {
     return Status.ask(client, members.stream().filter(Member::runs).map(Member::managementAddress));
   }
 
   /**
-   * Waits until the members' status fulfils the condition.
+   * Waits until the members' status satisfies the condition.
    *
-   * @return that status
-   * @throws ClusterException when that takes too long
+   * @return the status that satisfied it
+   * @throws ClusterException if the deadline passes or a member exits unexpectedly
    */
   public Status await(String what, Duration deadline, Predicate<Status> condition) {
     long end = System.nanoTime() + deadline.toNanos();
@@ -185,31 +180,32 @@ public final class Cluster implements AutoCloseable {
               });
       if (System.nanoTime() - end > 0) {
         throw new ClusterException(
-            "not within %d s: %s%nthe members report: %s%n%s%ntheir logs are in %s"
-                .formatted(deadline.toSeconds(), what, now, lastWords(), folder));
+            "timed out after %d s waiting for: %s%nthe members report: %s%n%s%ntheir logs are in %s"
+                .formatted(deadline.toSeconds(), what, now, logTail(), folder));
       }
-      Pause.of(LOOK);
+      Pause.of(POLL_INTERVAL);
       now = status();
     }
     return now;
   }
 
   /**
-   * The last lines of each member's log, for the message of a failure, because the folder is
-   * deleted afterwards.
+   * Returns the end of each member's log. Failure messages include it because the folder is deleted
+   * afterwards.
    */
-  private String lastWords() {
+  private String logTail() {
     return members.stream()
-        .map(member -> "the log of %s ends:%n%s".formatted(member.name(), member.lastWords()))
+        .map(member -> "the log of %s ends:%n%s".formatted(member.name(), member.logTail()))
         .collect(Collectors.joining("\n"));
   }
 
   /** Waits until one primary serves clients, and all other data members stream and are in sync. */
   public Status awaitRedundant(Duration deadline) {
-    return await("redundant", deadline, now -> now.redundant(dataMembers()));
+    return await(
+        "a primary with all standbys in sync", deadline, now -> now.redundant(dataMembers()));
   }
 
-  /** SIGKILL to all processes; nothing can be started afterwards. Idempotent. */
+  /** Kills all processes and prevents further starts. Idempotent. */
   @Override
   public void close() {
     members.forEach(Member::close);

@@ -1,6 +1,6 @@
 package dev.regent.playground.cluster;
 
-/** The cluster has not done what it should; the message says what happened instead. */
+/** Thrown when the cluster does not reach an expected state. */
 public final class ClusterException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A copy of the build's result, from which the cluster's processes run: a later build must not
- * replace their classes, and another user may have no access to the source tree.
+ * A copy of the build output from which the cluster's processes run. It is a copy because a later
+ * build must not replace their classes, and another user may have no access to the source tree.
  *
- * @param folder of the copy
+ * @param folder the location of the copy
  */
 public record Installation(Path folder) {
   private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
-  /** Copies what the build left in a source tree. */
+  /** Copies the build output from a source tree. */
   static Installation copy(Path checkout, Path folder) {
     try {
       readableFolder(folder);
@@ -38,7 +38,7 @@ public record Installation(Path folder) {
 
   private static void copyJars(Path from, String pattern, Path to) throws IOException {
     if (!Files.isDirectory(from)) {
-      throw new MachineException("nothing is built in %s: ./regent build".formatted(from));
+      throw new MachineException("%s has no build output: run ./regent build".formatted(from));
     }
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(from, pattern)) {
       for (Path jar : jars) {
@@ -47,7 +47,7 @@ public record Installation(Path folder) {
     }
   }
 
-  /** Readable for others, whatever the caller's umask. */
+  /** Copies a file and makes it world-readable, regardless of the caller's umask. */
   private static void put(Path file, Path folder) throws IOException {
     Path copy = Files.copy(file, folder.resolve(file.getFileName()));
     Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
@@ -58,7 +58,7 @@ public record Installation(Path folder) {
     return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  /** The command that runs a module's main class; its arguments follow. */
+  /** Returns the command that runs a module's main class. The caller appends the arguments. */
   public List<String> program(String module, List<String> options) {
     return Stream.of(
             List.of(JAVA.toString(), "@" + folder.resolve(module + ".options")),

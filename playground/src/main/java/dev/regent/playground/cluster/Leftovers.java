@@ -10,7 +10,7 @@ import java.util.List;
  * --keep}.
  */
 final class Leftovers {
-  private static final int MOST_LOOKS = 5;
+  private static final int MAX_ATTEMPTS = 5;
 
   private Leftovers() {}
 
@@ -19,7 +19,7 @@ final class Leftovers {
    * command lines.
    */
   static void end(Path playground) {
-    for (int look = 0; look < MOST_LOOKS; look++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       List<ProcessHandle> found =
           ProcessHandle.allProcesses().filter(process -> isOf(playground, process)).toList();
       if (found.isEmpty()) {
@@ -27,13 +27,14 @@ final class Leftovers {
       }
       found.forEach(Signals::kill);
     }
-    throw new MachineException("processes of %s do not end: see ps".formatted(playground));
+    throw new MachineException(
+        "processes of %s did not exit: find them with ps and kill them".formatted(playground));
   }
 
   private static boolean isOf(Path playground, ProcessHandle process) {
     List<String> words = process.info().arguments().map(List::of).orElse(List.of());
     if (words.contains("-Dconfig.file=" + playground.resolve("application.conf"))) {
-      // Excludes other commands such as {@code regent status}.
+      // Match only nodes, not commands such as regent status.
       return words.getLast().equals("node");
     }
     String inside = playground + "/";

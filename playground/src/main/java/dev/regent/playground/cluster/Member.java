@@ -26,7 +26,7 @@ public final class Member {
   private final List<String> command;
   private @Nullable Process process;
 
-  /** Whether it is meant to run. */
+  /** Whether the member is expected to be running. */
   private boolean wanted;
 
   private boolean closed;
@@ -37,22 +37,22 @@ public final class Member {
     this.command = List.copyOf(command);
   }
 
-  /** Its name in the configuration. */
+  /** Returns the member's name in the configuration. */
   public String name() {
     return member.name();
   }
 
-  /** Whether it has a PostgreSQL. */
+  /** Whether this is a data member. */
   public boolean holdsData() {
     return member.data();
   }
 
-  /** Where clients of its PostgreSQL connect, as {@code host:port}. */
+  /** Returns the address for PostgreSQL clients, as {@code host:port}. */
   public String postgresAddress() {
     return "127.0.0.1:" + member.postgresPort();
   }
 
-  /** Its addresses, as options of {@code regent add}. */
+  /** Returns the member's addresses as options for {@code regent add}. */
   public List<String> addressOptions() {
     return List.of(
         "--host=127.0.0.1",
@@ -62,12 +62,12 @@ public final class Member {
         "--postgres-port=" + member.postgresPort());
   }
 
-  /** Address of its HTTP pages. */
+  /** Returns the address of the member's HTTP API and web UI. */
   public String managementAddress() {
     return "127.0.0.1:" + member.managementPort();
   }
 
-  /** Its log, a growing file. */
+  /** Returns the member's log file. */
   public Path log() {
     return folder.resolve(name() + ".log");
   }
@@ -76,7 +76,7 @@ public final class Member {
     return folder.resolve(name());
   }
 
-  /** Whether its node runs. */
+  /** Whether the member's node is running. */
   public synchronized boolean runs() {
     return process != null && process.isAlive();
   }
@@ -86,7 +86,7 @@ public final class Member {
    */
   public synchronized void start() {
     if (closed || runs()) {
-      throw new MachineException(name() + (closed ? " is to end" : " runs already"));
+      throw new MachineException(name() + (closed ? " has been closed" : " is already running"));
     }
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -105,7 +105,7 @@ public final class Member {
     }
   }
 
-  /** Stops the member and waits for its end. A primary hands over first. */
+  /** Stops the member gracefully and waits until it has exited. A primary hands over first. */
   public void stop() {
     Process running = release();
     running.destroy();
@@ -118,7 +118,7 @@ public final class Member {
     }
   }
 
-  /** SIGKILL to its node, its guard and its PostgreSQL, as if the machine had failed. */
+  /** Kills the node, the guard and PostgreSQL with SIGKILL, as if the machine had failed. */
   public void kill() {
     Process running = release();
     Signals.kill(running.toHandle());
@@ -133,24 +133,24 @@ public final class Member {
     }
   }
 
-  /** SIGKILL to its PostgreSQL's postmaster alone. */
+  /** Kills only the postmaster, with SIGKILL. */
   public void crashPostgres() {
     Signals.send("KILL", runningPostmaster().pid());
   }
 
-  /** Suspends only the postmaster of its PostgreSQL: open sessions work, new ones hang. */
+  /** Suspends only the postmaster. Open sessions keep working, and new connections hang. */
   public void suspendPostmaster() {
     Signals.send("STOP", runningPostmaster().pid());
   }
 
-  /** SIGSTOP to every process of its PostgreSQL. */
+  /** Suspends all PostgreSQL processes with SIGSTOP. */
   public void suspendPostgres() {
     ProcessHandle postmaster = runningPostmaster();
     suspendPostmaster();
     postmaster.children().forEach(child -> Signals.send("STOP", child.pid()));
   }
 
-  /** The number of its PostgreSQL's first process. */
+  /** Returns the process id of the postmaster. */
   public long postmasterPid() {
     return runningPostmaster().pid();
   }
@@ -178,39 +178,39 @@ public final class Member {
     }
   }
 
-  /** Whether its PostgreSQL's postmaster runs. */
+  /** Whether the postmaster is running. */
   public boolean postgresRuns() {
     return postmaster().isPresent();
   }
 
-  /** Suspends only its node, while its PostgreSQL goes on. */
+  /** Suspends only the node. PostgreSQL keeps running. */
   public void freeze() {
     Signals.send("STOP", running().pid());
   }
 
-  /** SIGCONT to a node that was frozen. */
+  /** Resumes a node that {@link #freeze} suspended. */
   public void thaw() {
     Signals.send("CONT", running().pid());
   }
 
-  /** Its node, its guard and all of its PostgreSQL. */
+  /** Returns the node, the guard and all PostgreSQL processes. */
   public Stream<ProcessHandle> processes() {
     ProcessHandle node = running().toHandle();
     return Stream.concat(Stream.of(node), node.descendants());
   }
 
-  /** Why the member exited, if it should be running. */
+  /** Describes the member's exit if it was unexpected; otherwise empty. */
   synchronized Optional<String> exitMessage() {
     if (!wanted || process == null || process.isAlive()) {
       return Optional.empty();
     }
     return Optional.of(
-        "%s has ended by itself, with status %d; its log ends:%n%s"
-            .formatted(name(), process.exitValue(), lastWords()));
+        "%s exited unexpectedly with status %d; its log ends:%n%s"
+            .formatted(name(), process.exitValue(), logTail()));
   }
 
-  /** The last lines of its log; empty if it never ran. */
-  String lastWords() {
+  /** Returns the last lines of the log, or an empty string if the member never ran. */
+  String logTail() {
     try {
       List<String> said = Files.exists(log()) ? Files.readAllLines(log()) : List.of();
       return String.join("\n", said.subList(Math.max(0, said.size() - LAST_LINES), said.size()));
@@ -245,7 +245,7 @@ public final class Member {
 
   private synchronized Process running() {
     if (process == null || !process.isAlive()) {
-      throw new MachineException(exitMessage().orElse(name() + " does not run"));
+      throw new MachineException(exitMessage().orElse(name() + " is not running"));
     }
     return process;
   }

@@ -15,7 +15,10 @@ record MemberAddress(
     return new MemberAddress(name, true, own.get(0), own.get(1), own.get(2), own.get(3));
   }
 
-  /** {@code pg-1} and so on, then {@code arbiter}, {@code arbiter-2} and so on. */
+  /**
+   * Creates data members named {@code pg-1}, {@code pg-2} and so on, followed by {@code arbiter},
+   * {@code arbiter-2} and so on.
+   */
   static List<MemberAddress> of(int data, int arbiters) {
     int members = data + arbiters;
     List<Integer> ports = FreePorts.choose(members * PORTS_EACH);

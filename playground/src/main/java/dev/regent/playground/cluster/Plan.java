@@ -4,11 +4,11 @@ import dev.regent.playground.machine.Account;
 import dev.regent.playground.machine.PostgresBinaries;
 
 /**
- * The plan of a cluster.
+ * Describes the cluster to create.
  *
- * @param commitLevel of {@code synchronous_commit}
- * @param arbiters members without a database
- * @param account the user as whom the members run
+ * @param commitLevel the value of {@code synchronous_commit}
+ * @param arbiters the number of members without a database
+ * @param account the user that runs the members
  */
 public record Plan(
     String commitLevel, int standbys, int arbiters, Account account, PostgresBinaries postgres) {

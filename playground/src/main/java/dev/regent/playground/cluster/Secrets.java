@@ -9,7 +9,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 
-/** Makes random passwords for one playground, each in a file that only its owner can read. */
+/** Generates random passwords for one playground, each in a file that only its owner can read. */
 final class Secrets {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int BYTES = 24;

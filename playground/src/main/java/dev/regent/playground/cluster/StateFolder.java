@@ -35,7 +35,7 @@ public record StateFolder(Path root) {
   private static final String GATE = "lock";
   private static final String EMBEDDED = "postgresql-";
 
-  /** Another account must be able to reach its own folder, without seeing others. */
+  /** Lets another account reach its own folder without being able to list the others. */
   private static final Set<PosixFilePermission> PASSABLE =
       PosixFilePermissions.fromString("rwx--x--x");
 
@@ -64,23 +64,23 @@ public record StateFolder(Path root) {
           || !Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(me)
           || !Collections.disjoint(Files.getPosixFilePermissions(root), others)) {
         throw new MachineException(
-            root + " is not this user's own folder: remove it, or set TMPDIR to another place");
+            root + " is not private to this user: remove it, or set TMPDIR to another folder");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Where the embedded PostgreSQL of that version is unpacked. */
+  /** Returns the folder into which that version of the embedded PostgreSQL is unpacked. */
   public Path embeddedPostgres(String version) {
     return root.resolve(EMBEDDED + version);
   }
 
   /**
-   * A playground's folder, locked while its process runs: the kernel releases the lock when it
-   * exits.
+   * A playground's folder, locked while the owning process runs. The kernel releases the lock when
+   * that process exits.
    *
-   * @param folder which the caller owns, and which others may traverse
+   * @param folder a folder that the caller owns and that other users may traverse
    */
   public record Claim(Path folder, FileChannel channel) implements AutoCloseable {
     @Override
@@ -93,7 +93,7 @@ public record StateFolder(Path root) {
     }
   }
 
-  /** A new numbered folder. */
+  /** Creates and locks a new numbered folder. */
   public Claim create() {
     return alone(
         () -> {
@@ -116,7 +116,7 @@ public record StateFolder(Path root) {
 
   private static void makePassable(Path folder) throws IOException {
     Files.createDirectory(folder);
-    Files.setPosixFilePermissions(folder, PASSABLE); // Whatever the caller's umask.
+    Files.setPosixFilePermissions(folder, PASSABLE); // Overrides the caller's umask.
   }
 
   /** All playgrounds, in order; other files are ignored. */
@@ -138,9 +138,9 @@ public record StateFolder(Path root) {
   }
 
   /**
-   * Kills whatever still runs in that playground and deletes it, unless its process still runs.
+   * Kills the playground's remaining processes and deletes it, unless its owner is still running.
    *
-   * @return whether it is deleted
+   * @return whether it was deleted
    */
   public boolean remove(Path playground) {
     return alone(
@@ -172,7 +172,7 @@ public record StateFolder(Path root) {
         });
   }
 
-  /** Runs work while no other process does so in this folder. */
+  /** Runs the work while holding the folder's inter-process lock. */
   public <T> T alone(Supplier<T> work) {
     try (FileChannel gate = channel(root.resolve(GATE));
         FileLock lock = gate.lock()) {
@@ -199,7 +199,7 @@ public record StateFolder(Path root) {
     }
   }
 
-  /** Links are deleted, not followed. */
+  /** Deletes a directory tree without following symbolic links. */
   private static void delete(Path tree) {
     try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -32,7 +32,7 @@ public record Status(
     boolean paused,
     Map<String, MemberRow> members) {
 
-  /** No member answers. */
+  /** The status when no member responds. */
   static final Status NOTHING =
       new Status(0, 0, Optional.empty(), Set.of(), Set.of(), false, Map.of());
 
@@ -49,7 +49,7 @@ public record Status(
     return answer instanceof Answer.Told<ClusterStatus> told ? of(told.document()) : NOTHING;
   }
 
-  /** One member's answer: its own state, and the cluster state that it knows. */
+  /** Converts one member's response: its own state, and the cluster state that it knows. */
   static Status of(ClusterStatus told) {
     Optional<RecordedState> recorded = told.clusterState();
     return new Status(
@@ -120,7 +120,7 @@ public record Status(
             .allMatch(this::standsBy);
   }
 
-  /** Whether it is a standby that could take over: recorded as in sync, and ready. */
+  /** Whether the member is a standby that could take over: recorded as in sync, and ready. */
   public boolean standsBy(String member) {
     return inSync.contains(member)
         && row(member).filter(row -> row.isStandby() && row.ready() && row.inSync()).isPresent();

@@ -23,12 +23,12 @@ public final class Load implements AutoCloseable {
   private static final Pattern ACKNOWLEDGED = Pattern.compile("acknowledged (\\d+)");
   private static final Pattern READS = Pattern.compile("reads/s (\\d+) standby (\\d+) primary");
 
-  /** Normally {@link #finish} ends it earlier. */
+  /** The maximum duration of a run. Normally {@link #finish} stops the writer earlier. */
   private static final int LONGEST_SECONDS = 600;
 
   private static final int SETTLE_SECONDS = 60;
 
-  /** Milliseconds between two lines of progress, by which tests notice that writes go on. */
+  /** Milliseconds between progress lines, which tests use to detect that writes continue. */
   private static final String PROGRESS = "250";
 
   private final Path log;
@@ -41,12 +41,12 @@ public final class Load implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts to write that many rows per second. */
+  /** Starts a writer with the given number of rows per second. */
   public static Load start(Cluster cluster, int rate) {
     return start(cluster, rate, 0);
   }
 
-  /** Starts to write and to read at this rate, with this many readers. */
+  /** Starts a writer with readers. The rate applies to both writes and reads. */
   public static Load start(Cluster cluster, int rate, int readers) {
     Path folder = cluster.folder();
     int number = 1;
@@ -92,18 +92,18 @@ public final class Load implements AutoCloseable {
     }
   }
 
-  /** How many rows were acknowledged, as of its last line of progress. */
+  /** Returns the number of acknowledged rows in the latest progress line. */
   public long acknowledged() {
     Matcher matcher = ACKNOWLEDGED.matcher(read(log));
     return matcher.results().mapToLong(found -> Long.parseLong(found.group(1))).max().orElse(0);
   }
 
-  /** Whether in its last line of progress readers were served by standbys, and by no primary. */
+  /** Whether the latest progress line shows reads from standbys and none from the primary. */
   public boolean readsFromStandbysOnly() {
     return reads().filter(now -> now.standby > 0 && now.primary == 0).isPresent();
   }
 
-  /** Whether in its last line of progress readers were served by the primary, and by no standby. */
+  /** Whether the latest progress line shows reads from the primary and none from standbys. */
   public boolean readsFromPrimaryOnly() {
     return reads().filter(now -> now.primary > 0 && now.standby == 0).isPresent();
   }
@@ -120,13 +120,13 @@ public final class Load implements AutoCloseable {
   private record ReadRates(long standby, long primary) {}
 
   /**
-   * Whether it still writes.
+   * Returns true if the writer is still running.
    *
-   * @throws MachineException when it has ended by itself, with what it said
+   * @throws MachineException with the writer's output, if it has exited
    */
   public boolean goesOn() {
     if (!process.isAlive()) {
-      throw new MachineException("the writer has ended by itself:\n" + read(log));
+      throw new MachineException("the writer exited unexpectedly:\n" + read(log));
     }
     return true;
   }
@@ -137,19 +137,19 @@ public final class Load implements AutoCloseable {
     process.destroy();
     try {
       if (!process.waitFor(2L * SETTLE_SECONDS, TimeUnit.SECONDS)) {
-        throw new MachineException("the writer does not end:\n" + read(log));
+        throw new MachineException("the writer did not exit:\n" + read(log));
       }
       JsonNode report = new ObjectMapper().readTree(output.toFile());
       return new WriterResult(process.exitValue(), report);
     } catch (IOException e) {
-      throw new UncheckedIOException("the writer left no report; it said:\n" + read(log), e);
+      throw new UncheckedIOException("the writer left no report; its output was:\n" + read(log), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MachineException("interrupted", e);
     }
   }
 
-  /** SIGKILL, if it still runs. */
+  /** Kills the writer if it is still running. */
   @Override
   public void close() {
     if (process.isAlive()) {

@@ -6,9 +6,9 @@ import java.time.Duration;
 /**
  * The writer's verdict.
  *
- * @param exitStatus 0: every acknowledged row exists once; 1: one is lost, duplicated or a phantom;
- *     3: no primary could be asked
- * @param report the writer's own
+ * @param exitStatus 0 if every acknowledged row exists once; 1 if a row is lost, duplicated or a
+ *     phantom; 3 if no primary could be queried
+ * @param report the writer's JSON report
  */
 public record WriterResult(int exitStatus, JsonNode report) {
 
@@ -17,7 +17,7 @@ public record WriterResult(int exitStatus, JsonNode report) {
     return report.path("acknowledged").asLong();
   }
 
-  /** Acknowledged rows that do not exist; -1 when no primary could be asked. */
+  /** Returns the number of acknowledged rows that are missing, or -1 if it is unknown. */
   public long lost() {
     return report.path("lost").asLong(-1);
   }

@@ -1,4 +1,4 @@
-/** The writer as a process of its own, and its verdict. */
+/** Runs the writer as a separate process and reads its verdict. */
 @NullMarked
 package dev.regent.playground.load;
 

@@ -29,9 +29,9 @@ public record Account(String name, List<String> prefix) {
   }
 
   /**
-   * The account to use here.
+   * Chooses the account for this machine.
    *
-   * @throws MachineException when there is none
+   * @throws MachineException if there is no suitable account
    */
   public static Account choose() {
     String caller = System.getProperty("user.name", "");
@@ -51,7 +51,7 @@ public record Account(String name, List<String> prefix) {
             () ->
                 new MachineException(
                     "PostgreSQL refuses to run as root, and this machine has neither a"
-                        + " user postgres nor a user nobody: start the demo as an ordinary user"));
+                        + " user postgres nor a user 'nobody': start the demo as an ordinary user"));
   }
 
   private static Optional<Account> unprivileged(String name) {
@@ -71,7 +71,7 @@ public record Account(String name, List<String> prefix) {
                 "--")));
   }
 
-  /** Whether it is another user than the caller. */
+  /** Whether this user differs from the caller. */
   public boolean isAnother() {
     return !prefix.isEmpty();
   }
@@ -97,9 +97,9 @@ public record Account(String name, List<String> prefix) {
   }
 
   /**
-   * Fails unless this user can run that program.
+   * Runs the program as this user to check that it works.
    *
-   * @throws MachineException with what the program, or the attempt, said
+   * @throws MachineException with the program's output or the error, if it fails
    */
   public void check(List<String> program) {
     Programs.Outcome outcome = Programs.run(command(program));
@@ -109,7 +109,7 @@ public record Account(String name, List<String> prefix) {
     }
   }
 
-  /** Creates a folder that belongs to this user, and that no other can read. */
+  /** Creates a folder that this user owns and that no other user can read. */
   public void makeFolder(Path folder) {
     try {
       Files.createDirectory(folder);
@@ -120,7 +120,7 @@ public record Account(String name, List<String> prefix) {
     give(folder);
   }
 
-  /** Gives a folder that the caller has just created, with the files in it, to this user. */
+  /** Makes this user the owner of a newly created folder and its files. */
   public void give(Path folder) {
     if (!isAnother()) {
       return;
@@ -128,7 +128,7 @@ public record Account(String name, List<String> prefix) {
     try (Stream<Path> files = Files.walk(folder)) {
       UserPrincipal owner =
           folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(name);
-      // The folder itself comes last, so that no other user can add files before.
+      // Change the folder last, so that its new owner cannot add files during the walk.
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
             .setOwner(owner);

@@ -2,11 +2,11 @@ package dev.regent.playground.machine;
 
 import java.util.List;
 
-/** This machine's browser, where a desktop has one. */
+/** Opens the desktop's default browser. */
 public final class Browser {
   private Browser() {}
 
-  /** Shows a page; does nothing on a machine without a browser. */
+  /** Opens the URL. Does nothing on a machine without a browser. */
   public static void open(String address) {
     Programs.run(List.of("xdg-open", address));
   }

@@ -1,6 +1,6 @@
 package dev.regent.playground.machine;
 
-/** The machine lacks something that is needed; the message says what to do about it. */
+/** Thrown when the machine lacks a prerequisite. The message says how to fix that. */
 public final class MachineException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

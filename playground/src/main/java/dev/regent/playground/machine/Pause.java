@@ -3,11 +3,11 @@ package dev.regent.playground.machine;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 
-/** A wait between two checks, or for time to pass under load. */
+/** Sleeps between two polls, or while load is running. */
 public final class Pause {
   private Pause() {}
 
-  /** Blocks for that long. */
+  /** Blocks for the given time. */
   public static void of(Duration time) {
     try {
       Thread.sleep(time);

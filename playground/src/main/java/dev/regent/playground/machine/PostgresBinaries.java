@@ -17,18 +17,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The PostgreSQL to run: the newest on this machine of the versions that Regent supports; else the
- * one that came with the build.
+ * The PostgreSQL installation that the playground runs.
  *
- * @param folder of {@code postgres} and {@code initdb}
- * @param version such as 17.9
- * @param origin in words
+ * @param folder the folder that contains {@code postgres} and {@code initdb}
+ * @param version the version, such as 17.9
+ * @param origin where the binaries came from, for display
  */
 public record PostgresBinaries(Path folder, String version, String origin) {
   private static final Duration DOWNLOAD = Duration.ofMinutes(5);
   private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ((\\d+)(?:\\.(\\d+))?)");
 
-  /** Where distributions install them; a star stands for a version. */
+  /** The usual installation folders. An asterisk matches a version. */
   private static final List<String> USUAL =
       List.of(
           "/usr/lib/postgresql/*/bin",
@@ -39,19 +38,19 @@ public record PostgresBinaries(Path folder, String version, String origin) {
           "/usr/bin");
 
   /**
-   * The newest on this machine, or the embedded one.
+   * Returns the newest supported installation on this machine, or else the embedded one.
    *
-   * @param unpacked where to unpack it, by its build's name
+   * @param unpacked maps the name of a build to the folder into which it is unpacked
    */
   public static PostgresBinaries choose(Function<String, Path> unpacked) {
     return installed(major -> true).orElseGet(() -> embedded(unpacked));
   }
 
   /**
-   * The newest of that major version on this machine, or else the one that came with the build,
-   * that of conda-forge or that of Maven Central.
+   * Returns the newest installation of that major version on this machine. Falls back to the
+   * embedded one, conda-forge or Maven Central.
    *
-   * @param unpacked as above
+   * @param unpacked maps the name of a build to the folder into which it is unpacked
    */
   public static PostgresBinaries ofVersion(
       int major, Path checkout, Function<String, Path> unpacked) {
@@ -64,11 +63,11 @@ public record PostgresBinaries(Path folder, String version, String origin) {
         .orElseGet(() -> fromMaven(major, checkout, unpacked));
   }
 
-  /** Where there is a program that brings it. */
+  /** Installs from conda-forge, if micromamba, mamba or conda is available. */
   private static Optional<PostgresBinaries> fromCondaForge(
       int major, Function<String, Path> unpacked) {
     Path folder = unpacked.apply("conda-forge-" + major);
-    String whole = folder + "/conda-meta/postgresql-*.json/"; // Written last.
+    String whole = folder + "/conda-meta/postgresql-*.json/"; // conda writes this file last.
     if (matching(whole).isEmpty()) {
       Stream.of("micromamba", "mamba", "conda")
           .filter(name -> Programs.find(name).isPresent())
@@ -110,21 +109,21 @@ public record PostgresBinaries(Path folder, String version, String origin) {
               DOWNLOAD, List.of("mvn", "-B", "-ntp", "-q", "-f", pom, "-pl", "playground", copy));
       if (!outcome.succeeded()) {
         throw new MachineException(
-            "there is no PostgreSQL %d here, and Maven does not bring it: %s"
+            "PostgreSQL %d is not installed, and Maven could not download it: %s"
                 .formatted(major, outcome.output()));
       }
     }
     return matching(jars).getFirst();
   }
 
-  /** The one that came with the build, unpacked if it is not yet; for one caller at a time. */
+  /** Returns the embedded PostgreSQL, unpacking it if necessary. Not thread-safe. */
   public static PostgresBinaries embedded(Function<String, Path> unpacked) {
     Path folder = EmbeddedServer.unpack(unpacked).resolve("bin");
     return in(folder, "embedded, from Maven Central")
         .orElseThrow(() -> new MachineException("the embedded PostgreSQL does not run here"));
   }
 
-  /** The one in that folder. */
+  /** Returns the installation in the given folder. */
   public static PostgresBinaries at(Path folder) {
     return in(folder, "given by --postgres")
         .orElseThrow(
@@ -145,7 +144,7 @@ public record PostgresBinaries(Path folder, String version, String origin) {
     USUAL.forEach(pattern -> folders.addAll(matching(pattern)));
     return folders.stream()
         .distinct()
-        .flatMap(folder -> in(folder, "of this machine").stream())
+        .flatMap(folder -> in(folder, "installed on this machine").stream())
         .filter(found -> wanted.test(found.major()))
         .max(Comparator.comparing(PostgresBinaries::rank));
   }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs small programs of this machine, and waits for them. */
+/** Runs external programs and waits for them to exit. */
 final class Programs {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
 
@@ -19,16 +19,16 @@ final class Programs {
   /**
    * The result of a program.
    *
-   * @param output of both streams
+   * @param output standard output and standard error combined
    */
   record Outcome(boolean succeeded, String output) {}
 
-  /** Blocks for seconds at most. A program that does not exist counts as failed. */
+  /** Runs a command with the default deadline. A missing program counts as a failure. */
   static Outcome run(List<String> command) {
     return run(DEADLINE, command);
   }
 
-  /** The same with another deadline. */
+  /** Runs a command with the given deadline. */
   static Outcome run(Duration deadline, List<String> command) {
     try {
       Path output = Files.createTempFile("regent", ".out");
@@ -56,7 +56,7 @@ final class Programs {
     }
   }
 
-  /** Where a program is, if it is on the PATH. */
+  /** Finds a program on the PATH. */
   static Optional<Path> find(String name) {
     String path = Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin");
     return Stream.of(path.split(":", -1))

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 
 /** Sends signals to processes that the playground has started, and to their children. */
 public final class Signals {
-  private static final Duration DEATH = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration EXIT_DEADLINE = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** Fields of {@code /proc/PID/stat}, counted from the one after the name. */
+  /** Indexes into {@code /proc/PID/stat}, counted from the field after the process name. */
   private static final int STATE = 0;
 
   private static final int THREADS = 17;
@@ -30,13 +30,13 @@ public final class Signals {
     }
   }
 
-  /** Sends a signal to many processes at almost the same time. Ignores those that have ended. */
+  /** Sends a signal to many processes almost simultaneously. Ignores those that have exited. */
   public static void sendAll(String name, Stream<ProcessHandle> processes) {
     String pids = processes.map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
     Programs.run(List.of("/bin/sh", "-c", "kill -s %s %s".formatted(name, pids)));
   }
 
-  /** SIGKILL to a process and all its descendants; returns when they have exited. */
+  /** Kills a process and all of its descendants, and waits until they have exited. */
   public static void kill(ProcessHandle root) {
     List<ProcessHandle> all = Stream.concat(Stream.of(root), root.descendants()).toList();
     all.forEach(ProcessHandle::destroyForcibly);
@@ -44,13 +44,13 @@ public final class Signals {
   }
 
   private static void awaitEnd(ProcessHandle process) {
-    long end = System.nanoTime() + DEATH.toNanos();
+    long end = System.nanoTime() + EXIT_DEADLINE.toNanos();
     while (runs(process)) {
       if (System.nanoTime() - end > 0) {
         throw new MachineException("process %d survives SIGKILL".formatted(process.pid()));
       }
       try {
-        Pause.of(LOOK);
+        Pause.of(POLL_INTERVAL);
       } catch (CancellationException e) {
         return; // An interrupted caller does not want to wait.
       }
@@ -58,8 +58,8 @@ public final class Signals {
   }
 
   /**
-   * Whether the process still runs. A zombie without other threads has ended, but in a container it
-   * may remain for long.
+   * Whether the process is still running. A zombie without other threads counts as exited, because
+   * in a container it may not be reaped for a long time.
    */
   private static boolean runs(ProcessHandle process) {
     if (!process.isAlive()) {
@@ -70,7 +70,7 @@ public final class Signals {
       String[] afterName = status.substring(status.lastIndexOf(')') + 2).split(" ", -1);
       return !(afterName[STATE].equals("Z") && afterName[THREADS].equals("1"));
     } catch (IOException e) {
-      return process.isAlive(); // The process has just ended, or its state may not be read.
+      return process.isAlive(); // The process has just exited, or its state is not readable.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What this machine has: a user, a PostgreSQL, free ports, signals. */
+/** Access to the local machine: user accounts, PostgreSQL binaries, programs and signals. */
 @NullMarked
 package dev.regent.playground.machine;
 

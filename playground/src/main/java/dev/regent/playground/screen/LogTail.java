@@ -17,7 +17,7 @@ final class LogTail {
     this.file = file;
   }
 
-  void look(Consumer<String> lines) {
+  void poll(Consumer<String> lines) {
     if (!Files.exists(file)) {
       return;
     }

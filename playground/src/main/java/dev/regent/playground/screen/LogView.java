@@ -13,21 +13,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Shows the members' logs, line by line, in the order in which it happened. */
+/** Shows the members' logs, merged in chronological order. */
 public final class LogView implements AutoCloseable {
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   /** The format of the node's logback.xml: time, level, member, logger, message. */
   private static final Pattern LINE =
       Pattern.compile("(\\S+) (INFO|WARN|ERROR) +(\\S+) (\\S+): (.*)");
 
-  /** Messages that the demo leaves out: how a gossip ring forms and re-forms. */
+  /** The loggers that the demo hides, mostly those that report on the gossip ring. */
   private static final Pattern DETAIL =
       Pattern.compile("Membership|Cluster|Materializer|CoordinatedShutdown|Slots|WalReceiver");
 
   private final Screen screen;
   private final List<LogTail> files = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService looking =
+  private final ScheduledExecutorService poller =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().daemon().name("narrator").unstarted(task));
 
@@ -39,14 +39,14 @@ public final class LogView implements AutoCloseable {
   public void follow(List<Path> logs) {
     logs.forEach(log -> files.add(new LogTail(log)));
     var unused =
-        looking.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        poller.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private record Line(Instant at, String who, String what, Screen.Tone tone) {}
 
-  private void look() {
+  private void poll() {
     List<Line> lines = new ArrayList<>();
-    files.forEach(file -> file.look(text -> read(text, lines)));
+    files.forEach(file -> file.poll(text -> read(text, lines)));
     lines.sort(Comparator.comparing(Line::at));
     lines.forEach(
         line -> screen.at(line.at().toEpochMilli(), line.who(), line.what(), line.tone()));
@@ -71,10 +71,10 @@ public final class LogView implements AutoCloseable {
   /** Shows the remaining lines, and stops reading. */
   @Override
   public void close() {
-    looking.shutdown();
+    poller.shutdown();
     try {
-      if (looking.awaitTermination(2, TimeUnit.SECONDS)) {
-        look();
+      if (poller.awaitTermination(2, TimeUnit.SECONDS)) {
+        poll();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

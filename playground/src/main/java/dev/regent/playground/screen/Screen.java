@@ -17,11 +17,11 @@ public final class Screen {
 
   /** The kind of a line, which gives it its colour. */
   public enum Tone {
-    /** Ordinary. */
+    /** Normal progress. */
     QUIET(""),
     /** Good news. */
     GOOD("\u001b[32m"),
-    /** Something to notice. */
+    /** An incident that the demo caused. */
     STRIKING("\u001b[1;33m"),
     /** An error. */
     BAD("\u001b[31m");
@@ -39,9 +39,9 @@ public final class Screen {
   private final Deque<Long> incidents = new ArrayDeque<>();
 
   /**
-   * A screen whose time begins now.
+   * Creates a screen whose clock starts now.
    *
-   * @param colours whether it is a terminal that shows them
+   * @param colours whether the output is a terminal that supports colors
    */
   public Screen(PrintStream out, boolean colours) {
     this.out = out;
@@ -49,7 +49,7 @@ public final class Screen {
     this.beganMillis = System.currentTimeMillis();
   }
 
-  /** A line without a time. */
+  /** Prints a line without a time. */
   public synchronized void plain(String text) {
     out.println(text);
   }
@@ -67,15 +67,15 @@ public final class Screen {
     show(now, "", text, Tone.STRIKING);
   }
 
-  /** Something that happened now. */
+  /** Prints an event with the current time. */
   public void now(String who, String what, Tone tone) {
     at(System.currentTimeMillis(), who, what, tone);
   }
 
   /**
-   * Something that happened then.
+   * Prints an event with the given time.
    *
-   * @param millis since 1970, by this machine's clock
+   * @param millis epoch milliseconds by this machine's clock
    */
   public synchronized void at(long millis, String who, String what, Tone tone) {
     show(millis, who, what, tone);

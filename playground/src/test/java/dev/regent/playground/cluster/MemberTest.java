@@ -16,11 +16,11 @@ class MemberTest {
   @Test
   void lastWords_theEndOfTheLog() throws IOException {
     Member member = new Member(MemberAddress.of(1, 0).getFirst(), folder, List.of());
-    assertThat(member.lastWords()).as("it never ran").isEmpty();
+    assertThat(member.logTail()).as("it never ran").isEmpty();
 
     List<String> said = IntStream.rangeClosed(1, 30).mapToObj(line -> "line " + line).toList();
     Files.write(member.log(), said);
 
-    assertThat(member.lastWords().lines()).isEqualTo(said.subList(5, 30));
+    assertThat(member.logTail().lines()).isEqualTo(said.subList(5, 30));
   }
 }

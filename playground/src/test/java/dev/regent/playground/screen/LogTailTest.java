@@ -19,17 +19,17 @@ class LogTailTest {
     Path file = folder.resolve("log");
     LogTail tail = new LogTail(file);
 
-    assertThat(look(tail)).isEmpty(); // It does not exist yet.
+    assertThat(poll(tail)).isEmpty(); // It does not exist yet.
     Files.writeString(file, "one\ntw");
-    assertThat(look(tail)).containsExactly("one");
-    assertThat(look(tail)).isEmpty();
+    assertThat(poll(tail)).containsExactly("one");
+    assertThat(poll(tail)).isEmpty();
     Files.writeString(file, "o\nthree\n", StandardOpenOption.APPEND);
-    assertThat(look(tail)).containsExactly("two", "three");
+    assertThat(poll(tail)).containsExactly("two", "three");
   }
 
-  private static List<String> look(LogTail tail) {
+  private static List<String> poll(LogTail tail) {
     List<String> lines = new ArrayList<>();
-    tail.look(lines::add);
+    tail.poll(lines::add);
     return lines;
   }
 }

@@ -40,10 +40,10 @@ public sealed interface Answer {
     Optional<Resignation> resignation();
   }
 
-  /** The request was carried out. */
+  /** The request was executed. */
   sealed interface Confirmation extends Answer {}
 
-  /** An answer for operators. Decisions depend on none of them except the status. */
+  /** An answer intended for operators. Failover decisions use none of them except the status. */
   sealed interface ToOperator extends Answer {}
 
   /**
@@ -56,8 +56,8 @@ public sealed interface Answer {
   record HeartbeatAcked(Epoch epoch, long sequence, long revision) implements Confirmation {}
 
   /**
-   * The witness granted its vote, and has recorded the promise. As an answer to a pre-vote: it
-   * would grant it.
+   * The witness granted its vote and recorded the promise. In reply to a pre-vote, it means that
+   * the witness would grant its vote.
    */
   record VoteGranted(
       Epoch epoch, Optional<ClusterState> clusterState, Optional<Resignation> resignation)
@@ -90,13 +90,13 @@ public sealed interface Answer {
       implements WithRecord {}
 
   /**
-   * What the member knows.
+   * The member's knowledge of the cluster, in reply to {@link Request.Inquire}.
    *
    * @param recorded whether its witness has a record; without one it does not vote (S2)
    * @param holdsData whether it has a data directory
-   * @param ring the gossip ring that it is in; 0 if it is in none
+   * @param ring the number of its gossip ring; 0 if it is in none
    * @param promisedRing the highest ring number that its witness knows
-   * @param toAdopt the system identifier of a database that a new cluster is to adopt from it
+   * @param toAdopt the system identifier of its existing database, if a new cluster should adopt it
    * @param configured the members in its configuration, in order; a cluster is created only if all
    *     members have the same list
    * @param leaseNanos the lease that its witness last granted; 0 if there was none
@@ -159,21 +159,21 @@ public sealed interface Answer {
   /** The sender of the request may form this ring. */
   record RingGranted(long number) implements Confirmation {}
 
-  /** The request was received, without further consequences. */
+  /** The request was received. This does not promise any action. */
   record Noted() implements Confirmation {}
 
-  /** The order is being carried out. */
+  /** The operator's command was accepted and is being executed. */
   record Accepted(String sentence) implements ToOperator {}
 
   /**
-   * The order was declined, and nothing was changed.
+   * The operator's command was rejected, and nothing was changed.
    *
-   * @param passing whether the reason is temporary: the same order may be accepted moments later
+   * @param passing whether the reason is temporary, so that a retry may succeed
    */
   record Declined(String reason, boolean passing) implements ToOperator {}
 
   /**
-   * The configuration was read again.
+   * The member reloaded its configuration.
    *
    * @param shared the settings that should be equal on all data members, by key
    */

@@ -16,22 +16,21 @@ import java.util.Set;
  * with a full disk looks for a successor that is {@code ready}.
  *
  * @param role {@code primary}, {@code standby}, {@code arbiter}, or {@code none} while undecided
- * @param phase the state of its coordinator, and what it waits for
+ * @param phase the state of its coordinator, and what it is waiting for
  * @param leaseLeftMillis the remaining time of the lease; 0 if there is none
- * @param fence the kind of fence, whether client access is open, and what it does not cover
+ * @param fence the kind of fence, whether client access is open, and the fence's limitations
  * @param standbys the standbys as the primary sees them; empty on other members
  * @param unreachable the members that are unreachable according to its gossip
- * @param starts how often this node has started its PostgreSQL
+ * @param starts how many times this node has started PostgreSQL
  * @param lastBackup when the last backup ended, in ISO 8601; empty unless this is a primary that
  *     archives its WAL
- * @param slots the logical replication slots of its PostgreSQL
+ * @param slots the logical replication slots of its PostgreSQL server
  * @param trouble problems that need an operator's attention; empty if there are none
- * @param loss which commits are lost if this standby is promoted by force; empty while it hears the
- *     primary
- * @param replayDelayMillis how long after each commit this standby replays that, as configured; 0
- *     for at once
- * @param upstream from where this standby receives WAL, if not from the primary: a member, or
- *     {@code archive}
+ * @param loss which commits a forced promotion of this standby would lose; empty while it receives
+ *     the primary's heartbeats
+ * @param replayDelayMillis the configured apply delay of a delayed standby; otherwise 0
+ * @param upstream the source of this standby's WAL if it is not the primary: a member, or {@code
+ *     archive}
  */
 @RecordBuilder
 public record MemberStatus(
@@ -87,31 +86,31 @@ public record MemberStatus(
   /**
    * A logical replication slot.
    *
-   * @param reader the client that reads from it; empty if there is none
-   * @param retainedBytes how much WAL it keeps on the disk
+   * @param reader the connected consumer; empty if there is none
+   * @param retainedBytes how much WAL the slot retains on disk
    */
   public record Slot(String name, String reader, long retainedBytes, SlotState state) {
-    /** Removes control characters from the reader's name, which the client has chosen. */
+    /** Removes control characters from the consumer's name, which the client controls. */
     public Slot {
       reader = PlainText.of(reader, 200);
     }
   }
 
-  /** What happens to a slot's reader in a failover. */
+  /** What happens to a logical replication slot in a failover. */
   public enum SlotState {
-    /** The reader can go on after a failover, if a standby has a copy of the slot. */
+    /** The consumer can continue after a failover, provided that a standby has the slot. */
     FAILOVER,
     /**
      * The slot is lost in a failover, because it was created without the option {@code failover}.
      */
     LOCAL,
-    /** The slot is lost in a failover, because PostgreSQL copies slots only from version 17 on. */
+    /** The slot is lost in a failover, because slot synchronization needs PostgreSQL 17. */
     UNSUPPORTED,
-    /** The WAL that the reader needs next no longer exists. */
+    /** The WAL that the consumer needs next has been removed. */
     LOST,
-    /** On a standby: a copy of the primary's slot. */
+    /** The slot is a standby's synchronized copy of a slot on the primary. */
     COPY,
-    /** On a standby: a slot from the time when it was the primary. */
+    /** The slot is left over from the time when this standby was the primary. */
     FORMER
   }
 

@@ -8,7 +8,7 @@ import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
 import java.util.Set;
 
-/** An operator's order. The decision accepts or declines it, with a reason. */
+/** An operator's command. The failover policy accepts it, or rejects it with a reason. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "order")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Order.SwitchOver.class, name = "switch-over"),
@@ -33,8 +33,8 @@ public sealed interface Order {
    * Makes the primary hand over to this member or, if none is named, to the standby with the most
    * WAL (S14).
    *
-   * @param during the epoch that the operator saw, so that a repeated order does not cause a second
-   *     switchover
+   * @param during the epoch that the operator saw, so that a repeated command does not cause a
+   *     second switchover
    */
   record SwitchOver(Optional<MemberId> to, Optional<Epoch> during) implements Order {}
 
@@ -45,13 +45,13 @@ public sealed interface Order {
   record Pause() implements Order {}
 
   /**
-   * Promotes a member without an election, in a new generation, because a majority is lost for
-   * good.
+   * Promotes a member without an election, in a new generation, because a majority is permanently
+   * lost.
    *
-   * @param off the members that are switched off according to the operator; a primary that still
-   *     ran would go on serving clients
-   * @param generation increases with each such order, so that two isolated members never begin the
-   *     same generation
+   * @param off the members that the operator has declared powered off; a primary that is still
+   *     running would keep serving clients
+   * @param generation increases with each forced promotion, so that two isolated members never
+   *     start the same generation
    */
   record ForcePromotion(MemberId member, Set<MemberId> off, long generation) implements Order {
     public ForcePromotion {
@@ -60,12 +60,11 @@ public sealed interface Order {
   }
 
   /**
-   * Makes every member read its configuration again, and apply the settings that can change at run
-   * time.
+   * Makes every member reload its configuration and apply the settings that can change at run time.
    */
   record Reload() implements Order {}
 
-  /** Restarts a standby's PostgreSQL. A primary's is restarted by a switchover. */
+  /** Restarts PostgreSQL on a standby. A primary is restarted through a switchover instead. */
   record Restart(MemberId member) implements Order {}
 
   /** Adds a member, or changes the address and settings of an existing one. */
@@ -75,48 +74,45 @@ public sealed interface Order {
   record Remove(MemberId member) implements Order {}
 
   /**
-   * Records that an arbiter will be reached at another host from now on. Whoever gives this order
-   * takes the witness's record there, and ends the arbiter here: two nodes of one name would both
-   * vote (S1).
+   * Records the new host of an arbiter. The sender must move the witness record to that host and
+   * stop the old arbiter, because two nodes with the same name would both vote (S1).
    */
   record Move(MemberId member, String host) implements Order {}
 
   /**
-   * Replaces a standby's data by a new clone.
+   * Replaces a standby's data directory with a new clone.
    *
-   * @param force whether to do so even if no other member could take over meanwhile
+   * @param force whether to proceed even if no other member could take over during the clone
    */
   record Reinitialize(MemberId member, boolean force) implements Order {}
 
-  /**
-   * Has a standby replay at once what it holds back as configured, so that it can become the
-   * primary.
-   */
+  /** Makes a delayed standby replay all pending WAL now, so that it can become the primary. */
   record CatchUp(MemberId member) implements Order {}
 
   /**
-   * Has a member look for what would stop an upgrade to this major version of PostgreSQL.
+   * Makes a member check for obstacles to an upgrade to this PostgreSQL major version.
    *
-   * @param rehearse whether to try the whole schema, too
+   * @param rehearse whether to also run a trial upgrade of the complete schema
    */
   record CheckUpgrade(MemberId member, int version, boolean rehearse) implements Order {}
 
   /**
-   * Upgrades the cluster to this major version of PostgreSQL.
+   * Upgrades the cluster to this PostgreSQL major version.
    *
    * @param limitMillis how long clients may be blocked; after that a standby takes over with the
-   *     present version
+   *     current version
    */
   record Upgrade(int version, long limitMillis) implements Order {}
 
   /**
-   * Goes back to the version before the upgrade.
+   * Rolls back a major version upgrade.
    *
-   * @param force whether to do so although clients have been let in since, whose commits are lost
+   * @param force whether to proceed even though clients have written since the upgrade; their
+   *     commits are lost
    */
   record UndoUpgrade(boolean force) implements Order {}
 
-  /** Deletes the copies of the older version, after which there is no way back. */
+  /** Deletes the copies of the old major version, after which a rollback is impossible. */
   record FinishUpgrade() implements Order {}
 
   /** Ends a pause. If there is no primary, a standby then becomes a candidate. */

@@ -7,7 +7,7 @@ import dev.regent.protocol.values.MemberId;
  * An answer as it is sent, with the nonce of the request.
  *
  * @param reservedPorts whether the sender's PostgreSQL connects from reserved ports; false for
- *     older versions
+ *     versions that predate them
  */
 public record Reply(
     ClusterHash cluster, MemberId from, long nonce, Answer answer, boolean reservedPorts)

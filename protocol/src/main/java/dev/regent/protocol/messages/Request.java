@@ -68,8 +68,8 @@ public sealed interface Request {
   record RecordClusterState(ClusterState clusterState) implements ToWitness, OfDataMember {}
 
   /**
-   * Asks a standby to stop receiving WAL from the old primary, and to report how far its WAL
-   * reaches, because the sender was elected for this epoch (S5).
+   * Asks a standby to stop receiving WAL from the old primary and to report its WAL position,
+   * because the sender was elected for this epoch (S5).
    */
   record Detach(Epoch epoch) implements ToNode, OfDataMember {}
 
@@ -86,7 +86,8 @@ public sealed interface Request {
   record Leave() implements ToNode, OfDataMember {}
 
   /**
-   * Asks a standby to record that commits may be confirmed from its memory, before they are (S4).
+   * Asks a standby to record that it confirms commits from memory, before {@code remote_write}
+   * takes effect (S4).
    */
   record ConfirmFromMemory() implements ToNode, OfDataMember {}
 
@@ -96,7 +97,7 @@ public sealed interface Request {
   /** Asks the witness to grant the sender the gossip ring with this number. */
   record ClaimRing(long number) implements ToWitness {}
 
-  /** Forwards an operator's order to the member that can carry it out. */
+  /** Forwards an operator's command to the member that can execute it. */
   record ExecuteOrder(Order order) implements ToNode {}
 
   /** Asks for the member's status, for operators and for a primary that looks for a successor. */

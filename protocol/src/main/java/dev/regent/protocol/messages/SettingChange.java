@@ -3,7 +3,7 @@ package dev.regent.protocol.messages;
 import dev.regent.protocol.values.MemberId;
 
 /**
- * The result for one setting after a member has read its configuration again.
+ * The result for one setting after a member has reloaded its configuration.
  *
  * @param setting its key below {@code regent}; empty if the result concerns the whole file
  * @param value the new value in the file; empty if the setting was removed
@@ -15,15 +15,15 @@ public record SettingChange(
   /** Whether the new value is used. */
   public enum Result {
     IN_FORCE,
-    /** The value comes into force automatically when the other members are ready. */
+    /** The value takes effect automatically when the other members are ready. */
     WAITS,
     NEEDS_POSTGRES_RESTART,
     NEEDS_NODE_RESTART,
-    /** The value was refused, and the previous one stays in force. */
+    /** The value was rejected, and the previous one stays in effect. */
     REFUSED,
     /** The environment or Regent overrides the value in the file. */
     OVERRIDDEN,
-    /** Another member's file has another value. */
+    /** Another member's file has a different value. */
     DIFFERS
   }
 }

@@ -33,7 +33,7 @@ public final class BoundedLines implements Closeable {
     this.longest = longest;
   }
 
-  /** The next line without its end; null after the last. */
+  /** Returns the next line without its terminator, or null at the end of the input. */
   public @Nullable String next() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream(128);
     long length = 0;
@@ -53,7 +53,7 @@ public final class BoundedLines implements Closeable {
     return length == 0 ? null : text(line, length);
   }
 
-  /** Reads the next piece if necessary. Returns false at the end of the input. */
+  /** Refills the buffer if it is empty. Returns false at the end of the input. */
   private boolean fill() throws IOException {
     if (at == end) {
       at = 0;

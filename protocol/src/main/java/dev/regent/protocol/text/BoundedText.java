@@ -11,19 +11,19 @@ import java.nio.charset.StandardCharsets;
  * failure usually is. One thread writes; others may read at any time.
  */
 public final class BoundedText extends OutputStream {
-  /** How many bytes of the beginning, and of the end, are kept. */
+  /** The number of bytes that are kept from the beginning, and also from the end. */
   public static final int KEPT = 16_384;
 
   private final ByteArrayOutputStream beginning = new ByteArrayOutputStream();
   private final byte[] rest = new byte[KEPT];
 
-  /** The number of bytes after the kept beginning. */
+  /** The number of bytes written after the kept beginning. */
   private long later;
 
   /**
-   * Reads a complete text.
+   * Reads the stream to its end as UTF-8.
    *
-   * @throws IOException also if it is longer than {@code most} bytes
+   * @throws IOException if reading fails or the stream has more than {@code most} bytes
    */
   public static String whole(InputStream in, int most) throws IOException {
     byte[] all = in.readNBytes(most + 1);

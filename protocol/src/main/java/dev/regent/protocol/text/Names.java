@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The first of possibly very many names, and their number. It limits the length of messages about
- * large databases.
+ * The first few names of a possibly very long list, and its total size. This keeps messages about
+ * large databases short.
  */
 public record Names(List<String> first, long count) {
   public static final Names NONE = new Names(List.of(), 0);
@@ -37,7 +37,7 @@ public record Names(List<String> first, long count) {
     return count == 0;
   }
 
-  /** {@code a, b, c and 70 more}. */
+  /** Formats the list like {@code a, b, c and 70 more}. */
   @Override
   public String toString() {
     long others = count - first.size();

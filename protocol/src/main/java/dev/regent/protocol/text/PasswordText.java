@@ -1,6 +1,6 @@
 package dev.regent.protocol.text;
 
-/** Reads what editors save as a password file: some add a mark at its beginning, all a line end. */
+/** Parses password files. Editors add a trailing newline, and some add a byte order mark. */
 public final class PasswordText {
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
@@ -11,7 +11,7 @@ public final class PasswordText {
     return withoutMark(content).strip();
   }
 
-  /** Returns the content as it was typed. */
+  /** Returns the content without a byte order mark. */
   public static String withoutMark(String content) {
     return content.replace(BYTE_ORDER_MARK, "");
   }

@@ -10,10 +10,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import org.jspecify.annotations.Nullable;
 
-/**
- * JSON documents whose texts are cleaned by {@link PlainText}, both when they are written and when
- * they are read.
- */
+/** Reads and writes JSON documents whose strings are sanitized by {@link PlainText}. */
 public final class PlainJson extends JsonNodeFactory {
   public static final PlainJson NODES = new PlainJson();
 
@@ -21,24 +18,26 @@ public final class PlainJson extends JsonNodeFactory {
 
   private PlainJson() {}
 
-  /** Creates a mapper for such documents. Keys that this version does not know are left out. */
+  /** Creates a mapper that sanitizes strings and ignores unknown keys. */
   public static ObjectMapper mapper() {
     return JsonMapper.builder()
         .nodeFactory(NODES)
         .addModule(new Jdk8Module())
         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .disable(MapperFeature.AUTO_DETECT_IS_GETTERS) // Records have questions that are no keys.
+        // Methods such as isEmpty() must not become JSON keys.
+        .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
         .build();
   }
 
   /**
-   * Reads a document of that type; {@code null} when there is nothing in the text.
+   * Parses a document of the given type. Returns {@code null} if the text is empty.
    *
-   * @throws JsonProcessingException when it is none
+   * @throws JsonProcessingException if the text is not a document of that type
    */
   public static <T> @Nullable T read(ObjectMapper mapper, String text, Class<T> type)
       throws JsonProcessingException {
-    return mapper.treeToValue(mapper.readTree(text), type); // As a tree its texts become plain.
+    // Parsing into a tree first sanitizes the strings.
+    return mapper.treeToValue(mapper.readTree(text), type);
   }
 
   @Override

@@ -3,8 +3,8 @@ package dev.regent.protocol.text;
 import java.util.regex.Pattern;
 
 /**
- * Makes text from other sources safe for a terminal, a log or a page. A line break in a table's
- * name cannot fake a log line, and control characters cannot move the cursor or reverse the text.
+ * Sanitizes untrusted text for a terminal, a log or the web UI. A line break in a table name cannot
+ * forge a log line, and control characters cannot move the cursor or reverse the text.
  */
 public final class PlainText {
   private static final Pattern BREAK = Pattern.compile("\\s*[\\r\\n\u2028\u2029]+\\s*");
@@ -22,9 +22,7 @@ public final class PlainText {
     return CONTROL.matcher(line).replaceAll(REPLACEMENT);
   }
 
-  /**
-   * Puts the text on one line, replaces control characters, and cuts it at this length with a note.
-   */
+  /** Like {@link #of(String)}, but truncates the text to {@code most} characters and says so. */
   public static String of(String text, int most) {
     if (text.length() <= most) {
       return of(text);
@@ -33,7 +31,7 @@ public final class PlainText {
     return of(text.substring(0, end)) + cut(text.length() - end, "characters");
   }
 
-  /** The note that replaces an omitted part. */
+  /** Returns the note that replaces the truncated part. */
   static String cut(long length, String unit) {
     return " … (%d %s more)".formatted(length, unit);
   }

@@ -10,18 +10,17 @@ import java.util.stream.Stream;
  * copies that can be promoted without losing a commit. It is one small record that is replaced as a
  * whole, not a log.
  *
- * @param revision grows by one with each record under the same epoch, from 1
+ * @param revision starts at 1 in each epoch and increases by one with each change
  * @param primaryCopy the primary's own copy, without which it cannot be re-elected (S4); empty
  *     until the first bootstrap is complete
  * @param systemId PostgreSQL's system identifier; empty until the first bootstrap is complete
- * @param history the latest promotions, with the newest last; limited, because it is sent with
- *     every vote
+ * @param history the latest promotions, newest last; bounded because it is sent with every vote
  * @param paused whether an operator has paused the cluster, so that only the primary itself can be
  *     elected
  * @param voters the members whose votes count (S1)
- * @param memberList the members, if they were changed at run time; otherwise those of the
- *     configuration apply
- * @param upgrade the way to another major version of PostgreSQL; empty before the first one begins
+ * @param memberList the members, if they were changed at run time; otherwise the configured members
+ *     apply
+ * @param upgrade the state of major version upgrades; empty until the first one begins
  */
 @RecordBuilder
 public record ClusterState(
@@ -82,7 +81,7 @@ public record ClusterState(
     return ClusterStateBuilder.from(this).primaryCopy(Optional.of(copy)).build();
   }
 
-  /** The next revision with another in-sync set. */
+  /** Returns the next revision, with a new in-sync set. */
   public ClusterState withInSync(InSyncSet next) {
     return revised().inSync(next).build();
   }
@@ -108,25 +107,25 @@ public record ClusterState(
         .build();
   }
 
-  /** The next revision, paused or no longer paused. */
+  /** Returns the next revision, with the pause flag set or cleared. */
   public ClusterState withPaused(boolean next) {
     return revised().paused(next).build();
   }
 
-  /** The next revision, with other voters. */
+  /** Returns the next revision, with new voters. */
   public ClusterState withVoters(Voters next) {
     return revised().voters(next).build();
   }
 
-  /** The next revision, with other members. */
+  /** Returns the next revision, with a new member list. */
   public ClusterState withMemberList(MemberList next) {
     return revised().memberList(Optional.of(next)).build();
   }
 
   /**
-   * The first revision of a later epoch. If another member becomes the primary, a pause ends, and
-   * an upgrade is cancelled. The primary's copy is named anew, but during an upgrade: then it is
-   * the one that was upgraded.
+   * Returns the first revision of a later epoch. If the primary changes, a pause ends and an
+   * upgrade is cancelled. The primary's copy is cleared so that it is recorded again, except during
+   * an upgrade, when it must keep naming the copy that was upgraded.
    */
   public ClusterState succeededBy(Epoch later, MemberId newPrimary, InSyncSet newInSync) {
     boolean same = newPrimary.equals(primary);
@@ -163,34 +162,37 @@ public record ClusterState(
     return revised().upgrade(Optional.of(upgradeOrNone().begun(version))).build();
   }
 
-  /** Whether the primary is on its way to another major version. */
+  /** Whether the primary is upgrading to another major version. */
   public boolean isUpgrading() {
     return upgrade.flatMap(Upgrade::to).isPresent();
   }
 
-  /** The same revision, with the upgraded system, which the primary may use instead. */
+  /**
+   * Returns the same revision with the upgraded system, which the primary may use as an alternative
+   * to the current one.
+   */
   public ClusterState withNextSystem(DatabaseSystem next) {
     return ClusterStateBuilder.from(this).upgrade(Optional.of(upgradeOrNone().made(next))).build();
   }
 
-  /** The same revision, with the present system only. */
+  /** Returns the same revision without the upgraded system. */
   public ClusterState withoutNextSystem() {
     return ClusterStateBuilder.from(this).upgrade(upgrade.map(Upgrade::cancelled)).build();
   }
 
-  /** The upgraded system, while no client has been in it. */
+  /** Returns the upgraded system, as long as no client has been admitted to it. */
   public Optional<DatabaseSystem> nextSystem() {
     return upgrade.flatMap(Upgrade::next);
   }
 
-  /** The system of the older version, if it is kept as the way back. */
+  /** Returns the system of the old major version, if it is kept for a rollback. */
   public Optional<DatabaseSystem> formerSystem() {
     return upgrade.flatMap(Upgrade::former);
   }
 
   /**
-   * The next revision, in which the upgraded system is the present one, with its first promotion.
-   * The copies of the present one become the way back.
+   * Returns the next revision, in which the upgraded system is current and has its first promotion.
+   * The copies of the old system are kept for a rollback.
    */
   public ClusterState upgraded(PromotionRecord promotion) {
     DatabaseSystem next = nextSystem().orElseThrow();
@@ -204,9 +206,9 @@ public record ClusterState(
   }
 
   /**
-   * The next revision, in which the system of the older version is the present one again. The copy
-   * that its primary had was upgraded, so nobody has it any more, whoever is the primary now: only
-   * a copy that was in sync can be elected.
+   * Returns the next revision, in which the system of the old major version is current again. The
+   * old primary's copy was upgraded and no longer exists on any member, so only a copy that was in
+   * sync can be elected.
    */
   public ClusterState backInFormerSystem() {
     DatabaseSystem former = formerSystem().orElseThrow();
@@ -228,7 +230,7 @@ public record ClusterState(
         .build();
   }
 
-  /** The next revision, without the way back. */
+  /** Returns the next revision, from which a rollback is no longer possible. */
   public ClusterState withoutFormerSystem() {
     return revised()
         .upgrade(upgrade.map(it -> UpgradeBuilder.from(it).former(Optional.empty()).build()))
@@ -248,7 +250,7 @@ public record ClusterState(
     return history.isEmpty() ? 0 : history.getLast().timeline();
   }
 
-  /** Whether this record replaces the other. */
+  /** Whether this cluster state supersedes the other. */
   public boolean isNewerThan(ClusterState other) {
     return compareTo(other) > 0;
   }
@@ -261,7 +263,7 @@ public record ClusterState(
         && !other.hasHad(systemId.get());
   }
 
-  /** Whether this is or was the cluster's database system, or is the next one. */
+  /** Whether the identifier belongs to a current, former or next system of this cluster. */
   public boolean hasHad(String system) {
     return systemId.equals(Optional.of(system))
         || upgrade.filter(it -> it.knows(system)).isPresent();

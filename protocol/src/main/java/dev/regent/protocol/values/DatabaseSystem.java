@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the cluster state says of a database system that is not the present one: the next one during
- * an upgrade to another major version of PostgreSQL, and the former one after it.
+ * The cluster state's record of a database system other than the current one: the next system
+ * during a major version upgrade, or the former system after it.
  *
  * @param id PostgreSQL's system identifier
  * @param primaryCopy the primary's copy of it

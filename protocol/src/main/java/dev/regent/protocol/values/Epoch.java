@@ -23,10 +23,9 @@ public record Epoch(long number) implements Comparable<Epoch> {
   }
 
   /**
-   * The first epoch of a generation.
+   * Returns the first epoch of the next generation.
    *
-   * @param least the lowest generation to return; a later one follows if this epoch already belongs
-   *     to it or a later one
+   * @param least a lower bound for the new generation's number
    */
   public Epoch nextGeneration(long least) {
     return new Epoch(Math.max(generation() + 1, least) * GENERATION + 1);
@@ -57,7 +56,7 @@ public record Epoch(long number) implements Comparable<Epoch> {
     return Long.compare(number, other.number);
   }
 
-  /** For example {@code 3}, or {@code 1:3} after a forced promotion. */
+  /** Formats the epoch like {@code 3}, or like {@code 1:3} after a forced promotion. */
   @Override
   public String toString() {
     return generation() == 0 ? Long.toString(number) : "%d:%d".formatted(generation(), place());

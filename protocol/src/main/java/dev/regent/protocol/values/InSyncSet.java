@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Copies, and how many of them must confirm each commit. In a cluster state this is the in-sync set
- * (R and kR), in PostgreSQL's {@code synchronous_standby_names} the list (L and kL) (S6).
+ * A set of copies, and how many of them must confirm each commit. It represents both the in-sync
+ * set of a cluster state and the list in {@code synchronous_standby_names} (S6).
  *
- * @param copies sorted, without doubles
+ * @param copies sorted, without duplicates
  * @param acks the number of confirmations: from 1 to the number of copies, or 0 if there are no
  *     copies
  */

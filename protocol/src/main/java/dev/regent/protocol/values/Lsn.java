@@ -20,17 +20,17 @@ public record Lsn(long value) implements Comparable<Lsn> {
     return new Lsn(high << 32 | low);
   }
 
-  /** Whether this position is strictly further than the other. */
+  /** Whether this position is strictly after the other. */
   public boolean isAfter(Lsn other) {
     return compareTo(other) > 0;
   }
 
-  /** The number of bytes from the other position to this one; zero if this one is not further. */
+  /** Returns the bytes from the other position to this one, or zero if this one is not later. */
   public long bytesAfter(Lsn other) {
     return isAfter(other) ? value - other.value : 0;
   }
 
-  /** The further of two positions. */
+  /** Returns the later of two positions. */
   public static Lsn max(Lsn a, Lsn b) {
     return a.isAfter(b) ? a : b;
   }

@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 /**
  * A member and how to reach it.
  *
- * @param host a permanent address, written in the same way on every member
+ * @param host a permanent address, spelled identically on every member
  * @param port the port of the protocol between members
- * @param ringPort the port of its gossip
- * @param priority the preference in an election: of two equal standbys the one with the higher
- *     priority is promoted
- * @param promotable whether it may be in sync, and so be promoted
+ * @param ringPort the gossip port
+ * @param priority the preference in an election: of two standbys with equal WAL, the one with the
+ *     higher priority is promoted
+ * @param promotable whether it may join the in-sync set and therefore be promoted
  * @param leaving whether it is being removed, so that it loses its vote and commits no longer wait
  *     for it
- * @param site the place that it is in; empty where only one is configured. Only members in the
+ * @param site the member's site; empty in a cluster with a single site. Only members in the
  *     primary's site vote and confirm commits
  */
 @RecordBuilder
@@ -38,7 +38,7 @@ public record Member(
     site = site == null ? "" : site;
   }
 
-  /** A member of a cluster with a single site. */
+  /** Creates a member of a cluster with a single site. */
   public Member(
       MemberId name,
       Role role,
@@ -97,7 +97,7 @@ public record Member(
         .collect(Collectors.toSet());
   }
 
-  /** Returns this member in a site. */
+  /** Returns a copy of this member in the given site. */
   public Member in(String place) {
     return MemberBuilder.from(this).site(place).build();
   }

@@ -17,7 +17,7 @@ public record MemberList(List<Member> members) {
   }
 
   public Optional<Member> member(MemberId name) {
-    for (Member member : members) { // Asked for each message, where a stream costs too much.
+    for (Member member : members) { // This runs for every message, and a stream would be too slow.
       if (member.name().equals(name)) {
         return Optional.of(member);
       }
@@ -39,7 +39,7 @@ public record MemberList(List<Member> members) {
     return members.stream().map(Member::name).toList();
   }
 
-  /** The names of those with this role, in order. */
+  /** Returns the names of the members with this role, in order. */
   public List<MemberId> names(Member.Role role) {
     return members.stream().filter(member -> member.role() == role).map(Member::name).toList();
   }

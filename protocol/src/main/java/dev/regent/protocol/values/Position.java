@@ -5,7 +5,7 @@ public record Position(int timeline, Lsn lsn) implements Comparable<Position> {
   /** The position of a copy without WAL. */
   public static final Position NONE = new Position(0, Lsn.ZERO);
 
-  /** Whether this position is strictly further than the other. */
+  /** Whether this position is strictly after the other. */
   public boolean isAfter(Position other) {
     return compareTo(other) > 0;
   }

@@ -5,11 +5,11 @@ public record PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn s
   private static final int FORCED = 1_000;
 
   /**
-   * The number of the timeline that a promotion in this epoch begins. It is derived from the epoch,
-   * so that two promotions never begin timelines with the same number, even if one was never
-   * recorded. After a forced promotion the numbers begin above 1000, at another multiple of 100 for
-   * each of ten generations. They cannot differ as much as the epochs, because PostgreSQL tries all
-   * lower numbers one after the other.
+   * Returns the number of the timeline that a promotion in this epoch starts. It is derived from
+   * the epoch, so that two promotions never start timelines with the same number, even if one was
+   * never recorded. After a forced promotion the numbers start above 1000, at a different multiple
+   * of 100 for each of ten consecutive generations. They cannot jump as far as the epochs do,
+   * because PostgreSQL probes every lower number in turn.
    *
    * @param current the newest timeline that the copy knows; PostgreSQL never uses a lower number
    */

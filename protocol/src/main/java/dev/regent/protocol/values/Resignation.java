@@ -3,9 +3,9 @@ package dev.regent.protocol.values;
 import java.util.Optional;
 
 /**
- * A primary's statement that it no longer serves clients in this epoch and that its PostgreSQL has
- * ended, including all backends (S14). A resignation with a target but without a position is sent
- * ahead, while PostgreSQL is still shutting down.
+ * A primary's statement that it no longer serves clients in this epoch and that its PostgreSQL
+ * server has exited, including all backends (S14). A resignation with a target but without a
+ * position is an early resignation, sent while PostgreSQL is still shutting down.
  *
  * @param finalPosition the end of its WAL; empty after a crash, when it is unknown
  * @param target the member that should take over; empty if there is none
@@ -13,7 +13,7 @@ import java.util.Optional;
 public record Resignation(
     Epoch epoch, MemberId primary, Optional<Position> finalPosition, Optional<MemberId> target) {
   /**
-   * Announces that the primary's PostgreSQL is shutting down, and sends the rest of its WAL to the
+   * Creates an early resignation: PostgreSQL is shutting down and sending its remaining WAL to the
    * target.
    */
   public static Resignation ahead(Epoch epoch, MemberId primary, MemberId target) {
@@ -25,7 +25,7 @@ public record Resignation(
     return finalPosition.isPresent() || target.isPresent();
   }
 
-  /** Whether this was sent ahead, so that PostgreSQL may still be running. */
+  /** Whether this is an early resignation, so that PostgreSQL may still be running. */
   public boolean isAhead() {
     return finalPosition.isEmpty() && target.isPresent();
   }

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How far the cluster has come on its way from one major version of PostgreSQL to the next. {@code
- * pg_upgrade} makes a new database system, so the cluster has two of them for a while.
+ * The progress of a PostgreSQL major version upgrade. {@code pg_upgrade} creates a new database
+ * system, so the cluster temporarily has two.
  *
- * @param to the major version to which the primary is upgrading now
- * @param next the upgraded system, while no client has been in it: the present one can still be
- *     used instead, on any member
- * @param former the system of the older version, which is kept as the way back
+ * @param to the major version to which the primary is currently upgrading
+ * @param next the upgraded system, as long as no client has been admitted to it; until then any
+ *     member can still use the current system instead
+ * @param former the system of the old version, which is kept for a rollback
  * @param systems the identifiers of all other systems that this cluster has had
  */
 @RecordBuilder
@@ -21,7 +21,7 @@ public record Upgrade(
     Optional<DatabaseSystem> next,
     Optional<DatabaseSystem> former,
     List<String> systems) {
-  /** No upgrade has ever been begun. */
+  /** The state of a cluster that has never started an upgrade. */
   static final Upgrade NONE =
       new Upgrade(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
@@ -30,7 +30,7 @@ public record Upgrade(
     systems = List.copyOf(systems);
   }
 
-  /** Whether that system has belonged to this cluster, or will. */
+  /** Whether the system belonged to this cluster earlier, or is the next one. */
   boolean knows(String system) {
     return systems.contains(system) || next.filter(it -> it.id().equals(system)).isPresent();
   }
@@ -43,7 +43,7 @@ public record Upgrade(
     return new Upgrade(to, Optional.of(system), former, systems);
   }
 
-  /** The present system stays. */
+  /** Abandons the upgrade and keeps the current system. */
   Upgrade cancelled() {
     return new Upgrade(
         Optional.empty(),
@@ -52,7 +52,7 @@ public record Upgrade(
         next.map(it -> withSystem(it.id())).orElse(systems));
   }
 
-  /** Another system is the present one from now on. */
+  /** Records that {@code system} is no longer the current system. */
   Upgrade replaced(String system, Optional<DatabaseSystem> wayBack) {
     return new Upgrade(Optional.empty(), Optional.empty(), wayBack, withSystem(system));
   }

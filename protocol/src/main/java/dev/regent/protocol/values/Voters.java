@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * The members whose votes count (S1). The list is part of the cluster state, and changes by one
  * member at a time.
  *
- * @param members sorted, each once
+ * @param members sorted, without duplicates
  */
 public record Voters(List<MemberId> members) {
 

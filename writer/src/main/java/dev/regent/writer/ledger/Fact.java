@@ -25,6 +25,6 @@ public sealed interface Fact {
   /** The server rejected the row, certainly before any commit. */
   record Failed(long id, String reason) implements Outcome {}
 
-  /** Everything else: the row may exist or not. */
+  /** The outcome is unknown: the row may or may not exist. */
   record Unknown(long id, String reason) implements Outcome {}
 }

@@ -15,7 +15,8 @@ public final class Ledger {
   /**
    * Records one fact.
    *
-   * @throws IllegalArgumentException if a row is sent twice, has two outcomes or an outcome unsent
+   * @throws IllegalArgumentException if a row is sent twice, has two outcomes, or has an outcome
+   *     without having been sent
    */
   public void record(Fact fact) {
     switch (fact) {
@@ -65,7 +66,7 @@ public final class Ledger {
         open().cardinality() - concluded);
   }
 
-  /** Unknown rows, and those without an outcome because the writer died. */
+  /** Returns the unknown rows and the rows that have no outcome because the writer was killed. */
   private BitSet open() {
     return minus(minus(sent, acknowledged), failed);
   }
@@ -87,6 +88,6 @@ public final class Ledger {
     }
   }
 
-  /** The number of rows of each kind. Those still under way count as unknown once the run ends. */
+  /** The number of rows of each kind. Rows still in flight count as unknown once the run ends. */
   public record Counts(long acknowledged, long failed, long unknown, long underWay) {}
 }

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The ledger on disk: append-only, one line per fact, handed to the operating system at once, so
- * that it outlives the writer's process (not the machine: it is not fsynced).
+ * The ledger on disk: an append-only file with one line per fact. Lines are written unbuffered, so
+ * they survive a crash of the writer. They are not fsynced, so they may not survive a crash of the
+ * machine.
  */
 public final class LedgerFile implements Closeable {
   private final OutputStream out;
@@ -24,7 +25,7 @@ public final class LedgerFile implements Closeable {
     this.out = out;
   }
 
-  /** Starts a new ledger; an existing one is evidence and is never overwritten. */
+  /** Creates a new ledger. An existing ledger is evidence and is never overwritten. */
   public static LedgerFile create(Path path, Fact.Started first) throws IOException {
     if (Files.exists(path)) {
       throw new FileAlreadyExistsException(path.toString());
@@ -34,7 +35,7 @@ public final class LedgerFile implements Closeable {
     return file;
   }
 
-  /** Appends one fact, from any thread; when it returns the operating system has the line. */
+  /** Appends one fact. Thread-safe; on return the operating system has the line. */
   public synchronized void append(Fact fact) {
     try {
       out.write((LedgerLine.format(fact) + "\n").getBytes(StandardCharsets.UTF_8));

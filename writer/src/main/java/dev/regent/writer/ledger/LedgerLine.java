@@ -2,7 +2,7 @@ package dev.regent.writer.ledger;
 
 import java.util.UUID;
 
-/** The text of a fact: one letter, then its fields, separated by blanks. */
+/** Formats and parses ledger lines: one letter followed by space-separated fields. */
 final class LedgerLine {
   private LedgerLine() {}
 
@@ -33,8 +33,8 @@ final class LedgerLine {
       }
       case "f" -> new Fact.Failed(number(at(field, 1)), at(field, 2));
       case "u" -> new Fact.Unknown(number(at(field, 1)), at(field, 2));
-      case "regent-format" -> // Later formats begin with their number and the version that reads
-          // them.
+      // A newer format starts with its number and the oldest version that reads it.
+      case "regent-format" ->
           throw new IllegalArgumentException(
               "format %s, which this version does not read: use the writer of Regent %s or later"
                   .formatted(at(field, 1), at(field, 2)));

@@ -19,7 +19,7 @@ public record LedgerResult(
     return lost == 0 && duplicated == 0 && phantom == 0;
   }
 
-  /** The verdict as a sentence, for people and for the report's {@code verdict} field. */
+  /** Returns the verdict as text, for the text report and the JSON field {@code verdict}. */
   public String sentence() {
     if (clean()) {
       return "nothing lost";

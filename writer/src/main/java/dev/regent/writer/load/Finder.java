@@ -23,14 +23,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Finds the primary for writers that have lost their session. During a search every host is queried
- * repeatedly and independently, so that a host that does not answer delays no other. Sessions with
- * standbys are kept, so that the next query notices a promotion. Every search begins anew, because
- * the last primary is the least likely candidate.
+ * repeatedly and independently, so that an unresponsive host delays no other. Sessions with
+ * standbys are kept, so that the next query notices a promotion. Every search starts from scratch,
+ * because the previous primary is the least likely candidate.
  */
 final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   sealed interface Command {}
 
-  /** Asks for the primary, once; with {@code other}, for a primary that is not this host. */
+  /** Requests the primary once. If {@code other} is set, that host is excluded. */
   record Find(ActorRef<Primary> replyTo, Optional<Address> other) implements Command {}
 
   /** Withdraws a request. */
@@ -40,8 +40,8 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   record Lost(Address host, String reason) implements Command {}
 
   /**
-   * The answer: this host was the primary a moment ago. One of the requesters also receives the
-   * session that has shown this, and has to close it.
+   * The reply: this host was the primary a moment ago. One of the requesters also receives the
+   * session that was used for the check, and must close it.
    */
   record Primary(Address address, Optional<Session> session) {}
 
@@ -50,7 +50,7 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   private record Answered(Address host, Optional<Session> session, boolean primary)
       implements Command {}
 
-  private static final Duration PAUSE = Duration.ofMillis(15);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(15);
   private static final Duration DEADLINE = Duration.ofSeconds(1);
 
   private final TimerScheduler<Command> timers;
@@ -93,7 +93,7 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
       }
       case Forget(ActorRef<Primary> asker) -> {
         questions.remove(asker);
-        rest();
+        closeIdleSessions();
       }
       case Lost(Address host, String reason) -> lost(host, reason);
       case Due(Address host) -> {
@@ -105,8 +105,8 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
         if (answer.primary()) {
           found(answer.host());
         }
-        timers.startSingleTimer(answer.host(), new Due(answer.host()), PAUSE);
-        rest();
+        timers.startSingleTimer(answer.host(), new Due(answer.host()), RETRY_INTERVAL);
+        closeIdleSessions();
       }
     }
     return this;
@@ -173,10 +173,9 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   }
 
   /**
-   * Closes all sessions when there are no requests, because idle sessions use the servers'
-   * connections.
+   * Closes all sessions when there are no requests, because idle sessions occupy connection slots.
    */
-  private void rest() {
+  private void closeIdleSessions() {
     if (questions.isEmpty()) {
       sessions.values().forEach(Session::close);
       sessions.clear();

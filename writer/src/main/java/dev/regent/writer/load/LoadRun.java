@@ -64,7 +64,7 @@ public final class LoadRun {
   /**
    * The deadline for checking the rows after {@link Stop}, because the process may be killed soon.
    */
-  private static final Duration HURRY = Duration.ofSeconds(6);
+  private static final Duration DEADLINE_AFTER_STOP = Duration.ofSeconds(6);
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
@@ -84,7 +84,7 @@ public final class LoadRun {
     this.settings = settings;
     this.parts = parts;
     this.recorder = context.spawn(Recorder.create(parts.statistics(), parts.console()), "recorder");
-    context.watch(recorder); // A run without a recorder proves nothing, so both end together.
+    context.watch(recorder); // A run without a recorder proves nothing, so both stop together.
     this.finder = spawnFinder(parts.hosts());
   }
 
@@ -96,7 +96,7 @@ public final class LoadRun {
     return one;
   }
 
-  /** Writes, then checks. */
+  /** Creates a run that writes rows and then verifies them. */
   public static Behavior<Command> write(LoadSettings settings, LedgerFile ledger, Parts parts) {
     return Behaviors.setup(
         context ->
@@ -104,7 +104,7 @@ public final class LoadRun {
                 timers -> new LoadRun(context, timers, settings, parts).prepare(ledger)));
   }
 
-  /** Checks a run that was written earlier, by the statistics read back from its ledger. */
+  /** Creates a run that verifies an earlier run against the statistics from its ledger. */
   public static Behavior<Command> verify(LoadSettings settings, Parts parts) {
     return Behaviors.setup(
         context ->
@@ -210,9 +210,9 @@ public final class LoadRun {
   private Behavior<Command> ended(boolean hurried) {
     timers.cancelAll();
     recorder.tell(Recorder.Phase.WRITING_ENDED);
-    // Readers stop after the last writer, because a time without readers would look like an outage.
+    // Stop the readers last, because a period without reads would look like an outage.
     readers.forEach(reader -> reader.tell(RowReader.Stop.NOW));
-    return judge(hurried ? min(HURRY, settings.settle()) : settings.settle());
+    return judge(hurried ? min(DEADLINE_AFTER_STOP, settings.settle()) : settings.settle());
   }
 
   private Behavior<Command> judge(Duration limit) {
@@ -226,7 +226,7 @@ public final class LoadRun {
                           .done()
                           .map(d -> new Recorder.Evidence(d.address().toString(), d.value())));
               case Stop now -> {
-                timers.startSingleTimer(Tick.OVERDUE, HURRY);
+                timers.startSingleTimer(Tick.OVERDUE, DEADLINE_AFTER_STOP);
                 yield Behaviors.same();
               }
               case Tick.OVERDUE -> conclude(Optional.empty());

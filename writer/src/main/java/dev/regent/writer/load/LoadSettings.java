@@ -6,9 +6,10 @@ import java.util.UUID;
 /**
  * How much to write and to read.
  *
- * @param rows the most rows altogether
+ * @param rows the maximum number of rows in total
  * @param rate rows per second over all writers; 0 for no limit
- * @param pinned whether each writer uses only one server, and waits until that is the primary
+ * @param pinned whether each writer uses only one server, and waits until that server is the
+ *     primary
  * @param settle how long to wait for a primary, at the beginning and at the end
  */
 public record LoadSettings(
@@ -23,24 +24,24 @@ public record LoadSettings(
     Duration settle) {
 
   /**
-   * How many readers there are beside the writers.
+   * The readers that run alongside the writers.
    *
    * @param rate reads per second over all readers; 0 for no limit
    */
   public record Readers(int count, double rate) {
-    /** For a run without reads. */
+    /** No readers. */
     public static final Readers NONE = new Readers(0, 0);
   }
 
-  /** For a run that writes nothing. */
+  /** Returns the settings for a run that only verifies. */
   public static LoadSettings verifying(UUID run, Duration socketTimeout, Duration settle) {
     return new LoadSettings(
         run, 0, false, 0, 0, Readers.NONE, Duration.ZERO, socketTimeout, settle);
   }
 
   /**
-   * The share of a writer. With n writers it consists of every n-th id, so that no two writers use
-   * the same one.
+   * Returns a writer's share of the load. With n writers, each gets every n-th id, so no id is used
+   * twice.
    */
   LoadShare share(int writer) {
     return new LoadShare(writer, writers, rows, interval(writers, rate));

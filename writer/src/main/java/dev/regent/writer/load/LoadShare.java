@@ -7,7 +7,7 @@ import java.time.Duration;
  * {@code last}, one per interval.
  */
 record LoadShare(long first, long step, long last, Duration interval) {
-  /** After a pause at most this much of the load is made up for: no burst after an outage. */
+  /** The maximum backlog that is caught up after a pause, to avoid a burst after an outage. */
   private static final Duration BACKLOG = Duration.ofMillis(100);
 
   /** The next id of a writer, and the earliest time to send it (as System.nanoTime). */

@@ -16,20 +16,20 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/** Runs one repeatable task on the primary, again and again until it succeeds or time is up. */
+/** Retries an idempotent task on the primary until it succeeds or its time limit expires. */
 final class RetriedTask<T> {
   /**
-   * The task.
+   * The task to run.
    *
-   * @param limit how long it may take altogether, the search for the primary included
+   * @param limit the total time allowed, including the search for the primary
    */
   record Task<T>(Duration limit, Function<Session, CompletionStage<T>> call) {}
 
   /**
-   * Its result.
+   * The result of the task.
    *
-   * @param done empty if time was up
-   * @param failure why the last try failed
+   * @param done empty if the time limit expired
+   * @param failure why the last attempt failed
    */
   record Result<T>(Optional<Done<T>> done, String failure) {}
 
@@ -47,7 +47,7 @@ final class RetriedTask<T> {
 
   private record TimeIsUp<T>() implements Command<T> {}
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
   private final ActorContext<Command<T>> context;
   private final TimerScheduler<Command<T>> timers;
@@ -76,7 +76,10 @@ final class RetriedTask<T> {
             context.messageAdapter(Finder.Primary.class, Directed::new), Optional.empty());
   }
 
-  /** Sends the result once, from its own thread, and stops. */
+  /**
+   * Creates an actor that passes the result to {@code answer} once, on the actor's thread, and
+   * stops.
+   */
   static <T> Behavior<?> create(
       Task<T> task,
       Database database,
@@ -104,7 +107,7 @@ final class RetriedTask<T> {
                   thrown == null ? new Succeeded<>(done) : new Missed<>(cause(thrown)));
       case Missed<T>(String why) -> {
         failure = why;
-        timers.startSingleTimer(new Again<>(), PAUSE);
+        timers.startSingleTimer(new Again<>(), RETRY_INTERVAL);
       }
       case Again<T> again -> finder.tell(question);
       case Succeeded<T>(Done<T> done) -> {

@@ -26,14 +26,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
   sealed interface Command {}
 
-  /** Ends the reader after its current read. */
+  /** Stops the reader after its current read. */
   enum Stop implements Command {
     NOW
   }
 
   private enum Tick implements Command {
     DUE,
-    LOOK
+    SEARCH
   }
 
   private record Opened(Session session) implements Command {}
@@ -44,7 +44,7 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
 
   private record Failed(String reason) implements Command {}
 
-  private record Looked(Optional<Session> standby) implements Command {}
+  private record Searched(Optional<Session> standby) implements Command {}
 
   /**
    * This reader's number, and the actors and servers that it uses.
@@ -59,10 +59,10 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
       LongSupplier newest,
       ActorRef<Recorder.Command> recorder) {}
 
-  /** Between two searches for a standby, while reading from the primary. */
-  static final Duration LOOK_PERIOD = Duration.ofSeconds(2);
+  /** The interval between searches for a standby while reading from the primary. */
+  static final Duration STANDBY_SEARCH_INTERVAL = Duration.ofSeconds(2);
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
@@ -70,7 +70,7 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
   private Optional<Session> session = Optional.empty();
   private Optional<Session> standby = Optional.empty();
   private boolean underWay;
-  private boolean looking;
+  private boolean searching;
   private boolean stopping;
 
   private RowReader(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
@@ -97,22 +97,22 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
       case NotOpened(String reason) -> {
         underWay = false;
         tell(new Recorder.ReaderUnserved(setup.number(), reason));
-        timers.startSingleTimer(Tick.DUE, PAUSE);
+        timers.startSingleTimer(Tick.DUE, RETRY_INTERVAL);
       }
       case Answered(ReadResult read, long upTo) -> answered(read, upTo);
       case Failed(String reason) -> failed(reason);
       case Tick.DUE -> act();
-      case Tick.LOOK -> look();
-      case Looked(Optional<Session> found) -> {
-        looking = false;
+      case Tick.SEARCH -> searchStandby();
+      case Searched(Optional<Session> found) -> {
+        searching = false;
         standby = found;
         if (found.isEmpty()) {
-          timers.startSingleTimer(Tick.LOOK, LOOK_PERIOD);
+          timers.startSingleTimer(Tick.SEARCH, STANDBY_SEARCH_INTERVAL);
         }
       }
       case Stop now -> stopping = true;
     }
-    return stopping && !underWay && !looking ? end() : this;
+    return stopping && !underWay && !searching ? end() : this;
   }
 
   /** Continues at once, or when the next read is due. */
@@ -125,9 +125,7 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
     }
   }
 
-  /**
-   * Between two reads: changes to the standby that was found, opens a missing session, or reads.
-   */
+  /** Switches to a standby if one was found, then reads or opens a missing session. */
   private void act() {
     if (stopping) {
       return;
@@ -178,9 +176,9 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
                 System.currentTimeMillis(),
                 System.nanoTime())));
     if (read.inRecovery()) {
-      timers.cancel(Tick.LOOK);
-    } else if (!looking && standby.isEmpty() && !timers.isTimerActive(Tick.LOOK)) {
-      timers.startSingleTimer(Tick.LOOK, LOOK_PERIOD);
+      timers.cancel(Tick.SEARCH);
+    } else if (!searching && standby.isEmpty() && !timers.isTimerActive(Tick.SEARCH)) {
+      timers.startSingleTimer(Tick.SEARCH, STANDBY_SEARCH_INTERVAL);
     }
     turn = setup.share().after(turn, System.nanoTime());
     proceed();
@@ -196,15 +194,15 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
     proceed();
   }
 
-  private void look() {
+  private void searchStandby() {
     if (stopping) {
       return;
     }
-    looking = true;
+    searching = true;
     getContext()
         .pipeToSelf(
             setup.database().connectReader().thenCompose(RowReader::ifStandby),
-            (found, failure) -> new Looked(failure == null ? found : Optional.empty()));
+            (found, failure) -> new Searched(failure == null ? found : Optional.empty()));
   }
 
   private static CompletionStage<Optional<Session>> ifStandby(Session found) {

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class RowWriter {
   sealed interface Command {}
 
-  /** Ends the writer when the outcome of its current row is known. */
+  /** Stops the writer once the outcome of its current row is known. */
   enum Stop implements Command {
     NOW
   }
@@ -71,7 +71,7 @@ final class RowWriter {
       ActorRef<Finder.Command> finder,
       ActorRef<Recorder.Command> recorder) {}
 
-  /** A row that takes longer makes the writer look for another primary while it waits. */
+  /** If a row takes longer than this, the writer looks for another primary while it waits. */
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
   private final ActorContext<Command> context;
@@ -184,7 +184,7 @@ final class RowWriter {
                 setup.finder().tell(new Finder.Find(direction, stalled));
                 yield Behaviors.same();
               }
-              // Another host was promoted: a frozen server would keep this row waiting for seconds.
+              // Another host was promoted. Abort, because a frozen server would block for seconds.
               case Directed(Finder.Primary other) -> {
                 flight.link().session().abort();
                 yield sending(flight.divertedTo(other));

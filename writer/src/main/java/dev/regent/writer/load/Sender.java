@@ -26,7 +26,7 @@ final class Sender {
     this.ledger = ledger;
   }
 
-  /** Fails only if the ledger cannot be written; a row that was not sent by then is not sent. */
+  /** Fails only if the ledger cannot be written. A row is never sent without its ledger line. */
   CompletionStage<Delivery> send(Session session, Address host, Row row) {
     return CompletableFuture.runAsync(() -> ledger.append(new Fact.Sent(row.id())), THREADS)
         .thenCompose(written -> session.insert(row))
@@ -47,7 +47,7 @@ final class Sender {
     return newest.get();
   }
 
-  /** The row's outcome: for the ledger, and for the writer. */
+  /** A row's outcome, as a ledger fact and with the details that the writer needs. */
   record Delivery(Fact.Outcome fact, Outcome outcome) {}
 
   private static Fact.Outcome fact(Row row, Address host, Outcome outcome) {

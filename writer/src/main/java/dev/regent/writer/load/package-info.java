@@ -1,5 +1,5 @@
 /**
- * The load as actors: one finds the primary, many write rows, many read them, one runs them all.
+ * The actors that generate load: the primary finder, the writers, the readers and their supervisor.
  */
 @NullMarked
 package dev.regent.writer.load;

@@ -3,7 +3,10 @@ package dev.regent.writer.report;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** Standard error: one progress line that is rewritten on a terminal, and events between. */
+/**
+ * Prints progress and events to standard error. On a terminal, the progress line is rewritten in
+ * place.
+ */
 public final class Console {
   private static final String ERASE = "\r\u001b[2K";
 
@@ -13,8 +16,8 @@ public final class Console {
   private boolean unfinished;
 
   /**
-   * @param terminal whether lines may be rewritten and coloured
-   * @param period from one progress line to the next
+   * @param terminal whether lines may be rewritten and colored
+   * @param period the interval between progress lines
    */
   public Console(PrintStream out, boolean terminal, Duration period) {
     this.out = out;
@@ -47,7 +50,7 @@ public final class Console {
     event("\u001b[32m", line);
   }
 
-  /** Ends an open progress line, so that others may print. */
+  /** Terminates an unfinished progress line, so that other output starts on a new line. */
   void finish() {
     if (unfinished) {
       out.println();

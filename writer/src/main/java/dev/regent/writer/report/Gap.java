@@ -3,5 +3,5 @@ package dev.regent.writer.report;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A time without any acknowledged row, over all writers: a write outage as clients see it. */
+/** A period in which no writer had a row acknowledged: a write outage as clients see it. */
 public record Gap(Instant beganAt, Duration length) {}

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Measures the time between one acknowledgement and the next, over all writers. Lengths come from a
- * monotonic clock, beginnings from the wall clock; both are arguments.
+ * Measures the time between consecutive acknowledgements over all writers. Durations come from a
+ * monotonic clock and start times from the wall clock; the caller passes both.
  */
 final class Gaps {
   /** Shorter gaps are neither counted nor listed. */
@@ -23,7 +23,7 @@ final class Gaps {
   private long latestNanos;
   private Instant latestAt = Instant.EPOCH;
 
-  /** Adds an acknowledgement; one that arrives late, after a newer one, closes no gap. */
+  /** Adds an acknowledgement. One that arrives after a newer one is ignored. */
   void acknowledged(Instant at, long nanos) {
     if (!begun) {
       begun = true;

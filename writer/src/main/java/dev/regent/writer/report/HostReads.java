@@ -5,8 +5,8 @@ import java.time.Instant;
 /**
  * The reads that one host served in one role, as the host itself reported it.
  *
- * @param rows how many rows these reads looked at
- * @param behind the most rows by which a read was behind the acknowledged ones
+ * @param rows how many rows these reads counted
+ * @param behind the maximum number of rows by which a read lagged behind the acknowledged rows
  */
 public record HostReads(
     String host,

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The report for programs. Times are epoch milliseconds; what could not be checked is null. */
+/** Formats the report as JSON. Times are epoch milliseconds, and unverified values are null. */
 public final class JsonReport {
   private JsonReport() {}
 

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A time in which one or more readers had no server: from the last read of the first that lost its
- * server until all were served again.
+ * A period in which at least one reader had no server. It starts at the last read of the first
+ * affected reader and ends when all readers are served again.
  *
- * @param reads reads that were served meanwhile, to other readers or between two losses
- * @param failed reads that got an error; failed connection attempts do not count
- * @param outage the longest time in it without any read
+ * @param reads the reads served during the period, to other readers or between two failures
+ * @param failed the reads that got an error; failed connection attempts do not count
+ * @param outage the longest time within the period without any read
  */
 public record ReadFault(
     Instant beganAt, Duration length, long reads, long failed, Duration outage) {
-  /** Reads per second while it lasted. */
+  /** Returns the reads per second during the fault. */
   double rate() {
     return length.isPositive() ? reads * 1e9 / length.toNanos() : 0;
   }

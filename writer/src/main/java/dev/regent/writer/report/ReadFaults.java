@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the times in which readers were without a server. Time is an argument. */
+/** Finds the periods in which readers had no server. The caller passes the time. */
 final class ReadFaults {
   private static final int LISTED = 10;
 
-  /** A moment, and the number of reads by then, including one that was just served. */
+  /** A point in time and the number of reads served up to and including it. */
   record Mark(Instant at, long nanos, long reads) {
     private Duration since(Mark earlier) {
       return Duration.ofNanos(Math.max(0, nanos - earlier.nanos));
     }
   }
 
-  /** A fault that is not over. */
+  /** A fault that is still in progress. */
   private record Open(Mark began, Mark latest, long failed, Duration outage) {
     Open served(Mark now) {
       return new Open(began, now, failed, longer(now.since(latest)));
@@ -48,7 +48,7 @@ final class ReadFaults {
   private Optional<Open> open = Optional.empty();
   private long count;
 
-  /** Adds a read. Returns the fault that it ends, if it does. */
+  /** Adds a read, and returns the fault that this read ends, if any. */
   Optional<ReadFault> served(int reader, Mark now) {
     served.put(reader, now);
     unserved.remove(reader);
@@ -79,7 +79,7 @@ final class ReadFaults {
     return true;
   }
 
-  /** The end of the run ends the fault that is under way. */
+  /** Closes the fault in progress, if any, at the end of the run. */
   void ended(Mark now) {
     open.map(fault -> fault.ended(now, now.reads() - fault.began().reads())).ifPresent(this::list);
     open = Optional.empty();
@@ -98,7 +98,7 @@ final class ReadFaults {
     return count;
   }
 
-  /** The longest of them, in the order in which they happened. */
+  /** Returns the longest faults in chronological order. */
   List<ReadFault> listed() {
     return List.copyOf(listed);
   }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Adds up reads: per host and role, gaps between them, and the times without a server. */
+/** Accumulates read statistics: counts per host and role, gaps, and periods without a server. */
 public final class ReadTally {
   private final int readers;
   private final Gaps gaps = new Gaps();
@@ -19,15 +19,15 @@ public final class ReadTally {
   private boolean over;
 
   /**
-   * @param readers 0 for a run without any
+   * @param readers the number of readers; may be 0
    */
   ReadTally(int readers) {
     this.readers = readers;
   }
 
   /**
-   * Adds a read; returns how long readers were without a server, if all are served again now. A
-   * read that was under way at the end does not count.
+   * Adds a read. If all readers are now served again, returns how long the fault lasted. A read
+   * that completes after the end of the run is ignored.
    */
   Optional<Duration> served(int reader, Served read) {
     if (over) {
@@ -44,7 +44,7 @@ public final class ReadTally {
     return faults.served(reader, mark(one.firstServedAt(), read.nanos())).map(ReadFault::length);
   }
 
-  /** Adds a failed read; returns whether all readers were served until then. */
+  /** Adds a failed read. Returns whether it starts a fault. */
   boolean failed(int reader, Instant at, long nanos) {
     if (over) {
       return false;
@@ -53,7 +53,7 @@ public final class ReadTally {
     return faults.failed(reader, mark(at, nanos));
   }
 
-  /** Notes that a reader could open no session; returns the same. */
+  /** Records that a reader could not open a session. Returns whether that starts a fault. */
   boolean unserved(int reader, Instant at, long nanos) {
     return !over && faults.unserved(reader, mark(at, nanos));
   }
@@ -73,7 +73,7 @@ public final class ReadTally {
     return new Counts(fromStandbys, fromPrimary);
   }
 
-  /** Empty for a run without readers. */
+  /** Returns the statistics, or empty if the run has no readers. */
   Optional<Reads> reads() {
     return readers == 0
         ? Optional.empty()

@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * The reads of a run.
  *
- * @param failed reads that got an error; failed connection attempts do not count
- * @param hosts once per role that a host had
- * @param outages the times without any read
+ * @param failed the reads that got an error; failed connection attempts do not count
+ * @param hosts one entry per host and role
+ * @param outages the periods without any read
  * @param faults how many times readers were without a server
- * @param listed the longest of these, in the order in which they happened
+ * @param listed the longest faults in chronological order
  */
 public record Reads(
     int readers,
@@ -22,7 +22,7 @@ public record Reads(
     return served(true) + served(false);
   }
 
-  /** Reads that were served in recovery, so by standbys; or out of it, by a primary. */
+  /** Returns the reads served by standbys if {@code inRecovery}, otherwise by a primary. */
   long served(boolean inRecovery) {
     return hosts.stream()
         .filter(host -> host.inRecovery() == inRecovery)
@@ -30,7 +30,7 @@ public record Reads(
         .sum();
   }
 
-  /** The most rows by which a read was behind the acknowledged ones. */
+  /** Returns the maximum number of rows by which a read lagged behind the acknowledged rows. */
   long behind() {
     return hosts.stream().mapToLong(HostReads::behind).max().orElse(0);
   }

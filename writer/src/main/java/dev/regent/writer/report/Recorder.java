@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/** Owns the run's statistics: adds facts, shows progress, makes the final report. */
+/** Owns the run's statistics. It records facts, shows progress and creates the final report. */
 public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
   public sealed interface Command {}
 
@@ -29,7 +29,7 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
   /** A writer lost its session with the primary. */
   public record PrimaryLost(String host, String reason, Instant at) implements Command {}
 
-  /** A host is the primary; {@code after}: time since the search began. */
+  /** A host was found to be the primary. {@code after} is the duration of the search. */
   public record PrimaryFound(String host, Duration after) implements Command {}
 
   /** A reader was served. */
@@ -41,10 +41,10 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
   /** A reader could not open a session with any host. */
   public record ReaderUnserved(int reader, String reason) implements Command {}
 
-  /** Another message for the operator. */
+  /** A free-form message for the operator. */
   public record Announce(String sentence) implements Command {}
 
-  /** The phase of the run: seconds and progress count from the first to the second. */
+  /** Marks the start and the end of writing, between which time and progress are measured. */
   public enum Phase implements Command {
     WRITING_BEGAN,
     WRITING_ENDED
@@ -98,7 +98,8 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
         statistics.tally().acknowledged(fact, nanos, latency);
       }
       case PrimaryLost(String host, String reason, Instant at) -> {
-        primary = primary.equals(host) ? "none" : primary; // Pinned writers find it at once.
+        // Pinned writers may already have found the new primary.
+        primary = primary.equals(host) ? "none" : primary;
         console.alarm(TextReport.timeOfDay(at) + " lost primary " + host + " (" + reason + ")");
       }
       case PrimaryFound(String host, Duration after) -> {

@@ -46,7 +46,7 @@ public record Report(
     return wrote.toNanos() / 1e9;
   }
 
-  /** Rows with an unknown outcome, including those still under way at the end. */
+  /** Returns the rows with an unknown outcome, including those still in flight at the end. */
   long unknown() {
     return counts.unknown() + counts.underWay();
   }
@@ -55,7 +55,7 @@ public record Report(
     return verdict.map(LedgerResult::sentence).orElse("not checked: no primary could be read");
   }
 
-  /** 0: nothing acknowledged is lost; 1: something is wrong; 3: it could not be checked. */
+  /** Returns 0 if the rows are correct, 1 if they are not, and 3 if they could not be checked. */
   public int exitCode() {
     return verdict.map(v -> v.clean() ? 0 : 1).orElse(3);
   }

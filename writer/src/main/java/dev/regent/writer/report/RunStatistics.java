@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** All that is known of one run: its ledger and its tallies. */
+/** The ledger and the tallies of one run. */
 public record RunStatistics(UUID run, Ledger ledger, Tally tally, ReadTally reads) {
 
-  /** The statistics of a run that begins, with so many readers. */
+  /** Returns empty statistics for a new run with the given number of readers. */
   public static RunStatistics blank(UUID run, int readers) {
     return new RunStatistics(run, new Ledger(), new Tally(), new ReadTally(readers));
   }

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * Adds up acknowledgements: per host, gaps between them, latency. It counts; {@link
- * dev.regent.writer.ledger.Ledger} checks.
+ * Accumulates write statistics: acknowledgements per host, gaps and latency. Correctness is checked
+ * by {@link dev.regent.writer.ledger.Ledger}.
  */
 public final class Tally {
   private final Gaps gaps = new Gaps();
@@ -26,7 +26,7 @@ public final class Tally {
     Latency.add(interval, latency);
   }
 
-  /** Adds an acknowledgement from a ledger that was read back: no latency, only wall-clock time. */
+  /** Adds an acknowledgement from a stored ledger, which has wall-clock time but no latency. */
   void recall(Fact.Acknowledged row) {
     count(row, Duration.ofMillis(row.atMillis()).toNanos());
   }
@@ -44,7 +44,7 @@ public final class Tally {
     return latency;
   }
 
-  /** Empty without any row whose latency is known. */
+  /** Returns the overall latency, or empty if no latency was recorded. */
   Optional<Latency> latency() {
     return whole.getTotalCount() > 0 ? Optional.of(Latency.of(whole)) : Optional.empty();
   }
@@ -53,7 +53,7 @@ public final class Tally {
     return List.copyOf(hosts.values());
   }
 
-  /** From the first acknowledgement of all to the last. */
+  /** Returns the time from the first acknowledgement to the last. */
   Duration span() {
     Instant first =
         hosts.values().stream()

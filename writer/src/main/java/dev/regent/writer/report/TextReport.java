@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The report for people: a handful of lines, the verdict last. Times of day are UTC. */
+/** Formats the report as a few lines of text that end with the verdict. Times are in UTC. */
 public final class TextReport {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
   private TextReport() {}
 
-  /** The lines, without colours. */
+  /** Returns the lines of the report, without colors. */
   public static List<String> of(Report report) {
     List<String> lines = new ArrayList<>();
     lines.add(

@@ -167,7 +167,7 @@ class RowReaderTest {
     recorder.awaitAssert(
         () -> {
           if (servers.opened.get() < sessions) {
-            time.timePasses(RowReader.LOOK_PERIOD);
+            time.timePasses(RowReader.STANDBY_SEARCH_INTERVAL);
           }
           assertThat(servers.opened).hasValue(sessions);
           return "looked";

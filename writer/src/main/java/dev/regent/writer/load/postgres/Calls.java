@@ -9,8 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs blocking JDBC calls, each on a virtual thread of its own. None is interrupted, as the node's
- * are: whether a commit was acknowledged after all is evidence.
+ * Runs each blocking JDBC call on its own virtual thread. Calls are never interrupted, because a
+ * late acknowledgement of a commit is still evidence.
  */
 final class Calls {
   private static final ExecutorService THREADS =
@@ -34,7 +34,7 @@ final class Calls {
         THREADS);
   }
 
-  /** Returns the result of a call, or a timeout. The call itself goes on. */
+  /** Returns the result of the call, or fails at the deadline. The call itself keeps running. */
   static <T> CompletableFuture<T> within(Duration deadline, CompletableFuture<T> call) {
     return call.copy().orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
   }

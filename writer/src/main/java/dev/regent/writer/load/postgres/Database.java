@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Opens sessions with servers. Must not block: actors call it. */
 public interface Database {
-  /** For a host that is known to have a server. */
+  /** The connect timeout for a host that is known to run a server. */
   Duration CONNECT_DEADLINE = Duration.ofSeconds(2);
 
   /** Opens a session; fails after the deadline at the latest, and then leaves no session open. */

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.postgresql.Driver;
 
 /**
- * Opens pgjdbc sessions: for writers with one host at a time, which the {@code Finder} chooses; for
- * readers as any application would, by the driver's own search for a standby.
+ * Opens pgjdbc sessions. Writers connect to the single host that the {@code Finder} chose. Readers
+ * use the driver's own search for a standby, as an application would.
  */
 public final class JdbcDatabase implements Database {
-  /** For each host: two attempts of a second each to connect and a second each for an answer. */
+  /** The time allowed per host: two attempts, each with 1 s to connect and 1 s to respond. */
   private static final Duration READER_DEADLINE = Duration.ofSeconds(4);
 
   /**
@@ -43,7 +43,7 @@ public final class JdbcDatabase implements Database {
   private final Duration socketTimeout;
 
   /**
-   * @param socketTimeout when a silent server counts as gone; pgjdbc knows whole seconds only
+   * @param socketTimeout how long a server may be unresponsive; pgjdbc supports whole seconds only
    */
   public JdbcDatabase(Target target, Duration socketTimeout) {
     this.target = target;
@@ -86,7 +86,7 @@ public final class JdbcDatabase implements Database {
     own.forEach(properties::setProperty);
     Connection connection = driver.connect(url(hosts), properties);
     if (connection == null) {
-      throw new SQLException("pgjdbc does not take the address " + hosts);
+      throw new SQLException("pgjdbc does not accept the address " + hosts);
     }
     int millis = (int) Math.min(socketTimeout.toMillis(), Integer.MAX_VALUE);
     connection.setNetworkTimeout(Runnable::run, millis);
@@ -100,7 +100,7 @@ public final class JdbcDatabase implements Database {
 
   private String password() throws SQLException {
     try {
-      // Some editors write a mark at the beginning of a file.
+      // Some editors write a byte order mark at the beginning of a file.
       return Files.readString(target.passwordFile()).replace("\uFEFF", "").strip();
     } catch (IOException e) {
       throw new SQLException("The password file cannot be read: " + e.getMessage(), e);

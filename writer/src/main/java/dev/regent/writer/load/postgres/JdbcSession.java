@@ -21,7 +21,7 @@ final class JdbcSession implements Session {
   private static final int FETCH_ROWS = 10_000;
   private static final String UNDEFINED_TABLE = "42P01";
 
-  /** Without a unique constraint, on purpose: a duplicate row must be visible. */
+  /** The table deliberately has no unique constraint, so that a duplicate row is visible. */
   private static final String TABLE =
       """
       create table if not exists regent_writes (
@@ -38,7 +38,7 @@ final class JdbcSession implements Session {
 
   private static final int READ_ROWS = 100;
 
-  /** Returns the server's role with the rows: it may have changed since the last read. */
+  /** Also selects the server's role, which may have changed since the last read. */
   private static final String READ =
       """
       select pg_is_in_recovery(),
@@ -53,8 +53,8 @@ final class JdbcSession implements Session {
   private final Duration backstop;
 
   /**
-   * Takes over the connection. Calls end by the socket timeout or, if that fails, by an additional
-   * deadline.
+   * Takes ownership of the connection. Calls are bounded by the socket timeout, with an additional
+   * deadline as a backstop.
    */
   JdbcSession(Connection connection, Duration socketTimeout) throws SQLException {
     this.connection = connection;
@@ -119,7 +119,8 @@ final class JdbcSession implements Session {
     Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
     return cause instanceof SQLException e
         ? Classifier.ofFailure(e)
-        : new Outcome.Unknown(String.valueOf(cause), false);
+        : new Outcome.Unknown(
+            cause instanceof TimeoutException ? "timed out" : String.valueOf(cause), false);
   }
 
   @Override

@@ -5,12 +5,15 @@ import java.time.Duration;
 /** What the client knows about one row. */
 public sealed interface Outcome {
 
-  /** Committed, and no warning came with it; nanos are {@link System#nanoTime} at that moment. */
+  /**
+   * The row was committed without a warning. {@code nanos} is {@link System#nanoTime} at that
+   * moment.
+   */
   record Acknowledged(long atMillis, long nanos, Duration latency) implements Outcome {}
 
-  /** Rejected before any commit. */
+  /** The row was rejected before any commit. */
   record Failed(String reason, boolean sessionLasts) implements Outcome {}
 
-  /** Committed or not: the client does not know. */
+  /** The client does not know whether the row was committed. */
   record Unknown(String reason, boolean sessionLasts) implements Outcome {}
 }

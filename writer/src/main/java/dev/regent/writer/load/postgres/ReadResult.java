@@ -3,8 +3,8 @@ package dev.regent.writer.load.postgres;
 /**
  * The result of one read.
  *
- * @param inRecovery the server's own role at this very read: true on a standby
- * @param newest the greatest id there, up to the one asked for; 0 for none
- * @param rows how many of the last ids before it are there
+ * @param inRecovery the server's role at the time of this read: true on a standby
+ * @param newest the highest id on the server, up to the requested id; 0 if there is none
+ * @param rows how many rows exist in the short range that ends at the requested id
  */
 public record ReadResult(boolean inRecovery, long newest, long rows) {}

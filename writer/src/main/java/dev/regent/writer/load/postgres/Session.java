@@ -9,21 +9,21 @@ public interface Session {
   /** The server's address. */
   Address host();
 
-  /** Whether the server is out of recovery. Fails if the session does. */
+  /** Whether the server is out of recovery. Fails if the session is broken. */
   CompletionStage<Boolean> isPrimary();
 
-  /** Creates the table where it is missing; may be repeated. Completes with this session. */
+  /** Creates the table if it does not exist. Completes with this session. */
   CompletionStage<Session> createTable();
 
   /** Inserts and commits one row. Never fails: errors are an {@link Outcome}. */
   CompletionStage<Outcome> insert(Row row);
 
-  /** Reads the ids of a run. A table that does not exist holds none. */
+  /** Reads the ids of a run. A missing table counts as empty. */
   CompletionStage<Present> read(UUID run);
 
   /**
-   * Reads as an application does, by key and over a short range: the newest row up to this id, and
-   * the number of those before it. Fails if the session does.
+   * Runs a typical application read: the newest row up to this id, and a count over a short range
+   * before it. Fails if the session is broken.
    */
   CompletionStage<ReadResult> read(UUID run, long upTo);
 

@@ -37,12 +37,12 @@ public record Target(
           "loginTimeout");
 
   /**
-   * Takes hosts, database, user and options from a pgjdbc URL, and the rest from this target.
-   * pgjdbc's own search for a host is used by readers only, with other options: it tries hosts one
-   * after the other, with timeouts in whole seconds, and remembers for ten seconds which were
-   * standbys. The URL's options for it are ignored.
+   * Returns this target with the hosts, database, user and options of a pgjdbc URL. The URL's
+   * options for host selection are ignored. Writers do not use pgjdbc's host search, which tries
+   * hosts sequentially, has timeouts in whole seconds, and caches server roles for ten seconds.
+   * Readers use it with options of their own.
    *
-   * @throws IllegalArgumentException if it is no such URL, or carries a password
+   * @throws IllegalArgumentException if the URL is not a pgjdbc URL or contains a password
    */
   public Target withUrl(String url) {
     Properties parsed = url.startsWith("jdbc:postgresql:") ? Driver.parseURL(url, null) : null;
