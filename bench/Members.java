@@ -24,6 +24,7 @@ import dev.regent.node.witness.WitnessIdentity;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -179,7 +180,8 @@ class Members {
     static MemberStatus status(Member me) {
       return new MemberStatus(
           me.name(), "standby", "simulated", Epoch.NONE, Optional.empty(), true, 1, Lsn.ZERO, "", 0,
-          new MemberStatus.Fence("", false, 0, ""), List.of(), Set.of(), "17", "remote_apply", 1, "", List.of(), "", "", 0, "");
+          new MemberStatus.Fence("", false, 0, ""), List.of(), Set.of(), "17", "remote_apply", 1, "", List.of(), "", "", 0, "",
+          PhaseCode.FOLLOWING, List.of());
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {

@@ -27,7 +27,7 @@ tests:
       - eval_time: 30s
         alertname: RegentNoPrimary
         exp_alerts:
-          - exp_labels: {severity: critical}
+          - exp_labels: {severity: critical, code: NO_PRIMARY}
             exp_annotations:
               summary: No member lets clients write.
               description: regent status says why, regent history since when.
@@ -44,14 +44,14 @@ tests:
       - eval_time: 90s
         alertname: RegentMemberDown
         exp_alerts:
-          - exp_labels: {severity: warning, job: regent, member: pg-2}
+          - exp_labels: {severity: warning, code: MEMBER_UNREACHABLE, job: regent, member: pg-2}
             exp_annotations:
               summary: pg-2 does not answer.
               description: One more member away, and nobody may be able to take over.
       - eval_time: 3m
         alertname: RegentNoStandbyInSync
         exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: warning, code: NO_SYNC_STANDBY}
             exp_annotations:
               summary: No standby is in sync.
               description: Commits are on the primary only, and nobody can take over.
@@ -65,7 +65,7 @@ tests:
       - eval_time: 15m
         alertname: RegentSlotKeepsWal
         exp_alerts:
-          - exp_labels: {severity: warning, member: pg-1, slot: old}
+          - exp_labels: {severity: warning, code: SLOT_RETAINS_WAL, member: pg-1, slot: old}
             exp_annotations:
               summary: "Nobody streams by the slot old on pg-1, which keeps much WAL."
 
@@ -78,7 +78,7 @@ tests:
       - eval_time: 1m
         alertname: RegentCertificateExpires
         exp_alerts:
-          - exp_labels: {severity: warning, member: pg-1}
+          - exp_labels: {severity: warning, code: CERTIFICATE_EXPIRING, member: pg-1}
             exp_annotations:
               summary: "The certificate of pg-1 expires in 10d 0h 0m 0s."
 
@@ -90,6 +90,6 @@ tests:
       - eval_time: 1m
         alertname: RegentBackupOverdue
         exp_alerts:
-          - exp_labels: {severity: warning, member: pg-1}
+          - exp_labels: {severity: warning, code: BACKUP_OVERDUE, member: pg-1}
             exp_annotations:
               summary: "The last backup ended 10d 0h 0m 0s ago."

@@ -4,23 +4,23 @@ groups:
       - alert: RegentNoPrimary
         expr: sum(regent_client_access) < 1 or absent(regent_client_access)
         for: 15s
-        labels: {severity: critical}
+        labels: {severity: critical, code: NO_PRIMARY}
         annotations:
           summary: No member lets clients write.
           description: "regent status says why, regent history since when."
 
       - alert: RegentFinding
-        expr: max by (tone) (regent_findings) > 0
+        expr: max by (code, tone) (regent_problems) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The cluster needs an operator ({{ $labels.tone }})."
+          summary: "Regent reports the problem {{ $labels.code }}."
           description: "regent status says what is wrong, what it means and what to do."
 
       - alert: RegentMemberDown
         expr: up{job="regent"} == 0
         for: 1m
-        labels: {severity: warning}
+        labels: {severity: warning, code: MEMBER_UNREACHABLE}
         annotations:
           summary: "{{ $labels.member }} does not answer."
           description: One more member away, and nobody may be able to take over.
@@ -28,7 +28,7 @@ groups:
       - alert: RegentNoStandbyInSync
         expr: max(regent_in_sync_standbys and on(member) regent_client_access == 1) < 1
         for: 2m
-        labels: {severity: warning}
+        labels: {severity: warning, code: NO_SYNC_STANDBY}
         annotations:
           summary: No standby is in sync.
           description: Commits are on the primary only, and nobody can take over.
@@ -36,7 +36,7 @@ groups:
       - alert: RegentStandbyLags
         expr: regent_standby_lag_bytes > 100e6
         for: 2m
-        labels: {severity: warning}
+        labels: {severity: warning, code: REPLICATION_LAG}
         annotations:
           summary: "{{ $labels.standby }} lags by {{ $value | humanize1024 }}B."
 
@@ -50,25 +50,25 @@ groups:
       - alert: RegentSlotKeepsWal
         expr: regent_replication_slot_active == 0 and regent_replication_slot_retained_bytes > 1e9
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: warning, code: SLOT_RETAINS_WAL}
         annotations:
           summary: "Nobody streams by the slot {{ $labels.slot }} on {{ $labels.member }}, which keeps much WAL."
 
       - alert: RegentArchiveStalls
         expr: increase(regent_archive_failures_total[10m]) > 0 and increase(regent_archive_segments_total[10m]) == 0
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: warning, code: ARCHIVING_FAILED}
         annotations:
           summary: "{{ $labels.member }} cannot archive its WAL."
 
       - alert: RegentBackupOverdue
         expr: time() - regent_backup_last_end_timestamp_seconds > 8 * 86400
-        labels: {severity: warning}
+        labels: {severity: warning, code: BACKUP_OVERDUE}
         annotations:
           summary: "The last backup ended {{ $value | humanizeDuration }} ago."
 
       - alert: RegentCertificateExpires
         expr: regent_certificate_expiration_timestamp_seconds - time() < 30 * 86400
-        labels: {severity: warning}
+        labels: {severity: warning, code: CERTIFICATE_EXPIRING}
         annotations:
           summary: "The certificate of {{ $labels.member }} expires in {{ $value | humanizeDuration }}."

@@ -31,8 +31,8 @@ function row(line) {
   sign.textContent = SIGNS[line.tone] ?? '?';
   const first = cell(sign);
   first.append(name(line));
-  const none = line.commits === 'not known here' ? 'unknown' : 'no primary';
-  row.append(first, cell(line.primary ?? none), cell(line.commits), cell(line.next));
+  const none = line.commitsTone === 'unknown' ? 'unknown' : 'no primary';
+  row.append(first, cell(line.primary ?? none), cell(line.commits), cell(line.code ? `${line.next} [${line.code}]` : line.next));
   return row;
 }
 

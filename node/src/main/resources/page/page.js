@@ -28,13 +28,14 @@ function change(row, line) {
   const last = changes.get(row) ?? {at: -SECOND};
   clearTimeout(last.later);
   const [title, text] = row.children;
-  if (title.textContent === line.title && text.textContent === line.text) {
+  const sentence = line.code ? `${line.text} [${line.code}]` : line.text;
+  if (title.textContent === line.title && text.textContent === sentence) {
     return;
   }
   const now = () => {
     row.className = line.tone;
     say(title, line.title);
-    say(text, line.text);
+    say(text, sentence);
     changes.set(row, {at: performance.now()});
   };
   const wait = last.at + SECOND - performance.now();

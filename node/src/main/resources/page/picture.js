@@ -64,7 +64,7 @@ function sentence(finding) {
   if (finding.forMillis === null) begun.delete(key);
   else if (!begun.has(key)) begun.set(key, clock.format(new Date(Date.now() - finding.forMillis)));
   const since = begun.has(key) ? `, since ${begun.get(key)}` : '';
-  return [`${finding.problem}${since}`, finding.meaning, finding.remedy].filter(part => part).join('; ') + '.';
+  return [`${finding.problem}${since}`, finding.meaning, finding.remedy].filter(part => part).join('; ') + (finding.code ? `. [${finding.code}]` : '.');
 }
 
 function update(parts, member, status) {

@@ -6,6 +6,7 @@ import dev.regent.node.decision.state.Effect;
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.decision.state.Rules;
 import dev.regent.node.decision.state.TimingBuilder;
+import dev.regent.node.doctor.check.ExpiringCertificate;
 import dev.regent.node.heartbeat.Heartbeat;
 import dev.regent.node.management.RingRoutes;
 import dev.regent.node.management.StatusRoutes;
@@ -17,6 +18,7 @@ import dev.regent.node.messaging.PendingReplies;
 import dev.regent.node.messaging.RequestRouter;
 import dev.regent.node.messaging.RetryingRequest;
 import dev.regent.node.messaging.ScatterGather;
+import dev.regent.node.report.MemberFindings;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
@@ -25,6 +27,7 @@ import dev.regent.node.witness.Witness;
 import dev.regent.node.witness.WitnessIdentity;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
 import java.util.List;
@@ -69,8 +72,8 @@ final class Guardian {
   private final CompletableFuture<Handles> started;
   private final CompletableFuture<Effect.Exit> exit;
   // Kept here, because the status must not wait for a disk that hangs.
-  private volatile String trouble = "";
-  private volatile List<String> certificate = List.of();
+  private volatile List<Finding> witnessFindings = List.of();
+  private volatile List<Finding> certificate = List.of();
 
   private Guardian(
       NodeContext node,
@@ -155,7 +158,11 @@ final class Guardian {
                 identity(settings, data, node.surroundings().record()),
                 peers,
                 events,
-                reason -> trouble = reason),
+                reason ->
+                    witnessFindings =
+                        reason.isEmpty()
+                            ? List.of()
+                            : List.of(MemberFindings.witnessWriteFailed(reason))),
             "witness");
     ActorRef<RetryingRequest.Command> requests =
         context.spawn(RetryingRequest.create(peers, events), "retrying-request");
@@ -212,7 +219,7 @@ final class Guardian {
             folder ->
                 context.spawn(
                     CaveatProbe.create(
-                        () -> CompletableFuture.completedStage(folder.warnings()),
+                        () -> CompletableFuture.completedStage(ExpiringCertificate.of(folder)),
                         CERTIFICATE_PERIOD,
                         warnings -> certificate = warnings),
                     "certificate"));
@@ -269,7 +276,7 @@ final class Guardian {
 
   /** Adds to the status what the coordinator does not know. */
   private MemberStatus complete(MemberStatus status) {
-    MemberStatus known = status.troubled(trouble).troubled(String.join("; ", certificate));
+    MemberStatus known = status.withFindings(witnessFindings).withFindings(certificate);
     return data.map(side -> side.describe(known)).orElse(known);
   }
 

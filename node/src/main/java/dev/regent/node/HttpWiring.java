@@ -177,7 +177,7 @@ final class HttpWiring {
 
   private Metrics metrics() {
     Metrics metrics = new Metrics(watchers.state()::observe, this::walUsage, watchers.tally());
-    metrics.withFindings(findings::count);
+    metrics.withFindings(findings::current);
     metrics.withSites(
         member -> node.currentMembers().memberList().member(new MemberId(member)).map(Member::site),
         hour::lags);

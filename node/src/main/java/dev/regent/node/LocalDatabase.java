@@ -22,7 +22,6 @@ import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.fencing.VirtualAddress;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.postgres.JdbcPostgres;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Running;
@@ -44,6 +43,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -68,7 +68,7 @@ record LocalDatabase(
     Fence fence,
     Event.Directory found,
     String version,
-    AtomicReference<List<String>> caveats,
+    AtomicReference<List<Finding>> caveats,
     AtomicReference<WalUsage> wal,
     UpgradeExamination upgrade) {
 
@@ -206,25 +206,17 @@ record LocalDatabase(
                 .flatMap(slot -> slot.logical().stream())
                 .toList())
         .build()
-        .troubled(loginTrouble(status))
-        .troubled(postgres.settingsTrouble().map(LocalDatabase::sentence).orElse(""))
-        .troubled(String.join("; ", caveats.get()));
+        .withFindings(loginTrouble(status).stream().toList())
+        .withFindings(postgres.settingsTrouble().stream().toList())
+        .withFindings(Objects.requireNonNull(caveats.get()));
   }
 
   /**
    * Why Regent cannot log in to PostgreSQL; empty while it is starting, because the phase already
    * says so.
    */
-  private String loginTrouble(MemberStatus status) {
-    return postgres
-        .loginTrouble()
-        .filter(trouble -> !status.role().equals("none"))
-        .map(LocalDatabase::sentence)
-        .orElse("");
-  }
-
-  private static String sentence(Caveat trouble) {
-    return "%s: %s".formatted(trouble.problem(), trouble.remedy());
+  private Optional<Finding> loginTrouble(MemberStatus status) {
+    return postgres.loginTrouble().filter(trouble -> !status.role().equals("none"));
   }
 
   private Optional<Instant> lastBackup() {
@@ -233,7 +225,7 @@ record LocalDatabase(
         .flatMap(WalUsage.Archive::backup);
   }
 
-  private CompletionStage<List<String>> lookForCaveats() {
+  private CompletionStage<List<Finding>> lookForCaveats() {
     return postgres
         .caveats()
         .thenCombine(
@@ -241,9 +233,8 @@ record LocalDatabase(
             (found, usage) -> {
               wal.set(usage);
               return Stream.concat(
-                      found.stream().map(Caveat::problem),
-                      Archiving.of(usage, settings.postgres().backupOverdue()).stream()
-                          .map(Finding::problem))
+                      found.stream(),
+                      Archiving.of(usage, settings.postgres().backupOverdue()).stream())
                   .toList();
             });
   }

@@ -11,6 +11,7 @@ import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
@@ -121,7 +122,7 @@ final class AdoptCommand extends ResultCommand {
       say("Recovering, as far as the backup's recovery settings say.");
       marking.recover();
     }
-    AdoptionRequest.Finding found = marking.look();
+    AdoptionRequest.Assessment found = marking.look();
     Names given = Names.NONE;
     if (found.obstacles().isEmpty() && found.server().isPresent() && stop && !dryRun) {
       if (!mayEmpty(found.unlogged())) {
@@ -194,7 +195,7 @@ final class AdoptCommand extends ResultCommand {
     String sentence =
         "UNLOGGED tables will be empty, and again after each start and each failover: " + unlogged;
     if (dryRun || emptyUnlogged) {
-      say("  " + sentence);
+      say("  %s [%s]".formatted(sentence, ProblemCode.UNLOGGED_TABLES)); // setup matches the code.
       return true;
     }
     return Confirmation.ask(spec, sentence + ". Type yes if nobody needs their rows:")

@@ -1,5 +1,6 @@
 package dev.regent.node.database;
 
+import dev.regent.protocol.status.Finding;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -18,26 +19,28 @@ import org.slf4j.LoggerFactory;
 public final class CaveatProbe {
   private static final Logger LOG = LoggerFactory.getLogger(CaveatProbe.class);
 
-  private final Consumer<List<String>> status;
-  private List<String> known = List.of();
+  private final Consumer<List<Finding>> status;
+  private List<Finding> known = List.of();
 
-  private CaveatProbe(Consumer<List<String>> status) {
+  private CaveatProbe(Consumer<List<Finding>> status) {
     this.status = status;
   }
 
   /** A probe that checks once a period. */
   public static Behavior<Repeated.Command> create(
-      Supplier<CompletionStage<List<String>>> question,
+      Supplier<CompletionStage<List<Finding>>> question,
       Duration period,
-      Consumer<List<String>> status) {
+      Consumer<List<Finding>> status) {
     return Repeated.create(period, period, question, new CaveatProbe(status)::checked);
   }
 
-  private void checked(@Nullable List<String> caveats, @Nullable Throwable failure) {
+  private void checked(@Nullable List<Finding> caveats, @Nullable Throwable failure) {
     if (caveats == null) {
       return; // The last result remains valid.
     }
-    caveats.stream().filter(each -> !known.contains(each)).forEach(LOG::warn);
+    caveats.stream()
+        .filter(each -> !known.contains(each))
+        .forEach(each -> LOG.warn("{} [{}]", each.problem(), each.code()));
     status.accept(caveats);
     known = caveats;
   }

@@ -1,6 +1,7 @@
 package dev.regent.node.doctor;
 
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,8 @@ public final class Examination {
     }
 
     private static Finding unknown(Check check, String reason) {
-      return Finding.here(
+      return Finding.warning(
+          ProblemCode.CHECK_FAILED,
           "cannot examine %s: %s".formatted(check.concern(), reason),
           "see whether this member's PostgreSQL, disk and name server answer, then ask again");
     }

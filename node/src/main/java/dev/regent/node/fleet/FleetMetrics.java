@@ -33,7 +33,7 @@ final class FleetMetrics {
     gauge(
         "regent_cluster_safe",
         "1 while commits survive the loss of the primary.",
-        line -> is(line.commits().equals("safe")));
+        line -> is(line.commitsTone() == Tone.GOOD));
     gauge(
         "regent_cluster_epoch",
         "The epoch of the cluster's primary; each election raises it.",
@@ -56,6 +56,20 @@ final class FleetMetrics {
                                 tone.name().toLowerCase(Locale.ROOT));
                           }
                         }))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("regent_cluster_problem")
+        .help("1 for the code of the cluster's most urgent problem; absent if it has none.")
+        .labelNames("cluster", "code")
+        .callback(
+            gauge ->
+                status
+                    .get()
+                    .clusters()
+                    .forEach(
+                        line ->
+                            line.code()
+                                .ifPresent(code -> gauge.call(1, line.cluster(), code.name()))))
         .register(registry);
     GaugeWithCallback.builder()
         .name("regent_arbiter_busy_ratio")

@@ -4,7 +4,9 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.FleetStatus.Line;
+import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +29,16 @@ public final class Lines {
         worst,
         status.servingPrimary().map(MemberRow::member),
         summary.size() > 1
-            ? summary.get(1).tone() == Tone.GOOD ? "safe" : summary.get(1).text()
+            ? summary.get(1).tone() == Tone.GOOD ? LegacyText.COMMITS_SAFE : summary.get(1).text()
             : "",
         summary.isEmpty() ? "" : summary.getLast().text(),
         page,
-        status.recordedEpoch());
+        status.recordedEpoch(),
+        summary.size() > 1 ? summary.get(1).tone() : Tone.UNKNOWN,
+        summary.stream()
+            .filter(line -> line.tone() == worst)
+            .flatMap(line -> line.code().stream())
+            .findFirst());
   }
 
   /** The line of a cluster whose arbiter does not run. */
@@ -40,9 +47,11 @@ public final class Lines {
         cluster,
         Tone.BAD,
         Optional.empty(),
-        Line.NOT_KNOWN,
+        LegacyText.COMMITS_UNKNOWN,
         "its arbiter does not run: " + reason,
         "",
-        0);
+        0,
+        Tone.UNKNOWN,
+        Optional.of(ProblemCode.ARBITER_NOT_RUNNING));
   }
 }

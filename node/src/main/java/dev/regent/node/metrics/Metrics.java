@@ -4,6 +4,7 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.report.Observation;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * A member's metrics. Nothing is measured between two scrapes; PostgreSQL is asked about its slots
@@ -120,19 +121,40 @@ public final class Metrics {
   }
 
   /** Adds how much is wrong with the cluster, as this member sees it. */
-  public Metrics withFindings(ToLongFunction<Tone> count) {
+  public Metrics withFindings(Supplier<List<Finding>> findings) {
     GaugeWithCallback.builder()
         .name("regent_findings")
         .help("What regent status names as wrong: bad now, or a warning before the next failure.")
         .labelNames("tone")
         .callback(
             gauge -> {
-              gauge.call((double) count.applyAsLong(Tone.BAD), "bad");
-              gauge.call((double) count.applyAsLong(Tone.UNKNOWN), "unknown");
-              gauge.call((double) count.applyAsLong(Tone.WARNING), "warning");
+              List<Finding> found = findings.get();
+              for (Tone tone : List.of(Tone.BAD, Tone.UNKNOWN, Tone.WARNING)) {
+                gauge.call(
+                    (double) found.stream().filter(it -> it.tone() == tone).count(), label(tone));
+              }
             })
         .register(registry);
+    GaugeWithCallback.builder()
+        .name("regent_problems")
+        .help("The number of current findings with this problem code; absent if there are none.")
+        .labelNames("code", "tone")
+        .callback(
+            gauge ->
+                findings.get().stream()
+                    .collect(
+                        Collectors.groupingBy(
+                            it -> List.of(it.code().name(), label(it.tone())),
+                            Collectors.counting()))
+                    .forEach(
+                        (labels, count) ->
+                            gauge.call(count.doubleValue(), labels.toArray(String[]::new))))
+        .register(registry);
     return this;
+  }
+
+  private static String label(Tone tone) {
+    return tone.name().toLowerCase(Locale.ROOT);
   }
 
   /** In the format that the header {@code Accept} asks for. */

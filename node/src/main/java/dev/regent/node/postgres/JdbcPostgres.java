@@ -1,6 +1,5 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Postgres;
@@ -16,6 +15,8 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.values.Health;
 import dev.regent.node.values.ProcessFailure;
 import dev.regent.node.values.ReplicationView;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
@@ -472,7 +473,7 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public CompletionStage<List<Caveat>> caveats() {
+  public CompletionStage<List<Finding>> caveats() {
     return Calls.call(
         "looking for settings under which commits may be lost",
         SHORT,
@@ -480,7 +481,7 @@ public final class JdbcPostgres implements Postgres {
           if (!components.postmaster.runs()) {
             return List.of();
           }
-          List<Caveat> all = new ArrayList<>(components.damagedFiles.caveats(components.sessions));
+          List<Finding> all = new ArrayList<>(components.damagedFiles.caveats(components.sessions));
           all.addAll(components.caveats.now());
           all.addAll(components.archiveCheck.caveats());
           all.addAll(components.missingLocales.caveats());
@@ -489,7 +490,7 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public Optional<Caveat> loginTrouble() {
+  public Optional<Finding> loginTrouble() {
     return components.postmaster.runs() ? components.sessions.loginTrouble() : Optional.empty();
   }
 
@@ -499,12 +500,13 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public Optional<Caveat> settingsTrouble() {
+  public Optional<Finding> settingsTrouble() {
     String reason = components.configuration.setAside();
     return reason.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Caveat(
+            Finding.warning(
+                ProblemCode.SETTINGS_REJECTED,
                 "PostgreSQL runs with the settings of its last start, not with those in"
                     + " application.conf: "
                     + reason,

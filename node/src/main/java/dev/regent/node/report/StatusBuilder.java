@@ -15,6 +15,8 @@ import dev.regent.node.decision.state.State;
 import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
@@ -28,13 +30,10 @@ import java.util.Optional;
 public final class StatusBuilder {
   private StatusBuilder() {}
 
-  /** So the phase of a primary begins that clients reach, and that cannot serve them all. */
-  public static final String HINDERED = "lets clients in, but ";
+  private static final String DEGRADED = "lets clients in, but ";
 
-  /** So the phase of a primary begins that upgrades PostgreSQL, or prepares that. */
-  public static final String UPGRADING = "upgrading";
-
-  private static final String SERVING = "accepts clients";
+  private static final Description ROLLING_BACK =
+      new Description(PhaseCode.ROLLING_BACK, "going back to the version before the upgrade");
 
   private static final long MINUTE = 60;
   private static final long HOUR = 60 * MINUTE;
@@ -45,72 +44,82 @@ public final class StatusBuilder {
     Position position = facts.data().position();
     long leaseLeft = access(state.phase()).map(it -> Math.max(0, it.ordered() - now)).orElse(0L);
     Facts.FenceReport fence = facts.fence();
-    return new MemberStatus(
-        rules.me(),
-        role(rules, state.phase()),
-        phase(rules, state, now) + attempts(facts.data().rejoinAttempts()),
-        facts.witnesses().promise(),
-        facts.clusterState(),
-        isReady(rules.of(facts.clusterState()), state, now),
-        position.timeline(),
-        position.lsn(),
-        facts.copy().map(Copy::id).orElse(""),
-        leaseLeft / 1_000_000,
-        new MemberStatus.Fence("", passes(state, now), (now - fence.since()) / 1_000_000, ""),
-        state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
-        facts.lost(),
-        "",
-        "",
-        0,
-        "",
-        List.of(),
-        trouble(state, rules.me()),
-        ForcedPromotionPolicy.possibleLoss(rules.of(facts.clusterState()), state, now).orElse(""),
-        state.phase() instanceof Phase.Standby ? facts.data().remote().delay().toMillis() : 0,
-        state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "");
+    Description phase = phase(rules, state, now);
+    MemberStatus status =
+        new MemberStatus(
+            rules.me(),
+            role(rules, state.phase()),
+            phase.text() + attempts(facts.data().rejoinAttempts()),
+            facts.witnesses().promise(),
+            facts.clusterState(),
+            isReady(rules.of(facts.clusterState()), state, now),
+            position.timeline(),
+            position.lsn(),
+            facts.copy().map(Copy::id).orElse(""),
+            leaseLeft / 1_000_000,
+            new MemberStatus.Fence("", passes(state, now), (now - fence.since()) / 1_000_000, ""),
+            state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
+            facts.lost(),
+            "",
+            "",
+            0,
+            "",
+            List.of(),
+            "",
+            ForcedPromotionPolicy.possibleLoss(rules.of(facts.clusterState()), state, now)
+                .orElse(""),
+            state.phase() instanceof Phase.Standby ? facts.data().remote().delay().toMillis() : 0,
+            state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "",
+            phase.code(),
+            List.of());
+    return status.withFindings(finding(state, rules.me()).stream().toList());
   }
 
-  /** This status while PostgreSQL refuses logins: only sessions that are open go on. */
+  /** Marks a primary as degraded while PostgreSQL rejects new logins. */
   public static MemberStatus withoutLogins(MemberStatus status) {
-    return status.phase().equals(SERVING)
-        ? MemberStatusBuilder.from(status).phase(HINDERED + "nobody can log in").build()
+    return status.phaseCode() == PhaseCode.ACCEPTING_CLIENTS
+        ? MemberStatusBuilder.from(status)
+            .phaseCode(PhaseCode.DEGRADED)
+            .phase(DEGRADED + "nobody can log in")
+            .build()
         : status;
   }
 
-  private static String trouble(State state, MemberId me) {
+  /** Returns the most urgent problem that the coordinator knows of. */
+  private static Optional<Finding> finding(State state, MemberId me) {
     Facts facts = state.facts();
-    RejoinAttempts rejoinAttempts = facts.data().rejoinAttempts();
+    RejoinAttempts attempts = facts.data().rejoinAttempts();
     return facts
         .data()
         .shortage()
-        .or(() -> PrimaryCopy.trouble(facts, me))
+        .map(MemberFindings::diskAlmostFull)
+        .or(() -> PrimaryCopy.trouble(facts, me).map(MemberFindings::primaryDataMissing))
         .or(
             () ->
-                rejoinAttempts
+                attempts
                     .complaint()
-                    .filter(complaint -> rejoinAttempts.failedStarts() > 0)
-                    .map(complaint -> "PostgreSQL does not start: " + complaint.sentence()))
-        .or(() -> rejoinAttempts.failure().map(reason -> withoutData(facts) + reason))
-        .or(() -> silence(state))
-        .orElse("");
+                    .filter(complaint -> attempts.failedStarts() > 0)
+                    .map(complaint -> MemberFindings.startFailed(complaint.sentence())))
+        .or(() -> attempts.failure().map(reason -> withoutData(facts, reason)))
+        .or(() -> notStreaming(state));
   }
 
-  /** A cluster without a system identifier has no database yet. */
-  private static String withoutData(Facts facts) {
+  /** A cluster without a system identifier has no database to clone yet. */
+  private static Finding withoutData(Facts facts, String reason) {
     return facts.clusterState().filter(known -> known.systemId().isEmpty()).isPresent()
-        ? "cannot create the cluster's database: "
-        : "cannot be cloned: ";
+        ? MemberFindings.initdbFailed(reason)
+        : MemberFindings.cloneFailed(reason);
   }
 
   /** Why a standby gets no WAL, as soon as PostgreSQL has said it. */
-  private static Optional<String> silence(State state) {
+  private static Optional<Finding> notStreaming(State state) {
     Facts.Data data = state.facts().data();
     return state.phase() instanceof Phase.Standby standby
             && standby.server() == Phase.ServerState.RUNNING
             && !data.receiving()
         ? data.rejoinAttempts()
             .complaint()
-            .map(said -> "receives no WAL from the primary: " + said.sentence())
+            .map(said -> MemberFindings.notStreaming(said.sentence()))
         : Optional.empty();
   }
 
@@ -141,55 +150,84 @@ public final class StatusBuilder {
     };
   }
 
-  private static String phase(Rules rules, State state, long now) {
+  /** A phase's code and its text. Earlier versions match on the first words of the text. */
+  private record Description(PhaseCode code, String text) {}
+
+  private static Description phase(Rules rules, State state, long now) {
     return switch (state.phase()) {
-      case Phase.Starting p -> starting(rules, p);
-      case Phase.Arbiter p -> "voting";
+      case Phase.Starting p -> new Description(PhaseCode.STARTING, starting(rules, p));
+      case Phase.Arbiter p -> new Description(PhaseCode.VOTING, "voting");
       case Phase.Standby p ->
           p.upstream()
-              .map(upstream -> "following " + upstream + way(state.facts().data().remote()))
+              .map(
+                  upstream ->
+                      new Description(
+                          PhaseCode.FOLLOWING,
+                          "following " + upstream + way(state.facts().data().remote())))
               .orElseGet(() -> idle(p.server()));
       case Phase.Rejoining p ->
           switch (p.step()) {
-            case ENDING_TO_REWIND -> "stopping PostgreSQL, to rewind";
-            case REWINDING -> "rewinding";
-            case ENDING_TO_CLONE, ENDING_AS_ORDERED -> "stopping PostgreSQL, to clone";
-            case CLONING -> "cloning";
-            case ENDING_TO_GO_BACK, GOING_BACK -> "going back to the version before the upgrade";
+            case ENDING_TO_REWIND ->
+                new Description(PhaseCode.REWINDING, "stopping PostgreSQL, to rewind");
+            case REWINDING -> new Description(PhaseCode.REWINDING, "rewinding");
+            case ENDING_TO_CLONE, ENDING_AS_ORDERED ->
+                new Description(PhaseCode.CLONING, "stopping PostgreSQL, to clone");
+            case CLONING -> new Description(PhaseCode.CLONING, "cloning");
+            case ENDING_TO_GO_BACK, GOING_BACK -> ROLLING_BACK;
           };
       case Phase.Candidate p ->
-          "candidate for epoch %s: asks for votes".formatted(p.voteRound().epoch());
+          new Description(
+              PhaseCode.CANDIDATE,
+              "candidate for epoch %s: asks for votes".formatted(p.voteRound().epoch()));
       case Phase.Elected p ->
-          "elected for epoch %s: disconnects from the old primary".formatted(p.epoch());
+          new Description(
+              PhaseCode.ELECTED,
+              "elected for epoch %s: disconnects from the old primary".formatted(p.epoch()));
       case Phase.Detaching p ->
-          "disconnects from the old primary for the one elected for epoch " + p.epoch();
+          new Description(
+              PhaseCode.DETACHING,
+              "disconnects from the old primary for the one elected for epoch " + p.epoch());
       case Phase.Promoting p ->
-          "promoting for epoch %s: %s".formatted(p.clusterState().epoch(), step(p.step()));
+          new Description(
+              PhaseCode.PROMOTING,
+              "promoting for epoch %s: %s".formatted(p.clusterState().epoch(), step(p.step())));
       case Phase.Primary p -> primary(p, passes(state, now), state.facts());
-      case HandingOver p ->
-          (p.upgrade().isPresent() ? UPGRADING + ": " : "handing over: ")
-              + switch (p.step()) {
-                case CHECKPOINTING -> p.upgrade().isPresent() ? "preparing it" : "checkpoint";
-                case STOPPING -> "shutting down PostgreSQL";
-                case RESIGNING_ALONE, RESIGNING -> "waits for the new primary";
-              };
+      case HandingOver p -> handingOver(p);
       case Phase.Upgrading p ->
           p.end().isEmpty()
-              ? "going back to the version before the upgrade"
-              : "%s to PostgreSQL %d: %s"
-                  .formatted(
-                      UPGRADING,
-                      p.version(),
-                      p.step() == Phase.UpgradeStep.UPGRADING ? "pg_upgrade" : "asks for votes");
+              ? ROLLING_BACK
+              : new Description(
+                  PhaseCode.UPGRADING,
+                  "upgrading to PostgreSQL %d: %s"
+                      .formatted(
+                          p.version(),
+                          p.step() == Phase.UpgradeStep.UPGRADING
+                              ? "pg_upgrade"
+                              : "asks for votes"));
       case Phase.Demoting p ->
-          "demoting: "
-              + switch (p.reason()) {
-                case REPLACED -> "another primary was elected";
-                case CRASHED -> "PostgreSQL crashed or did not answer";
-                case FAILED -> "the promotion failed";
-              };
-      case Phase.Stopping p -> "stopping";
+          new Description(
+              PhaseCode.DEMOTING,
+              "demoting: "
+                  + switch (p.reason()) {
+                    case REPLACED -> "another primary was elected";
+                    case CRASHED -> "PostgreSQL crashed or did not answer";
+                    case FAILED -> "the promotion failed";
+                  });
+      case Phase.Stopping p -> new Description(PhaseCode.STOPPING, "stopping");
     };
+  }
+
+  private static Description handingOver(HandingOver phase) {
+    boolean upgrade = phase.upgrade().isPresent();
+    String step =
+        switch (phase.step()) {
+          case CHECKPOINTING -> upgrade ? "preparing it" : "checkpoint";
+          case STOPPING -> "shutting down PostgreSQL";
+          case RESIGNING_ALONE, RESIGNING -> "waits for the new primary";
+        };
+    return upgrade
+        ? new Description(PhaseCode.UPGRADING, "upgrading: " + step)
+        : new Description(PhaseCode.HANDING_OVER, "handing over: " + step);
   }
 
   /** The other members ignore one that is not added yet, so it looks as if none of them ran. */
@@ -217,14 +255,16 @@ public final class StatusBuilder {
         : seconds % MINUTE == 0 ? seconds / MINUTE + " min" : seconds + " s";
   }
 
-  private static String idle(Phase.ServerState server) {
+  private static Description idle(Phase.ServerState server) {
     return switch (server) {
-      case ABSENT -> "no data yet";
-      case STARTING -> "PostgreSQL starts";
-      case RUNNING -> "has no primary to follow";
-      case ENDING -> "PostgreSQL is being restarted";
-      case FAILED -> "PostgreSQL is down and will be restarted";
-      case LEFT -> "PostgreSQL is down until regent resume";
+      case ABSENT -> new Description(PhaseCode.NO_DATA, "no data yet");
+      case STARTING -> new Description(PhaseCode.POSTGRES_STARTING, "PostgreSQL starts");
+      case RUNNING -> new Description(PhaseCode.WAITING_FOR_PRIMARY, "has no primary to follow");
+      case ENDING -> new Description(PhaseCode.POSTGRES_STARTING, "PostgreSQL is being restarted");
+      case FAILED ->
+          new Description(PhaseCode.POSTGRES_DOWN, "PostgreSQL is down and will be restarted");
+      case LEFT ->
+          new Description(PhaseCode.POSTGRES_DOWN, "PostgreSQL is down until regent resume");
     };
   }
 
@@ -238,21 +278,26 @@ public final class StatusBuilder {
     };
   }
 
-  private static String primary(Primary phase, boolean open, Facts facts) {
+  private static Description primary(Primary phase, boolean open, Facts facts) {
     if (open) {
       return facts
           .health()
           .since()
-          .map(since -> HINDERED + "PostgreSQL does not answer: " + facts.health().reason())
-          .or(() -> facts.data().shortage().map(full -> HINDERED + "writes may fail: " + full))
-          .orElse(SERVING);
+          .map(since -> "PostgreSQL does not answer: " + facts.health().reason())
+          .or(() -> facts.data().shortage().map(full -> "writes may fail: " + full))
+          .map(reason -> new Description(PhaseCode.DEGRADED, DEGRADED + reason))
+          .orElse(new Description(PhaseCode.ACCEPTING_CLIENTS, "accepts clients"));
     }
+    return new Description(PhaseCode.BLOCKING_CLIENTS, "blocks clients: " + whyBlocked(phase));
+  }
+
+  private static String whyBlocked(Primary phase) {
     if (phase.access().shown()) {
-      return "blocks clients: no lease, a majority of the voters must answer";
+      return "no lease, a majority of the voters must answer";
     }
     return phase.committed().inSync().isEmpty()
-        ? "blocks clients: waits for a standby (replication.strict)"
-        : "blocks clients: waits for a standby to confirm";
+        ? "waits for a standby (replication.strict)"
+        : "waits for a standby to confirm";
   }
 
   private static String attempts(RejoinAttempts it) {

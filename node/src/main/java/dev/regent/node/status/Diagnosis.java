@@ -1,13 +1,14 @@
 package dev.regent.node.status;
 
-import dev.regent.node.report.StatusBuilder;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.FleetStatus;
+import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -61,12 +62,14 @@ public final class Diagnosis {
         new SummaryLine(
             "Primary",
             known ? "no member accepts clients" : "not known here: it may accept clients",
-            why.tone()),
+            why.tone(),
+            Optional.empty()),
         new SummaryLine(
             "Commits",
-            known ? "stopped until a primary accepts clients" : FleetStatus.Line.NOT_KNOWN,
-            why.tone()),
-        new SummaryLine("What now", sentence(why), why.tone()));
+            known ? "stopped until a primary accepts clients" : LegacyText.COMMITS_UNKNOWN,
+            why.tone(),
+            Optional.empty()),
+        new SummaryLine("What now", sentence(why), why.tone(), Optional.of(why.code())));
   }
 
   private static String sentence(Finding finding) {
@@ -78,8 +81,13 @@ public final class Diagnosis {
 
   private static SummaryLine access(MemberRow primary) {
     return isHindered(primary)
-        ? new SummaryLine("Primary", primary.member() + ", " + primary.phase(), Tone.BAD)
-        : new SummaryLine("Primary", primary.member() + ", accepts clients", Tone.GOOD);
+        ? new SummaryLine(
+            "Primary",
+            primary.member() + ", " + primary.phase(),
+            Tone.BAD,
+            Optional.of(ProblemCode.PRIMARY_DEGRADED))
+        : new SummaryLine(
+            "Primary", primary.member() + ", accepts clients", Tone.GOOD, Optional.empty());
   }
 
   private SummaryLine commits(MemberRow primary) {
@@ -89,25 +97,28 @@ public final class Diagnosis {
           "Commits",
           "the last ones may be lost in a crash: synchronous_commit = "
               + primary.synchronousCommit().orElse(""),
-          Tone.WARNING);
+          Tone.WARNING,
+          Optional.of(ProblemCode.ASYNCHRONOUS_COMMIT));
     }
     if (inSync.isEmpty()) {
       return new SummaryLine(
           "Commits",
           "in one place only, %s: no standby is in sync".formatted(primary.member()),
-          Tone.WARNING);
+          Tone.WARNING,
+          Optional.of(ProblemCode.NO_SYNC_STANDBY));
     }
     if (inSync.stream().filter(this::answers).count() < status.acks()) {
       return new SummaryLine(
           "Commits",
           "may wait: %s must confirm them".formatted(String.join(", ", inSync)),
-          Tone.WARNING);
+          Tone.WARNING,
+          Optional.of(ProblemCode.TOO_FEW_SYNC_STANDBYS));
     }
     String whom =
         inSync.size() == 1
             ? inSync.getFirst()
             : "%d of %s".formatted(status.acks(), String.join(", ", inSync));
-    return new SummaryLine("Commits", "safe, each waits for " + whom, Tone.GOOD);
+    return new SummaryLine("Commits", "safe, each waits for " + whom, Tone.GOOD, Optional.empty());
   }
 
   private boolean answers(String member) {
@@ -123,7 +134,8 @@ public final class Diagnosis {
                     "nobody takes over: "
                         + why.problem()
                         + (why.remedy().isEmpty() ? "" : "; " + why.remedy()),
-                    Tone.WARNING))
+                    Tone.WARNING,
+                    Optional.of(why.code())))
         .orElseGet(
             () ->
                 new SummaryLine(
@@ -132,7 +144,8 @@ public final class Diagnosis {
                         + (isAsynchronous(serving)
                             ? "; the last commits may be lost"
                             : "; no commit is lost"),
-                    Tone.GOOD));
+                    Tone.GOOD,
+                    Optional.empty()));
   }
 
   /** An operator decides when the way back from an upgrade is no longer needed. */
@@ -143,11 +156,12 @@ public final class Diagnosis {
         ? Optional.empty()
         : Optional.of(
             Finding.of(
+                    ProblemCode.UPGRADE_NOT_FINISHED,
                     Tone.WARNING,
                     "keeps the data from before the upgrade of PostgreSQL",
                     "it takes room, and is the way back",
                     "once the new version has proved itself, have it deleted")
-                .by("regent upgrade --finish")
+                .withCommand("regent upgrade --finish")
                 .on(keepers));
   }
 
@@ -156,6 +170,7 @@ public final class Diagnosis {
     if (isHindered(primary)) {
       found.add(
           Finding.of(
+                  ProblemCode.PRIMARY_DEGRADED,
                   Tone.BAD,
                   primary.phase(),
                   "clients cannot work as they should",
@@ -165,11 +180,12 @@ public final class Diagnosis {
     if (isAsynchronous(primary)) {
       found.add(
           Finding.of(
+                  ProblemCode.ASYNCHRONOUS_COMMIT,
                   Tone.WARNING,
                   "synchronous_commit = " + primary.synchronousCommit().orElse(""),
                   "the last commits are lost when the primary crashes",
                   "set replication.synchronous-commit = on in application.conf, unless that is meant")
-              .by("regent reload"));
+              .withCommand("regent reload"));
     }
     return found.build();
   }
@@ -179,6 +195,7 @@ public final class Diagnosis {
     if (!member.reachable()) {
       found.add(
           Finding.of(
+                  ProblemCode.MEMBER_UNREACHABLE,
                   Tone.WARNING,
                   "does not answer",
                   primary.isEmpty()
@@ -195,11 +212,12 @@ public final class Diagnosis {
         && primary.isPresent()
         && !member.inSync()
         && !status.isRemote(member)
-        && member.trouble().isEmpty() // That is why.
+        && member.findings().isEmpty() // That is why.
         && !member.nosync()
         && !member.leaving()) {
       found.add(
           Finding.of(
+                  ProblemCode.STANDBY_NOT_IN_SYNC,
                   Tone.WARNING,
                   "is not in sync",
                   "commits do not wait for it, and it cannot take over",
@@ -210,6 +228,7 @@ public final class Diagnosis {
     if (isFarBehind(member)) {
       found.add(
           Finding.of(
+                  ProblemCode.REPLICATION_LAG,
                   Tone.WARNING,
                   "is more than %d MB behind, in another site".formatted(FAR_MEGABYTES),
                   "so much would be lost with the primary's site",
@@ -217,11 +236,9 @@ public final class Diagnosis {
                       + " no longer keeps its WAL")
               .on(List.of(member.member())));
     }
-    member
-        .trouble()
-        .map(Troubles::finding)
+    member.findings().stream()
         .map(finding -> finding.on(List.of(member.member())))
-        .ifPresent(found::add);
+        .forEach(found::add);
     return found.build();
   }
 
@@ -232,7 +249,7 @@ public final class Diagnosis {
   }
 
   private static boolean isHindered(MemberRow primary) {
-    return primary.phase().startsWith(StatusBuilder.HINDERED);
+    return primary.phaseCode() == PhaseCode.DEGRADED;
   }
 
   static boolean isAsynchronous(MemberRow primary) {

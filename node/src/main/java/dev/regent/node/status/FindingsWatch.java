@@ -2,11 +2,11 @@ package dev.regent.node.status;
 
 import dev.regent.node.report.Change;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -56,9 +56,9 @@ public final class FindingsWatch {
     before = now;
   }
 
-  /** How many of that kind there were at the last look. */
-  public synchronized long count(Tone tone) {
-    return before.values().stream().filter(finding -> finding.tone() == tone).count();
+  /** Returns the findings of the most recent status. */
+  public synchronized List<Finding> current() {
+    return List.copyOf(before.values());
   }
 
   private static Change change(String sentence, Finding finding) {
@@ -66,11 +66,18 @@ public final class FindingsWatch {
         Change.Kind.FINDING,
         sentence,
         Map.of(
-            "members", finding.members(),
-            "problem", finding.problem(),
-            "meaning", finding.meaning(),
-            "remedy", finding.remedy(),
-            "tone", finding.tone().name().toLowerCase(Locale.ROOT)));
+            "code",
+            finding.code().name(),
+            "members",
+            finding.members(),
+            "problem",
+            finding.problem(),
+            "meaning",
+            finding.meaning(),
+            "remedy",
+            finding.remedy(),
+            "tone",
+            finding.tone().name().toLowerCase(Locale.ROOT)));
   }
 
   private static String sentence(Finding finding) {

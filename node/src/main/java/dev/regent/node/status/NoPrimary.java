@@ -1,11 +1,12 @@
 package dev.regent.node.status;
 
-import dev.regent.node.report.StatusBuilder;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -37,6 +38,7 @@ record NoPrimary(ClusterStatus status) {
     String silent = names(Silence.of(status));
     boolean most = 2 * Silence.of(status).size() < status.members().size();
     return Finding.of(
+        ProblemCode.CLUSTER_NOT_INITIALIZED,
         most ? Tone.BAD : Tone.UNKNOWN,
         "no primary was elected yet, as far as is known",
         "a new cluster begins once all members answer",
@@ -51,6 +53,7 @@ record NoPrimary(ClusterStatus status) {
     return primary.isPresent() && follower.isPresent()
         ? Optional.of(
             unknown(
+                ProblemCode.PRIMARY_UNREACHABLE,
                 "%s does not answer %s, but %s gets its WAL"
                     .formatted(state.primary(), status.answeredBy(), follower.get().member()),
                 "ask %s: regent status there shows it".formatted(state.primary())))
@@ -68,6 +71,7 @@ record NoPrimary(ClusterStatus status) {
     }
     Finding finding =
         unknown(
+            ProblemCode.NO_QUORUM,
             "%s reaches %d of %d voters, itself included"
                 .formatted(status.answeredBy(), voters.size() - silent.size(), voters.size()),
             "look at %s: where they run, ask regent status there; where they do not, start them"
@@ -92,6 +96,7 @@ record NoPrimary(ClusterStatus status) {
   private Finding lastResort(
       Finding finding, RecordedState state, MemberRow left, List<MemberRow> silent) {
     return Finding.of(
+            finding.code(),
             finding.tone(),
             finding.problem(),
             finding.meaning(),
@@ -102,7 +107,7 @@ record NoPrimary(ClusterStatus status) {
                     names(silent),
                     left.member(),
                     hasAll(left, state) ? "has not confirmed" : "has not received"))
-        .by(
+        .withCommand(
             status.isRemote(left) && !left.site().isEmpty()
                 ? "regent promote --site " + left.site()
                 : "regent promote --accept-data-loss " + left.member());
@@ -110,11 +115,12 @@ record NoPrimary(ClusterStatus status) {
 
   private Optional<Finding> upgrading() {
     return status.members().stream()
-        .filter(row -> row.phase().startsWith(StatusBuilder.UPGRADING))
+        .filter(row -> row.phaseCode() == PhaseCode.UPGRADING)
         .findFirst()
         .map(
             row ->
                 bad(
+                    ProblemCode.UPGRADE_IN_PROGRESS,
                     "%s is %s".formatted(row.member(), row.phase()),
                     "clients wait until that is done; if it fails, a standby takes over with the"
                         + " present version",
@@ -123,11 +129,12 @@ record NoPrimary(ClusterStatus status) {
 
   private Optional<Finding> blocked() {
     return status.members().stream()
-        .filter(row -> row.phase().startsWith("blocks clients: "))
+        .filter(row -> row.phaseCode() == PhaseCode.BLOCKING_CLIENTS)
         .findFirst()
         .map(
             row ->
                 bad(
+                    ProblemCode.PRIMARY_BLOCKS_CLIENTS,
                     "%s is primary but %s".formatted(row.member(), row.phase()),
                     "clients get in as soon as it has that",
                     Silence.start(status)));
@@ -137,11 +144,12 @@ record NoPrimary(ClusterStatus status) {
     return state.paused()
         ? Optional.of(
             bad(
+                    ProblemCode.FAILOVER_PAUSED,
                     "the cluster is paused, so nobody but %s can be elected"
                         .formatted(state.primary()),
                     "",
                     "regent resume ends that")
-                .by("regent resume"))
+                .withCommand("regent resume"))
         : Optional.empty();
   }
 
@@ -157,6 +165,7 @@ record NoPrimary(ClusterStatus status) {
         ? Optional.empty()
         : Optional.of(
             bad(
+                ProblemCode.NO_ELIGIBLE_CANDIDATE,
                 "only %s is sure to have every commit".formatted(holders),
                 "nobody else is promoted",
                 "start " + names(Silence.of(status))));
@@ -166,35 +175,51 @@ record NoPrimary(ClusterStatus status) {
   private Optional<Finding> hindered(RecordedState state) {
     List<MemberRow> eligible =
         status.members().stream().filter(row -> row.reachable() && hasAll(row, state)).toList();
+    if (!eligible.stream().allMatch(row -> obstacle(row).isPresent())) {
+      return Optional.empty();
+    }
     MemberRow first = eligible.getFirst();
-    return eligible.stream().allMatch(Troubles::hinder)
-        ? Optional.of(
-            bad(
-                "%s could be the primary, but %s"
-                    .formatted(first.member(), first.trouble().orElse("")),
-                "clients are served once that is mended",
-                "remove that cause on " + first.member()))
-        : Optional.empty();
+    return obstacle(first)
+        .map(
+            why ->
+                Finding.of(
+                    why.code(),
+                    Tone.BAD,
+                    "%s could be the primary, but %s".formatted(first.member(), why.problem()),
+                    "clients cannot connect until this is fixed",
+                    "on %s, %s".formatted(first.member(), why.remedy())));
+  }
+
+  private static Optional<Finding> obstacle(MemberRow row) {
+    return row.findings().stream()
+        .filter(finding -> finding.code().preventsPromotion())
+        .findFirst();
   }
 
   private Finding election() {
-    Finding under = bad("a new primary is being elected", "that takes about a second", "");
+    Finding under =
+        bad(
+            ProblemCode.ELECTION_IN_PROGRESS,
+            "a new primary is being elected",
+            "that takes about a second",
+            "");
     Optional<MemberRow> former = status.member(status.recordedPrimary());
     return former.filter(Silence::isLong).isPresent()
         ? bad(
+                ProblemCode.NO_PRIMARY,
                 "no primary was elected for some time",
                 "the members that answer could do without the others",
                 "the history says what is in the way")
-            .by("regent history")
+            .withCommand("regent history")
         : under.since(former.flatMap(MemberRow::silentMillis));
   }
 
-  private static Finding bad(String problem, String meaning, String remedy) {
-    return Finding.of(Tone.BAD, problem, meaning, remedy);
+  private static Finding bad(ProblemCode code, String problem, String meaning, String remedy) {
+    return Finding.of(code, Tone.BAD, problem, meaning, remedy);
   }
 
-  private static Finding unknown(String problem, String remedy) {
-    return Finding.of(Tone.UNKNOWN, problem, "clients may be served all the while", remedy);
+  private static Finding unknown(ProblemCode code, String problem, String remedy) {
+    return Finding.of(code, Tone.UNKNOWN, problem, "clients may be served all the while", remedy);
   }
 
   private static String names(List<MemberRow> rows) {

@@ -14,6 +14,7 @@ import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatusBuilder;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -127,6 +128,7 @@ public final class StatusDocument {
             () ->
                 row.role(member.role() == Role.ARBITER ? "arbiter" : "none")
                     .phase("no answer")
+                    .phaseCode(PhaseCode.UNREACHABLE)
                     .silentMillis(
                         Optional.ofNullable(silence.get(member.name())).map(Duration::toMillis))
                     .inSync(recorded(member.name()).isPresent()))
@@ -141,6 +143,11 @@ public final class StatusDocument {
     return row.reachable(true)
         .role(answer.role())
         .phase(answer.phase())
+        .phaseCode(answer.phaseCode())
+        .findings(
+            answer.findings().stream()
+                .map(finding -> finding.on(List.of(answer.member().name())))
+                .toList())
         .ready(answer.ready())
         .epoch(Optional.of(answer.clusterState().map(known -> known.epoch().number()).orElse(0L)))
         .promise(Optional.of(answer.promise().number()))

@@ -5,6 +5,7 @@ import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -34,26 +35,36 @@ record Successors(ClusterStatus status, MemberRow primary) {
   Optional<Finding> obstacle() {
     if (status.isPaused()) {
       return Optional.of(
-          found("the cluster is paused", "regent resume ends that").by("regent resume"));
+          found(ProblemCode.FAILOVER_PAUSED, "the cluster is paused", "regent resume ends that")
+              .withCommand("regent resume"));
     }
     List<String> inSync = status.inSync();
     if (isAloneInItsSite()) {
       return Optional.of(
           found(
+              ProblemCode.NO_STANDBY_IN_SITE,
               primary.member() + " has the only database in its site",
               "switch over to another site, or add a database and an arbiter to this one"));
     }
     if (inSync.isEmpty()) {
-      return Optional.of(found("no standby is in sync" + standbys(), Silence.start(status)));
+      return Optional.of(
+          found(
+              ProblemCode.NO_SYNC_STANDBY,
+              "no standby is in sync" + standbys(),
+              Silence.start(status)));
     }
     if (able().size() < inSync.size() - status.acks() + 1) { // S4: another may have the last one.
       return Optional.of(
-          found("too few in-sync standbys are ready" + standbys(), Silence.start(status)));
+          found(
+              ProblemCode.TOO_FEW_SYNC_STANDBYS,
+              "too few in-sync standbys are ready" + standbys(),
+              Silence.start(status)));
     }
     List<String> voters = status.clusterState().map(RecordedState::witnesses).orElse(List.of());
     if (voters.equals(List.of(primary.member()))) {
       return Optional.of(
           found(
+              ProblemCode.QUORUM_AT_RISK,
               "only %s votes, as fewer than three members were left".formatted(primary.member()),
               Silence.start(status)));
     }
@@ -66,6 +77,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
     return votes < majority
         ? Optional.of(
             found(
+                ProblemCode.QUORUM_AT_RISK,
                 "only %d of %d voters would be left, and %d must agree"
                     .formatted(votes, voters.size(), majority),
                 Silence.start(status)))
@@ -80,8 +92,9 @@ record Successors(ClusterStatus status, MemberRow primary) {
     return !others.isEmpty() && others.stream().allMatch(status::isRemote);
   }
 
-  private Finding found(String problem, String remedy) {
+  private Finding found(ProblemCode code, String problem, String remedy) {
     return Finding.of(
+        code,
         Tone.WARNING,
         problem,
         "if %s fails, nobody takes over".formatted(primary.member()),

@@ -4,6 +4,7 @@ import dev.regent.node.postgres.upgrade.UpgradeCheck;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,11 @@ public final class UpgradeExamination {
     } catch (RuntimeException e) {
       Finding failed =
           Finding.of(
-              Tone.BAD, "the check failed: " + e.getMessage(), "", "mend that, then check again");
+              ProblemCode.UPGRADE_CHECK_FAILED,
+              Tone.BAD,
+              "the check failed: " + e.getMessage(),
+              "",
+              "mend that, then check again");
       result = new UpgradeCheck.Result("", List.of(failed), Optional.empty());
     }
     report =

@@ -123,7 +123,7 @@ class FullDiskTest {
   @Test
   void theStatusSaysSo() {
     TestNode node = standby().on(NO_ROOM);
-    assertThat(trouble(node)).isEqualTo("no room here");
+    assertThat(trouble(node)).isEqualTo("disk almost full: no room here");
     assertThat(trouble(node.on(ROOM))).isEmpty();
   }
 

@@ -3,8 +3,8 @@ package dev.regent.node.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.doctor.check.WithLogin;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ExaminationTest {
-  private static final Finding FOUND = Finding.here("it is wrong", "mend it");
+  private static final Finding FOUND =
+      Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it");
 
   @Test
   void whatHangsOrFails_isAFinding_andHidesNoOther() {
@@ -42,7 +43,12 @@ class ExaminationTest {
         () -> {
           throw new AssertionError("asked without a login");
         };
-    Check hindered = new WithLogin(() -> Optional.of(new Caveat("it is wrong", "mend it")), never);
+    Check hindered =
+        new WithLogin(
+            () ->
+                Optional.of(
+                    Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it")),
+            never);
 
     assertThat(new Examination(List.of(hindered, hindered)).findings().join())
         .containsExactly(FOUND);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.doctor.Examination;
 import dev.regent.node.doctor.Report;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,11 @@ class DoctorRoutesTest {
     Report blank =
         new Report("pg-1", 0, "17.9", Map.of("regent.timing.lease", "3f"), Map.of(), List.of());
     Examination examination =
-        new Examination(List.of(() -> List.of(Finding.here("it is wrong", "mend it"))));
+        new Examination(
+            List.of(
+                () ->
+                    List.of(
+                        Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it"))));
 
     try (Pages pages = Pages.open(new DoctorRoutes(() -> blank, examination).routes())) {
       long begin = System.currentTimeMillis();
@@ -24,7 +29,9 @@ class DoctorRoutesTest {
 
       assertThat(told.clockMillis()).isBetween(begin, System.currentTimeMillis());
       assertThat(told.findings())
-          .containsExactly(Finding.here("it is wrong", "mend it").on(List.of("pg-1")));
+          .containsExactly(
+              Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it")
+                  .on(List.of("pg-1")));
       assertThat(told.settings()).isEqualTo(blank.settings());
     }
   }

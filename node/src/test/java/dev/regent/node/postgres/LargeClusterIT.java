@@ -2,9 +2,9 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
+import dev.regent.protocol.status.Finding;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -67,7 +67,7 @@ class LargeClusterIT {
       assertThat(prompt(one, "probe", one.postgres.probe())).isEqualTo(new Health.Well());
       prompt(one, "replication", one.postgres.replication());
       assertThat(prompt(one, "caveats", one.postgres.caveats()))
-          .extracting(Caveat::problem)
+          .extracting(Finding::problem)
           .hasSize(2)
           .allMatch(problem -> problem.length() < 1000)
           .allMatch(problem -> problem.contains(" more"));

@@ -10,61 +10,46 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatusBuilder;
-import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each {@link Situation} is a row of the manual, too. */
 class DiagnosisTest {
-  private static final Path MANUAL = Path.of("../docs/troubleshooting.md");
-  private static final String HEAD =
-      "| it says | what it means | what to do |\n| --- | --- | --- |\n";
-
   @Test
-  void theManualHasWhatTheStatusSays() throws Exception {
-    String table =
-        ALL.stream()
-            .flatMap(situation -> new Diagnosis(situation).findings().stream())
-            .collect(
-                Collectors.toMap(
-                    it -> it.on(List.of()).since(Optional.empty()),
-                    it -> it,
-                    (a, b) -> a,
-                    LinkedHashMap::new))
-            .values()
-            .stream()
-            .map(DiagnosisTest::row)
-            .collect(Collectors.joining());
-    String manual = Files.readString(MANUAL);
-    int begin = manual.indexOf(HEAD) + HEAD.length();
-    int end = manual.indexOf("\n\n", begin) + 1;
-    if (Boolean.getBoolean("golden.update")) {
-      Files.writeString(MANUAL, manual.substring(0, begin) + table + manual.substring(end));
-    } else {
-      assertThat(manual.substring(begin, end))
-          .as("mvn verify -Dgolden.update=true writes it")
-          .isEqualTo(table);
-    }
-  }
-
-  private static String row(Finding finding) {
-    String where = finding.members().isEmpty() ? "" : String.join(", ", finding.members()) + ": ";
-    String todo =
-        finding.remedy()
-            + finding.command().map(command -> " (`%s`)".formatted(command)).orElse("");
-    return "| %s%s | %s | %s |%n"
-        .formatted(
-            where, finding.problem(), finding.meaning(), todo.isEmpty() ? "wait" : todo.strip());
+  void eachSituationHasItsCode() {
+    assertThat(
+            ALL.stream()
+                .map(situation -> new Diagnosis(situation).findings().getFirst().code().name()))
+        .containsExactly(
+            "ELECTION_IN_PROGRESS",
+            "NO_PRIMARY",
+            "NO_QUORUM",
+            "PRIMARY_UNREACHABLE",
+            "NO_QUORUM",
+            "PRIMARY_BLOCKS_CLIENTS",
+            "FAILOVER_PAUSED",
+            "NO_ELIGIBLE_CANDIDATE",
+            "POSTGRES_START_FAILED",
+            "INITDB_FAILED",
+            "CLUSTER_NOT_INITIALIZED",
+            "PRIMARY_DEGRADED",
+            "ASYNCHRONOUS_COMMIT",
+            "FAILOVER_PAUSED",
+            "NO_SYNC_STANDBY",
+            "NO_STANDBY_IN_SITE",
+            "REPLICATION_LAG",
+            "TOO_FEW_SYNC_STANDBYS",
+            "QUORUM_AT_RISK",
+            "NO_SYNC_STANDBY",
+            "NO_SYNC_STANDBY",
+            "NO_SYNC_STANDBY",
+            "NO_SYNC_STANDBY",
+            "NO_SYNC_STANDBY");
   }
 
   @ParameterizedTest(

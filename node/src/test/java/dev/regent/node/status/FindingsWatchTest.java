@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.report.Change;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.ClusterStatusBuilder;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class FindingsWatchTest {
             "finding: a: does not answer",
             "finding: over: only 1 of 3 voters would be left, and 2 must agree",
             "finding: over: a: does not answer");
-    assertThat(watch.count(Tone.WARNING)).isZero();
+    assertThat(watch.current()).isEmpty();
   }
 
   @Test
@@ -50,6 +51,8 @@ class FindingsWatchTest {
     watch.look(other);
 
     assertThat(told).isEmpty();
-    assertThat(watch.count(Tone.WARNING)).isEqualTo(2);
+    assertThat(watch.current())
+        .extracting(Finding::code)
+        .containsExactly(ProblemCode.QUORUM_AT_RISK, ProblemCode.MEMBER_UNREACHABLE);
   }
 }

@@ -4,6 +4,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.CopyRow;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatusBuilder;
+import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
 import java.util.List;
@@ -20,7 +21,6 @@ final class Situation {
   private static final MemberRow LEFT =
       MemberRowBuilder.from(standby(S, "has no primary to follow")).ready(false).build();
 
-  /** In the order of the manual. */
   static final List<ClusterStatus> ALL =
       List.of(
           by(A, three(silent(primary(M), 1), LEFT, arbiter(A))),
@@ -144,7 +144,7 @@ final class Situation {
   }
 
   private static MemberRow phase(MemberRow row, String phase) {
-    return MemberRowBuilder.from(row).phase(phase).build();
+    return MemberRowBuilder.from(row).phase(phase).phaseCode(LegacyText.phaseCode(phase)).build();
   }
 
   static ClusterStatus status(

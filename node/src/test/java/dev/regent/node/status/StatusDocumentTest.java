@@ -94,7 +94,9 @@ class StatusDocumentTest {
                 "trouble": null,
                 "loss": null,
                 "replayDelayMillis": null,
-                "upstream": null
+                "upstream": null,
+                "phaseCode": "ACCEPTING_CLIENTS",
+                "findings": [ ]
               }, {
                 "member": "s",
                 "host": "127.0.0.2",
@@ -134,7 +136,9 @@ class StatusDocumentTest {
                 "trouble": null,
                 "loss": null,
                 "replayDelayMillis": null,
-                "upstream": null
+                "upstream": null,
+                "phaseCode": "FOLLOWING",
+                "findings": [ ]
               }, {
                 "member": "a",
                 "host": "127.0.0.3",
@@ -174,20 +178,25 @@ class StatusDocumentTest {
                 "trouble": null,
                 "loss": null,
                 "replayDelayMillis": null,
-                "upstream": null
+                "upstream": null,
+                "phaseCode": "VOTING",
+                "findings": [ ]
               } ],
               "summary": [ {
                 "title": "Primary",
                 "text": "p, accepts clients",
-                "tone": "good"
+                "tone": "good",
+                "code": null
               }, {
                 "title": "Commits",
                 "text": "safe, each waits for s",
-                "tone": "good"
+                "tone": "good",
+                "code": null
               }, {
                 "title": "If it fails",
                 "text": "s takes over in about 1 s; no commit is lost",
-                "tone": "good"
+                "tone": "good",
+                "code": null
               } ],
               "findings": [ ]
             }\

@@ -10,6 +10,7 @@ import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatus.Fence;
 import dev.regent.protocol.messages.MemberStatus.Standby;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -110,7 +111,9 @@ public final class Statuses {
         "",
         "",
         0,
-        "");
+        "",
+        PhaseCode.ACCEPTING_CLIENTS,
+        List.of());
   }
 
   public static MemberStatus standby(String copy) {
@@ -136,7 +139,9 @@ public final class Statuses {
         "",
         "",
         0,
-        "");
+        "",
+        PhaseCode.FOLLOWING,
+        List.of());
   }
 
   /** It knows an older cluster state than the others. */
@@ -163,6 +168,8 @@ public final class Statuses {
         "",
         "",
         0,
-        "");
+        "",
+        PhaseCode.VOTING,
+        List.of());
   }
 }

@@ -6,6 +6,7 @@ import dev.regent.node.postgres.upgrade.UpgradeCheck;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class UpgradeExaminationTest {
-  private static final Finding FOUND = Finding.of(Tone.BAD, "no room", "", "make room");
+  private static final Finding FOUND =
+      Finding.of(ProblemCode.UPGRADE_DISK_SPACE, Tone.BAD, "no room", "", "make room");
 
   @Test
   void oneAtATime_andItsResultStays() throws Exception {

@@ -1,5 +1,8 @@
 package dev.regent.protocol.messages;
 
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.LegacyText;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.text.PlainText;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -10,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The status that a member reports about itself. No decision depends on it, except that a primary
@@ -25,12 +30,14 @@ import java.util.Set;
  * @param lastBackup when the last backup ended, in ISO 8601; empty unless this is a primary that
  *     archives its WAL
  * @param slots the logical replication slots of its PostgreSQL server
- * @param trouble problems that need an operator's attention; empty if there are none
+ * @param trouble the {@code findings} as one text, for members of 0.3.0 and earlier
  * @param loss which commits a forced promotion of this standby would lose; empty while it receives
  *     the primary's heartbeats
  * @param replayDelayMillis the configured apply delay of a delayed standby; otherwise 0
  * @param upstream the source of this standby's WAL if it is not the primary: a member, or {@code
  *     archive}
+ * @param phaseCode the stable name of the {@code phase}
+ * @param findings the problems that this member has found on itself
  */
 @RecordBuilder
 public record MemberStatus(
@@ -55,10 +62,17 @@ public record MemberStatus(
     String trouble,
     String loss,
     long replayDelayMillis,
-    String upstream) {
+    String upstream,
+    PhaseCode phaseCode,
+    List<Finding> findings) {
 
   /** The longest text of {@code trouble} in characters. It may contain messages of PostgreSQL. */
   private static final int LONGEST = 4000;
+
+  /** These limits keep a status within the largest message that the transport sends. */
+  private static final int MAX_FINDINGS = 20;
+
+  private static final int MAX_FINDING_LENGTH = 1500;
 
   /** Fills in the fields that older versions do not send. */
   public MemberStatus {
@@ -68,12 +82,28 @@ public record MemberStatus(
     lastBackup = lastBackup == null ? "" : lastBackup;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);
+    phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
+    findings =
+        (findings == null ? LegacyText.findings(trouble) : findings)
+            .stream()
+                .limit(MAX_FINDINGS)
+                .map(finding -> finding.truncated(MAX_FINDING_LENGTH))
+                .toList();
   }
 
-  /** Adds a problem, unless the text is empty. */
-  public MemberStatus troubled(String by) {
-    String both = trouble.isEmpty() || by.isEmpty() ? trouble + by : trouble + "; " + by;
-    return MemberStatusBuilder.from(this).trouble(both).build();
+  /** Returns a copy with additional findings, which are also appended to {@code trouble}. */
+  public MemberStatus withFindings(List<Finding> more) {
+    if (more.isEmpty()) {
+      return this;
+    }
+    String text =
+        Stream.concat(Stream.of(trouble), more.stream().map(LegacyText::trouble))
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining("; "));
+    return MemberStatusBuilder.from(this)
+        .trouble(text)
+        .findings(Stream.concat(findings.stream(), more.stream()).toList())
+        .build();
   }
 
   /**

@@ -73,8 +73,17 @@ public record ClusterStatus(
   /** A member's copy of the data. */
   public record CopyRow(String member, String copy) {}
 
-  /** A heading and a sentence. */
-  public record SummaryLine(String title, String text, Tone tone) {}
+  /**
+   * One line of the summary at the top of the status.
+   *
+   * @param code the problem that the line reports, if any
+   */
+  public record SummaryLine(String title, String text, Tone tone, Optional<ProblemCode> code) {
+    /** Earlier versions send no code. */
+    public SummaryLine {
+      code = code == null ? Optional.empty() : code;
+    }
+  }
 
   /** Whether an operator has to do something. */
   public enum Tone {

@@ -3,19 +3,25 @@ package dev.regent.protocol.status;
 import static dev.regent.protocol.status.ClusterStatus.text;
 
 import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.text.PlainText;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * Something that an operator should know or mend. Status, page, doctor, metrics and log show the
- * same ones.
+ * A problem that an operator should know about. The status, the web UI, the doctor, the upgrade
+ * check, the metrics and the log all use this type.
  *
- * @param members on which it was found; empty when it concerns the whole cluster
- * @param problem what is wrong, in words that do not change while it lasts
- * @param remedy how to mend it; empty when it ends by itself
- * @param meaning what follows for clients and for the data
- * @param command to be pasted on any member; empty when none helps
- * @param forMillis for how long it has been so, as far as is known
+ * @param members the affected members; empty if the problem concerns the whole cluster
+ * @param problem what is wrong, in words that stay the same while the problem lasts
+ * @param remedy how to fix the problem; empty if it resolves by itself
+ * @param meaning the consequence for clients and for the data
+ * @param command a command that helps and can be run on any member
+ * @param forMillis how long the problem has lasted, if known
+ * @param code the stable name of this kind of problem
+ * @param details values from the message that programs need, sorted by key
  */
 public record Finding(
     List<String> members,
@@ -24,39 +30,72 @@ public record Finding(
     String meaning,
     Tone tone,
     Optional<String> command,
-    Optional<Long> forMillis) {
+    Optional<Long> forMillis,
+    ProblemCode code,
+    Map<String, String> details) {
 
-  /** Earlier versions know only members, problem and remedy. */
+  /** Fills in the fields that earlier versions do not send. */
   public Finding {
     members = List.copyOf(members);
     remedy = text(remedy);
     meaning = text(meaning);
     tone = tone == null ? Tone.WARNING : tone;
+    code = code == null ? ProblemCode.UNCLASSIFIED : code;
+    details = details == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(details));
   }
 
-  /** On the member that examines itself. */
-  public static Finding here(String problem, String remedy) {
-    return of(Tone.WARNING, problem, "", remedy);
+  /** Creates a warning whose message already states the consequence. */
+  public static Finding warning(ProblemCode code, String problem, String remedy) {
+    return of(code, Tone.WARNING, problem, "", remedy);
   }
 
-  /** About the whole cluster. */
-  public static Finding of(Tone tone, String problem, String meaning, String remedy) {
+  /** Creates a finding that names no member yet. */
+  public static Finding of(
+      ProblemCode code, Tone tone, String problem, String meaning, String remedy) {
     return new Finding(
-        List.of(), problem, remedy, meaning, tone, Optional.empty(), Optional.empty());
+        List.of(),
+        problem,
+        remedy,
+        meaning,
+        tone,
+        Optional.empty(),
+        Optional.empty(),
+        code,
+        Map.of());
   }
 
-  /** This finding on those members. */
-  public Finding on(List<String> others) {
-    return new Finding(others, problem, remedy, meaning, tone, command, forMillis);
+  /** Returns a copy that names the affected members. */
+  public Finding on(List<String> affected) {
+    return new Finding(affected, problem, remedy, meaning, tone, command, forMillis, code, details);
   }
 
-  /** This finding with a command that mends it. */
-  public Finding by(String mending) {
-    return new Finding(members, problem, remedy, meaning, tone, Optional.of(mending), forMillis);
+  /** Returns a copy with a command that helps. */
+  public Finding withCommand(String line) {
+    return new Finding(
+        members, problem, remedy, meaning, tone, Optional.of(line), forMillis, code, details);
   }
 
-  /** This finding with the time for which it has held. */
+  /** Returns a copy that says how long the problem has lasted. */
   public Finding since(Optional<Long> millis) {
-    return new Finding(members, problem, remedy, meaning, tone, command, millis);
+    return new Finding(members, problem, remedy, meaning, tone, command, millis, code, details);
+  }
+
+  /** Returns a copy with values for programs. */
+  public Finding withDetails(Map<String, String> values) {
+    return new Finding(members, problem, remedy, meaning, tone, command, forMillis, code, values);
+  }
+
+  /** Returns a copy whose texts have no control characters and are cut at this length. */
+  public Finding truncated(int maxLength) {
+    return new Finding(
+        members,
+        PlainText.of(problem, maxLength),
+        PlainText.of(remedy, maxLength),
+        PlainText.of(meaning, maxLength),
+        tone,
+        command,
+        forMillis,
+        code,
+        details);
   }
 }

@@ -52,6 +52,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       if (line.tone() != Tone.GOOD) {
         findings.add(
             Finding.of(
+                    line.code().orElse(ProblemCode.UNCLASSIFIED),
                     line.tone(),
                     line.primary()
                         .map(it -> it + " is primary")
@@ -62,10 +63,16 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       }
     }
     warning.ifPresent(
-        reason -> findings.add(Finding.here("this arbiter takes no more clusters", reason)));
+        reason ->
+            findings.add(
+                Finding.warning(
+                    ProblemCode.ARBITER_OVERLOADED,
+                    "this arbiter takes no more clusters",
+                    reason)));
     if (warning.isEmpty() && hasLittleRoom()) {
       findings.add(
-          Finding.here(
+          Finding.warning(
+              ProblemCode.ARBITER_NEAR_CAPACITY,
               "this arbiter has " + room.orElseThrow(),
               "prepare another one, and give it some (regent arbiter move)"));
     }
@@ -101,6 +108,9 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
    * @param next who takes over, or what to do
    * @param page the address of its own page
    * @param epoch the primary's epoch; 0 if none is known
+   * @param commitsTone good if commits are safe, warning if they are at risk, bad if they have
+   *     stopped
+   * @param code the cluster's most urgent problem, if any
    */
   public record Line(
       String cluster,
@@ -109,9 +119,9 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       String commits,
       String next,
       String page,
-      long epoch) {
-    /** What is said of the commits of a cluster that may be well or not. */
-    public static final String NOT_KNOWN = "not known here";
+      long epoch,
+      Tone commitsTone,
+      Optional<ProblemCode> code) {
 
     /** Another version may leave out what this one knows. */
     public Line {
@@ -121,11 +131,14 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       commits = text(commits);
       next = text(next);
       page = text(page);
+      commitsTone =
+          commitsTone == null ? LegacyText.commitsTone(commits, primary.isPresent()) : commitsTone;
+      code = code == null ? Optional.empty() : code;
     }
 
     /** Whether the arbiter can tell that the cluster has a primary, or that it has none. */
     public boolean known() {
-      return primary.isPresent() || !commits.equals(NOT_KNOWN);
+      return commitsTone != Tone.UNKNOWN;
     }
   }
 }

@@ -21,10 +21,12 @@ import java.util.Optional;
  * @param inSync whether its copy is recorded as one that has every acknowledged commit
  * @param unreachable the members that its gossip has lost
  * @param starts how often its node has started PostgreSQL
- * @param trouble what needs an operator's attention
+ * @param trouble the {@code findings} as one text
  * @param loss which commits are lost if it is promoted by force, while it hears no primary
  * @param replayDelayMillis how long after each commit it replays that, as configured
  * @param upstream from where it receives WAL, if not from the primary: a member, or {@code archive}
+ * @param phaseCode the stable name of the {@code phase}
+ * @param findings the problems that the member reports about itself
  */
 @RecordBuilder
 public record MemberRow(
@@ -61,7 +63,9 @@ public record MemberRow(
     Optional<String> trouble,
     Optional<String> loss,
     Optional<Long> replayDelayMillis,
-    Optional<String> upstream) {
+    Optional<String> upstream,
+    PhaseCode phaseCode,
+    List<Finding> findings) {
 
   /** Another version may leave out what this one knows. */
   public MemberRow {
@@ -72,6 +76,12 @@ public record MemberRow(
     site = text(site);
     role = text(role);
     phase = text(phase);
+    phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
+    trouble = trouble == null ? Optional.empty() : trouble;
+    findings =
+        findings == null || findings.isEmpty()
+            ? LegacyText.findings(trouble.orElse(""))
+            : List.copyOf(findings);
   }
 
   /** Whether clients get in. */

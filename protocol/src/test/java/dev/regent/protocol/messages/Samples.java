@@ -1,5 +1,8 @@
 package dev.regent.protocol.messages;
 
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -136,7 +139,7 @@ final class Samples {
     return Stream.concat(some, refusals);
   }
 
-  private static MemberStatus status() {
+  static MemberStatus status() {
     return new MemberStatus(
         MASTER,
         "primary",
@@ -163,7 +166,9 @@ final class Samples {
         "the disk is full",
         "",
         3_600_000,
-        "pg-slave");
+        "pg-slave",
+        PhaseCode.ACCEPTING_CLIENTS,
+        List.of(Finding.warning(ProblemCode.DISK_ALMOST_FULL, "the disk is full", "enlarge it")));
   }
 
   private static MemberStatus arbiter() {
@@ -189,6 +194,8 @@ final class Samples {
         "",
         "",
         0,
-        "");
+        "",
+        PhaseCode.VOTING,
+        List.of());
   }
 }

@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
 import java.io.NotSerializableException;
 import java.util.Arrays;
@@ -69,6 +72,45 @@ class WireTest {
     ClusterState read = mapper.treeToValue(sent, ClusterState.class);
     assertThat(read.primaryCopy()).isEmpty();
     assertThat(read.inSync()).isEqualTo(Samples.CLUSTER_STATE.inSync());
+  }
+
+  @Test
+  void aStatusWithoutCodesGetsThemFromItsTexts() throws JsonProcessingException {
+    ObjectMapper mapper =
+        JacksonObjectMapperProvider.get(Adapter.toClassic(actors.system()))
+            .getOrCreate("jackson-cbor", Optional.of(new CBORFactory()));
+    ObjectNode sent = mapper.valueToTree(Samples.status());
+    sent.remove(List.of("phaseCode", "findings"));
+    sent.put("phase", "handing over: checkpoint").put("trouble", "cannot be cloned: no space");
+
+    MemberStatus read = mapper.treeToValue(sent, MemberStatus.class);
+
+    assertThat(read.phaseCode()).isEqualTo(PhaseCode.HANDING_OVER);
+    assertThat(read.findings()).extracting(Finding::code).containsExactly(ProblemCode.CLONE_FAILED);
+  }
+
+  @Test
+  void theCodesAndFieldsOfALaterVersionAreTolerated() throws JsonProcessingException {
+    ObjectMapper mapper =
+        JacksonObjectMapperProvider.get(Adapter.toClassic(actors.system()))
+            .getOrCreate("jackson-cbor", Optional.of(new CBORFactory()));
+    ObjectNode sent = mapper.valueToTree(Samples.status());
+    sent.put("phaseCode", "LATER").put("laterField", 1);
+    sent.withObject("/findings/0").put("code", "LATER");
+
+    MemberStatus read = mapper.treeToValue(sent, MemberStatus.class);
+
+    assertThat(read.phaseCode()).isEqualTo(PhaseCode.UNKNOWN);
+    assertThat(read.findings()).extracting(Finding::code).containsExactly(ProblemCode.UNCLASSIFIED);
+  }
+
+  @Test
+  void aRewordedMessageKeepsThePrefixThatEarlierVersionsMatch() {
+    Finding full = Finding.warning(ProblemCode.DISK_ALMOST_FULL, "5 MB are free", "enlarge it");
+    MemberStatus status = MemberStatusBuilder.from(Samples.status()).trouble("").build();
+
+    assertThat(status.withFindings(List.of(full)).trouble())
+        .isEqualTo("disk almost full: 5 MB are free");
   }
 
   /** So an older member answers. */

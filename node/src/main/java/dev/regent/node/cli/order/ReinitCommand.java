@@ -13,6 +13,7 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -125,7 +126,7 @@ public final class ReinitCommand extends ResultCommand {
   private boolean isOver(ClusterStatus told) {
     Optional<MemberRow> row = told.member(name);
     boolean over =
-        row.filter(it -> it.isStandby() && it.phase().startsWith("following")).isPresent();
+        row.filter(it -> it.isStandby() && it.phaseCode() == PhaseCode.FOLLOWING).isPresent();
     String phase = row.map(MemberRow::phase).orElse("");
     if (!over && !phase.isEmpty() && !phase.equals(shown)) {
       show(phase);

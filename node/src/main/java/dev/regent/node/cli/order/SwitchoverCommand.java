@@ -14,6 +14,7 @@ import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRow.Fence;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.io.PrintWriter;
@@ -169,7 +170,7 @@ public final class SwitchoverCommand extends ResultCommand {
     return promotion(status).epoch() == before.epoch()
         && status
             .member(before.primary())
-            .filter(row -> row.phase().startsWith("handing over"))
+            .filter(row -> row.phaseCode() == PhaseCode.HANDING_OVER)
             .isPresent();
   }
 

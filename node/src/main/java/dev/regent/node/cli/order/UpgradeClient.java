@@ -10,6 +10,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ final class UpgradeClient {
         case OrderClient.Outcome.Accepted accepted -> asked.add(row.member());
         case OrderClient.Outcome.Declined(String reason, boolean passing) ->
             add(
+                ProblemCode.UPGRADE_CHECK_FAILED,
                 row.member(),
                 "it does not check the upgrade: " + reason,
                 "see that it runs, then check again");
@@ -83,12 +85,14 @@ final class UpgradeClient {
               switch (client.ask(address).join()) {
                 case MemberClient.Answer.Silent<ClusterStatus>(String why) ->
                     add(
+                        ProblemCode.MEMBER_UNREACHABLE,
                         member,
                         "it does not answer: " + why,
                         "start it; the upgrade needs all members");
                 case MemberClient.Answer.Told<ClusterStatus>(String text, ClusterStatus status) -> {
                   if (!text.contains(KNOWN)) {
                     add(
+                        ProblemCode.UPGRADE_REGENT_TOO_OLD,
                         member,
                         "it runs a release of Regent that does not know upgrades",
                         "update Regent there first");
@@ -130,6 +134,7 @@ final class UpgradeClient {
         waiting.forEach(
             member ->
                 add(
+                    ProblemCode.UPGRADE_CHECK_FAILED,
                     member,
                     "its check is not complete in time",
                     "check again with a longer --timeout"));
@@ -143,7 +148,11 @@ final class UpgradeClient {
       case MemberClient.Answer.Told<UpgradeReport>(String text, UpgradeReport report) -> {
         silent.remove(member);
         if (report.to() != to) {
-          add(member, "its node was restarted during the check", "check again");
+          add(
+              ProblemCode.UPGRADE_CHECK_FAILED,
+              member,
+              "its node was restarted during the check",
+              "check again");
           yield true;
         }
         reports.put(member, report);
@@ -153,6 +162,7 @@ final class UpgradeClient {
         boolean gone = silent.merge(member, 1, Integer::sum) >= PATIENCE;
         if (gone) {
           add(
+              ProblemCode.MEMBER_UNREACHABLE,
               member,
               "it does not say what it has found: " + why,
               "see that its node runs, then check again");
@@ -169,6 +179,7 @@ final class UpgradeClient {
     if (installed.stream().map(UpgradeReport::postgres).distinct().count() > 1) {
       findings.add(
           Finding.of(
+                  ProblemCode.UPGRADE_MINOR_VERSION,
                   Tone.BAD,
                   "the new version differs: "
                       + installed.stream()
@@ -180,7 +191,7 @@ final class UpgradeClient {
     }
   }
 
-  private void add(String member, String problem, String remedy) {
-    findings.add(Finding.of(Tone.BAD, problem, "", remedy).on(List.of(member)));
+  private void add(ProblemCode code, String member, String problem, String remedy) {
+    findings.add(Finding.of(code, Tone.BAD, problem, "", remedy).on(List.of(member)));
   }
 }

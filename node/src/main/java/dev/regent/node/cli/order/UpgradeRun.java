@@ -2,11 +2,11 @@ package dev.regent.node.cli.order;
 
 import dev.regent.node.cli.command.OwnNode;
 import dev.regent.node.report.ChangeRecorder;
-import dev.regent.node.report.StatusBuilder;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -101,12 +101,12 @@ final class UpgradeRun {
 
   private void tell(ClusterStatus status) {
     status.members().stream()
-        .filter(row -> isUpgrading(row) || row.phase().startsWith("cloning"))
+        .filter(row -> isUpgrading(row) || row.phaseCode() == PhaseCode.CLONING)
         .findFirst()
         .ifPresent(row -> progress.accept("%s: %s".formatted(row.member(), row.phase())));
   }
 
   private static boolean isUpgrading(MemberRow row) {
-    return row.phase().startsWith(StatusBuilder.UPGRADING);
+    return row.phaseCode() == PhaseCode.UPGRADING;
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ final class DoctorClient {
         instanceof MemberClient.Answer.Told<ClusterStatus>(String text, ClusterStatus status)) {
       sites.addAll(new Sites(status).lags());
       status.findings().stream()
-          .filter(finding -> !finding.remedy().isBlank())
+          .filter(finding -> !finding.remedy().isBlank() && !finding.code().isCheckedByDoctor())
           .filter(
               finding ->
                   finding.members().stream()
@@ -95,7 +96,8 @@ final class DoctorClient {
 
   private void silent(String member, String why) {
     findings.add(
-        Finding.here(
+        Finding.warning(
+                ProblemCode.MEMBER_UNREACHABLE,
                 "it does not say how it is: " + why,
                 "start it; if it runs, see its log, and let the members reach its management-port")
             .on(List.of(member)));

@@ -1,10 +1,12 @@
 package dev.regent.node.cli.view;
 
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +36,12 @@ public final class FindingText {
             .filter(part -> !part.isEmpty())
             .map("    -> %s%n"::formatted)
             .collect(Collectors.joining());
-    return "%s%s%s%s%n%s".formatted(where, finding.problem(), since, means, todo);
+    return "%s%s%s%s%s%n%s"
+        .formatted(where, finding.problem(), since, means, tag(Optional.of(finding.code())), todo);
+  }
+
+  /** Formats a problem code for the end of a line. */
+  static String tag(Optional<ProblemCode> code) {
+    return code.map(" [%s]"::formatted).orElse("");
   }
 }

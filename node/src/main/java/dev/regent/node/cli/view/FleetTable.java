@@ -47,7 +47,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
                         line.cluster(),
                         line.primary().orElse(line.known() ? "none" : "unknown"),
                         line.commits(),
-                        line.next())));
+                        line.next() + FindingText.tag(line.code()))));
     StringBuilder text = new StringBuilder();
     for (int row = 0; row < rows.size(); row++) {
       List<String> cells = rows.get(row);

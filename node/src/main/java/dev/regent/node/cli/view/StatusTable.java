@@ -55,7 +55,10 @@ final class StatusTable {
     members.forEach(member -> rows.add(sites.with(member.site(), row(member))));
     int[] widths = widths(rows);
     StringBuilder text = new StringBuilder();
-    status.summary().forEach(line -> text.append(line(line.title(), line.text())));
+    status
+        .summary()
+        .forEach(
+            line -> text.append(line(line.title(), line.text() + FindingText.tag(line.code()))));
     members.stream()
         .flatMap(member -> member.lastBackup().stream())
         .max(Comparator.naturalOrder()) // Just after a switchover the old primary has one, too.

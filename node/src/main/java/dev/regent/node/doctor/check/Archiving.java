@@ -4,6 +4,7 @@ import dev.regent.node.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +40,8 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
   private static Optional<Finding> progress(Archive archive) {
     if (archive.failing()) {
       return Optional.of(
-          Finding.here(
+          Finding.warning(
+              ProblemCode.ARCHIVING_FAILED,
               "archiving fails: WAL stays on the disk until it fills up",
               "run archive_command by hand as this member's user; PostgreSQL's log has its error"
                   + " (REGENT_LOG_LEVEL=DEBUG)"));
@@ -47,7 +49,8 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
     return archive.waiting() < MANY
         ? Optional.empty()
         : Optional.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.ARCHIVING_BEHIND,
                 "archiving falls behind: %d segments of WAL or more wait".formatted(MANY),
                 "a faster archive_command, or one that archives several at once"));
   }
@@ -56,7 +59,8 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
     return archive.gapless()
         ? Optional.empty()
         : Optional.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.ARCHIVE_GAP_POSSIBLE,
                 "after a failover the archive has a gap: that takes archive_command and"
                     + " restore_command",
                 "set both (docs/backup/backups.md)"));
@@ -67,7 +71,8 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
     return last.filter(ended -> ended.plus(overdue).isAfter(Instant.now())).isPresent()
         ? Optional.empty()
         : Optional.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.BACKUP_OVERDUE,
                 last.map(ended -> "no backup since " + ended)
                     .orElse("WAL is archived, and there is no backup"),
                 "take one, and have it repeated (docs/backup/backups.md);"

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ public record CloneRoom(Function<String, CompletionStage<List<List<String>>>> po
       long free = Files.getFileStore(beside).getUsableSpace() >> 20;
       if (free < needed) {
         findings.add(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.NO_SPACE_FOR_CLONE,
                 "%d MB are free in %s, and a clone would take %d MB beside the old copy"
                     .formatted(free, beside, needed),
                 "make room, so that this member comes back by itself if its copy has to be"

@@ -2,10 +2,10 @@ package dev.regent.node.doctor.check;
 
 import com.typesafe.config.Config;
 import dev.regent.node.doctor.Check;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param file reads it anew
  * @param trouble why PostgreSQL has not started with it
  */
-public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Caveat>> trouble)
+public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Finding>> trouble)
     implements Check {
   @Override
   public List<Finding> findings() {
@@ -26,14 +26,13 @@ public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Caveat>
       SettingsReader.read(file.get());
     } catch (SettingsException e) {
       findings.add(
-          Finding.here(
+          Finding.warning(
+              ProblemCode.CONFIG_INVALID,
               "this node would not start again with its configuration file: " + e.getMessage(),
               "correct application.conf, then run regent reload"));
     }
-    trouble
-        .get()
-        .map(caveat -> Finding.here(caveat.problem(), caveat.remedy()))
-        .ifPresent(findings::add);
+    trouble.get().ifPresent(findings::add);
+
     return findings;
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.node.doctor.check;
 import dev.regent.node.doctor.Check;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.util.List;
@@ -25,7 +26,8 @@ public record Confirmations(IntSupplier setting, CurrentMembers members) impleme
     return wanted <= standbys || isCopy
         ? List.of()
         : List.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.TOO_MANY_CONFIRMATIONS,
                 "replication.confirmations = %d, but the standbys that can confirm a commit are %d"
                     .formatted(wanted, standbys),
                 "lower it in application.conf, or add a standby (regent add)"));

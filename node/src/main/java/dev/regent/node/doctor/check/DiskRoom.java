@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ public record DiskRoom(Function<String, CompletionStage<List<List<String>>>> pos
       long free = Files.getFileStore(wal).getUsableSpace() >> 20;
       if (free < more) {
         findings.add(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.NO_SPACE_FOR_WAL,
                 "%d MB are free in %s, and up to %d MB more of WAL are kept for a member that is away"
                     .formatted(free, wal, more),
                 "make room, or lower postgres.settings.max_slot_wal_keep_size in application.conf"));

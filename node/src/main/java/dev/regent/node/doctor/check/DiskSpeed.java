@@ -3,6 +3,7 @@ package dev.regent.node.doctor.check;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -35,7 +36,8 @@ public record DiskSpeed(Disk disk, List<Path> folders) implements Check {
         Duration fastest = fastest(folder.resolve(FILE));
         if (fastest.compareTo(SLOW) > 0) {
           slow.add(
-              Finding.here(
+              Finding.warning(
+                  ProblemCode.DISK_SLOW,
                   "the disk of %s is slow: a small write takes %d ms until it is safe"
                       .formatted(folder, fastest.toMillis()),
                   "use a disk whose writes are safe within some milliseconds, and share it with nobody"));

@@ -3,6 +3,7 @@ package dev.regent.node.doctor.check;
 import dev.regent.node.doctor.Check;
 import dev.regent.node.tls.CredentialsFolder;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -15,14 +16,28 @@ import java.util.List;
  */
 public record ExpiringCertificate(Path folder) implements Check {
   @Override
-  public List<Finding> findings() throws IOException, GeneralSecurityException {
-    return CredentialsFolder.open(folder).warnings().stream()
+  public List<Finding> findings() {
+    try {
+      return of(CredentialsFolder.open(folder));
+    } catch (IOException | GeneralSecurityException e) {
+      return List.of(
+          Finding.warning(
+              ProblemCode.CERTIFICATE_INVALID,
+              "the certificates in %s cannot be used, so this node would not start again: %s"
+                  .formatted(folder, CredentialsFolder.reason(e)),
+              "copy this member's complete set of files there again, as regent certificates wrote it"));
+    }
+  }
+
+  /** Returns a finding if the certificate that is in use expires soon. */
+  public static List<Finding> of(CredentialsFolder credentials) {
+    return credentials.warnings().stream()
         .map(
             warning ->
-                Finding.here(
+                Finding.warning(
+                    ProblemCode.CERTIFICATE_EXPIRING,
                     warning,
-                    "docker compose run --rm certificates renew; without Compose regent certificates, and"
-                        + " copy the files. No restart is needed"))
+                    "issue new certificates with regent certificates and copy them to the members; no restart is needed"))
         .toList();
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -24,7 +25,8 @@ public record ExpiringPasswords(Function<String, CompletionStage<List<List<Strin
   }
 
   private static Finding finding(String role, String end) {
-    return Finding.here(
+    return Finding.warning(
+        ProblemCode.PASSWORD_EXPIRING,
         "the password of role %s is valid until %s only".formatted(role, end),
         "ALTER ROLE %s VALID UNTIL 'infinity', or another date".formatted(role));
   }

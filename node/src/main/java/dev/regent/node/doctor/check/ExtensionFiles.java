@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,7 +41,8 @@ public record ExtensionFiles(
     return missing.isEmpty()
         ? List.of()
         : List.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.EXTENSION_MISSING,
                 "the files of extensions are missing here, which databases use: "
                     + Names.of(missing),
                 "install their packages on every data member, or drop them"));

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ public record FenceRules(Supplier<Optional<Duration>> lastBroken) implements Che
         .filter(ago -> ago.compareTo(RECENT) < 0)
         .map(
             ago ->
-                Finding.here(
+                Finding.warning(
+                    ProblemCode.FENCE_RULES_CHANGED,
                     "something removed or changed Regent's firewall rules within the last hour: for up to a"
                         + " second clients got past the fence, and were then cut off",
                     "find what loads firewall rules on this machine (nftables.service, firewalld, nft flush"

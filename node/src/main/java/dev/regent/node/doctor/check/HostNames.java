@@ -4,6 +4,7 @@ import dev.regent.node.doctor.Check;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -25,7 +26,8 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
         .filter(host -> !resolves(host))
         .map(
             host ->
-                Finding.here(
+                Finding.warning(
+                    ProblemCode.HOST_NOT_RESOLVED,
                     "the host name %s cannot be resolved".formatted(host),
                     "correct it in application.conf, or in this machine's DNS or /etc/hosts"))
         .toList();

@@ -4,6 +4,7 @@ import dev.regent.node.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.api.WalUsage.Slot;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -25,7 +26,8 @@ public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Chec
   }
 
   private static Finding finding(Slot slot) {
-    return Finding.here(
+    return Finding.warning(
+        ProblemCode.SLOT_RETAINS_WAL,
         "the replication slot %s keeps %d MB of WAL, and nobody reads from it"
             .formatted(slot.name(), slot.retainedBytes() >> 20),
         "start its reader, or drop it: select pg_drop_replication_slot('%s')"

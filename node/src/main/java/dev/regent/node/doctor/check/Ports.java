@@ -4,6 +4,7 @@ import dev.regent.node.doctor.Check;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.report.Observation;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -92,11 +94,14 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
         .isPresent();
   }
 
+  /** {@code regent setup} reads the details. In 0.3.0 it matches the message, so keep the words. */
   private static Finding finding(Member to, List<Integer> ports) {
     String all = ports.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return Finding.here(
-        "cannot connect to %s (%s), port %s".formatted(to.name(), to.host(), all),
-        "start that member if it does not run; else open the port to this member in the firewalls between"
-            + " them");
+    return Finding.warning(
+            ProblemCode.PORT_UNREACHABLE,
+            "cannot connect to %s (%s), port %s".formatted(to.name(), to.host(), all),
+            "start that member if it does not run; else open the port to this member in the firewalls between"
+                + " them")
+        .withDetails(Map.of("member", to.name().name(), "ports", all));
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,8 @@ public record PreloadedLibraries(Function<String, CompletionStage<List<List<Stri
     return missing.isEmpty()
         ? List.of()
         : List.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.LIBRARY_MISSING,
                 "PostgreSQL would not start again: shared_preload_libraries names libraries that are"
                     + " missing here: "
                     + missing,

@@ -5,6 +5,7 @@ import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ public record RemoteSettings(Supplier<Map<String, String>> settings, CurrentMemb
                 objection(each.getKey(), each.getValue())
                     .map(
                         why ->
-                            Finding.here(
+                            Finding.warning(
+                                ProblemCode.SETTING_HAS_NO_EFFECT,
                                 "%s has no effect: %s".formatted(each.getKey(), why),
                                 "correct it in application.conf, then run regent reload"))
                     .stream())

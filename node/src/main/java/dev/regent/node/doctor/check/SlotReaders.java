@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.protocol.messages.MemberStatus.Slot;
 import dev.regent.protocol.messages.MemberStatus.SlotState;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,21 +36,25 @@ public record SlotReaders(Supplier<CompletionStage<WalUsage>> wal) implements Ch
     return switch (state) {
       case LOST ->
           found(
+              ProblemCode.SLOT_INVALIDATED,
               "WAL that the readers of these replication slots need next is gone: " + names,
               "drop the slots, and have the readers begin anew; with a higher max_slot_wal_keep_size "
                   + "a reader may be away for longer");
       case LOCAL ->
           found(
+              ProblemCode.SLOT_LOST_ON_FAILOVER,
               "the readers of these replication slots cannot go on after a failover: " + names,
               "have them ask for slots that survive, with failover = true");
       case UNSUPPORTED ->
           found(
+              ProblemCode.SLOT_LOST_ON_FAILOVER,
               "the readers of these replication slots cannot go on after a failover, which takes "
                   + "PostgreSQL 17: "
                   + names,
               "update PostgreSQL, or give them new slots and a new copy of the data after each failover");
       case FORMER ->
           found(
+              ProblemCode.SLOT_ORPHANED,
               "these replication slots are from when this member was the primary, and the primary "
                   + "has none of their names: "
                   + names,
@@ -58,7 +63,7 @@ public record SlotReaders(Supplier<CompletionStage<WalUsage>> wal) implements Ch
     };
   }
 
-  private static Optional<Finding> found(String problem, String remedy) {
-    return Optional.of(Finding.here(problem, remedy));
+  private static Optional<Finding> found(ProblemCode code, String problem, String remedy) {
+    return Optional.of(Finding.warning(code, problem, remedy));
   }
 }

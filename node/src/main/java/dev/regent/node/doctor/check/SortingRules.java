@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +31,8 @@ public record SortingRules(Function<String, CompletionStage<List<List<String>>>>
     }
     boolean underWay = databases.getFirst().get(1).equals("t");
     return List.of(
-        Finding.here(
+        Finding.warning(
+            ProblemCode.COLLATION_MISMATCH,
             "this system sorts text by other rules than when these databases were made, and "
                 + "indexes on text may miss rows: "
                 + Names.of(databases.stream().map(List::getFirst).toList()),

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -30,7 +31,8 @@ public record TakenByClients(Function<String, CompletionStage<List<List<String>>
   }
 
   private static Finding finding(String setting, String taken, String whole) {
-    return Finding.here(
+    return Finding.warning(
+        ProblemCode.REPLICATION_LIMIT_REACHED,
         "%s of %s = %s are taken: a standby may find none when it comes back"
             .formatted(taken, setting, whole),
         "end readers of WAL that nobody needs, or raise postgres.settings.%s in application.conf"

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,8 @@ public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> 
     return unread.isEmpty()
         ? List.of()
         : List.of(
-            Finding.here(
+            Finding.warning(
+                ProblemCode.SLOT_INACTIVE,
                 "nobody reads from these logical replication slots, which keep WAL and dead rows of"
                     + " the system catalogs: "
                     + unread,

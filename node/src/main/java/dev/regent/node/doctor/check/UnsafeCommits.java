@@ -1,18 +1,15 @@
 package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Roles, databases and tables whose commits are not safe. */
-public record UnsafeCommits(Supplier<CompletionStage<List<Caveat>>> caveats) implements Check {
+public record UnsafeCommits(Supplier<CompletionStage<List<Finding>>> caveats) implements Check {
   @Override
   public List<Finding> findings() {
-    return caveats.get().toCompletableFuture().join().stream()
-        .map(caveat -> Finding.here(caveat.problem(), caveat.remedy()))
-        .toList();
+    return caveats.get().toCompletableFuture().join();
   }
 }

@@ -1,7 +1,6 @@
 package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +11,11 @@ import java.util.function.Supplier;
  *
  * @param trouble why this node cannot log in
  */
-public record WithLogin(Supplier<Optional<Caveat>> trouble, Check check) implements Check {
+public record WithLogin(Supplier<Optional<Finding>> trouble, Check check) implements Check {
   @Override
   public List<Finding> findings() throws Exception {
-    Optional<Caveat> why = trouble.get();
-    return why.isPresent()
-        ? List.of(Finding.here(why.get().problem(), why.get().remedy()))
-        : check.findings();
+    Optional<Finding> why = trouble.get();
+    return why.isPresent() ? List.of(why.get()) : check.findings();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.regent.node.doctor.comparison;
 
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,7 +18,8 @@ public final class Clocks implements Comparison {
         .filter(answer -> difference(answer).compareTo(TOLERATED) > 0)
         .map(
             answer ->
-                Finding.here(
+                Finding.warning(
+                        ProblemCode.CLOCK_SKEW,
                         "its clock and that of the member on which this command runs differ by %d s"
                             .formatted(difference(answer).toSeconds()),
                         "have all members' machines set their clocks by the same servers (chrony, systemd-timesyncd)")

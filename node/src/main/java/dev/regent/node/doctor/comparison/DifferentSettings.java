@@ -2,6 +2,7 @@ package dev.regent.node.doctor.comparison;
 
 import dev.regent.node.doctor.Report;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,8 @@ public final class DifferentSettings implements Comparison {
   }
 
   private static Finding finding(List<List<String>> alike, List<String> keys) {
-    return Finding.here(
+    return Finding.warning(
+            ProblemCode.SETTINGS_DIFFER,
             "settings differ, with one value on %s: %s"
                 .formatted(
                     alike.stream()

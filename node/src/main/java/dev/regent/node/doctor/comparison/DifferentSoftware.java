@@ -2,6 +2,7 @@ package dev.regent.node.doctor.comparison;
 
 import dev.regent.node.doctor.Report;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -28,7 +29,8 @@ public final class DifferentSoftware implements Comparison {
     return different.isEmpty()
         ? List.of()
         : List.of(
-            Finding.here(
+            Finding.warning(
+                    ProblemCode.SOFTWARE_DIFFERS,
                     "what databases need differs between members: " + different,
                     "install the same packages on all data members: each may be the next primary")
                 .on(reports.stream().map(Report::member).toList()));

@@ -1,6 +1,7 @@
 package dev.regent.node.doctor.comparison;
 
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,7 +21,8 @@ public final class PostgresVersions implements Comparison {
                     "%s on %s".formatted(answer.report().postgres(), answer.report().member()))
             .collect(Collectors.joining(", "));
     return List.of(
-        Finding.here(
+        Finding.warning(
+                ProblemCode.POSTGRES_VERSIONS_DIFFER,
                 "PostgreSQL's version differs: " + versions,
                 "update the older one's packages, then restart that member")
             .on(data.stream().map(answer -> answer.report().member()).toList()));

@@ -83,53 +83,55 @@ public final class AdoptionRequest {
    * @param unlogged tables that will be empty: PostgreSQL empties them at a start in recovery (S8)
    * @param server process id of a server that runs in it and has to be stopped first
    */
-  public record Finding(
+  public record Assessment(
       String title,
       List<String> obstacles,
       List<String> remarks,
       Names unlogged,
       OptionalLong server) {
     /** Copies the lists. */
-    public Finding {
+    public Assessment {
       obstacles = List.copyOf(obstacles);
       remarks = List.copyOf(remarks);
     }
 
-    private static Finding refused(Path data, String obstacle) {
+    private static Assessment refused(Path data, String obstacle) {
       return refused(data, List.of(obstacle));
     }
 
-    private static Finding refused(Path data, List<String> obstacles) {
-      return new Finding(data.toString(), obstacles, List.of(), Names.NONE, OptionalLong.empty());
+    private static Assessment refused(Path data, List<String> obstacles) {
+      return new Assessment(
+          data.toString(), obstacles, List.of(), Names.NONE, OptionalLong.empty());
     }
   }
 
   /** Whether it can be adopted, and as what. Blocks for a second or two; changes nothing. */
-  public Finding look() throws IOException, InterruptedException {
+  public Assessment look() throws IOException, InterruptedException {
     if (folder.isAbsent()) {
-      return Finding.refused(folder.data, "it is empty: move the database's data directory there");
+      return Assessment.refused(
+          folder.data, "it is empty: move the database's data directory there");
     }
     boolean ofMember = Configuration.isIn(folder.data);
     if (!BackupLabel.isIn(folder.data) && folder.copyFile().read().isPresent()) {
-      return Finding.refused(
+      return Assessment.refused(
           folder.data, "it belongs to this cluster already: there is nothing to adopt");
     }
     if (inspection.isBegun() && inspection.isToBeAdopted()) {
-      return Finding.refused(
+      return Assessment.refused(
           folder.data,
           "its adoption has begun: start the node to finish it, or run regent adopt --undo");
     }
     List<String> obstacles = new ArrayList<>(checks.ofOwner());
     obstacles.addAll(checks.ofDepth());
     if (!obstacles.isEmpty()) { // The other checks need a readable directory.
-      return Finding.refused(folder.data, obstacles);
+      return Assessment.refused(folder.data, obstacles);
     }
     ControlFile control;
     try {
       folder.checkVersion();
       control = ControlFile.of(folder.data);
     } catch (PostgresException e) {
-      return Finding.refused(folder.data, String.valueOf(e.getMessage()));
+      return Assessment.refused(folder.data, String.valueOf(e.getMessage()));
     }
     boolean runs = Processes.any(folder.data);
     boolean recovers = isToRecover();
@@ -145,7 +147,7 @@ public final class AdoptionRequest {
     obstacles.addAll(checks.ofPlace());
     obstacles.addAll(ofMember());
     if (ofMember) { // Its configuration is Regent's, and is generated anew.
-      return new Finding(
+      return new Assessment(
           title(control), obstacles, List.of(), Names.NONE, Processes.server(folder.data));
     }
     Findings findings = new Findings();
@@ -167,7 +169,8 @@ public final class AdoptionRequest {
           .ifPresent(remarks::add);
       unlogged = UnloggedTables.in(folder.data);
     }
-    return new Finding(title(control), obstacles, remarks, unlogged, Processes.server(folder.data));
+    return new Assessment(
+        title(control), obstacles, remarks, unlogged, Processes.server(folder.data));
   }
 
   /**

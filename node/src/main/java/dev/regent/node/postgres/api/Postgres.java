@@ -4,6 +4,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.values.Health;
 import dev.regent.node.values.ProcessFailure;
 import dev.regent.node.values.ReplicationView;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
@@ -220,7 +221,7 @@ public interface Postgres {
    * Finds data in the running primary that Regent's guarantees do not cover; empty in recovery. May
    * be called once a minute.
    */
-  CompletionStage<List<Caveat>> caveats();
+  CompletionStage<List<Finding>> caveats();
 
   /**
    * Runs a diagnostic query that an operator requested, and returns its rows as text; empty if the
@@ -232,7 +233,7 @@ public interface Postgres {
    * Why this node cannot log in to its running server, and how to repair that; empty if it can.
    * Does not query anything.
    */
-  Optional<Caveat> loginTrouble();
+  Optional<Finding> loginTrouble();
 
   /** Whether, by the same reason, no client can log in either. */
   boolean refusesLogins();
@@ -241,7 +242,7 @@ public interface Postgres {
    * Why the server runs with older settings, because it does not start with the current ones, and
    * how to repair that; empty if it uses the current ones. Does not query anything.
    */
-  Optional<Caveat> settingsTrouble();
+  Optional<Finding> settingsTrouble();
 
   /** What keeps WAL on the server's disk. Used for reports only. */
   CompletionStage<WalUsage> walUsage();

@@ -1,8 +1,9 @@
 package dev.regent.node.postgres.catalog;
 
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ public final class Caveats {
   /**
    * Checks the running server. Returns nothing in recovery, because the primary reports the same.
    */
-  public List<Caveat> now() throws SQLException, IOException, InterruptedException {
+  public List<Finding> now() throws SQLException, IOException, InterruptedException {
     Optional<Catalog> catalog =
         session.use(
             open ->
@@ -57,18 +58,21 @@ public final class Caveats {
     if (catalog.isEmpty()) {
       return List.of();
     }
-    List<Caveat> all = of(catalog.get().levels(), UnloggedTables.in(data), synchronousCommit.get());
+    List<Finding> all =
+        of(catalog.get().levels(), UnloggedTables.in(data), synchronousCommit.get());
     String unreadable = catalog.get().unreadableLines();
     if (!unreadable.isEmpty()) {
       all.add(
-          new Caveat(
+          Finding.warning(
+              ProblemCode.HBA_INVALID,
               "PostgreSQL cannot read pg_hba.conf, and keeps its previous lines: " + unreadable,
               "correct postgres.hba in application.conf, then run regent reload"));
     }
     String closed = catalog.get().closedDatabases();
     if (!closed.isEmpty()) {
       all.add(
-          new Caveat(
+          Finding.warning(
+              ProblemCode.DATABASE_REJECTS_CONNECTIONS,
               "databases that refuse all clients: " + closed,
               "ALTER DATABASE … ALLOW_CONNECTIONS true (or CONNECTION LIMIT -1), unless that is meant; where"
                   + " DROP DATABASE was interrupted, repeat it"));
@@ -81,19 +85,21 @@ public final class Caveats {
     return session.text(UNREADABLE_LINES);
   }
 
-  private static List<Caveat> of(
+  private static List<Finding> of(
       List<CommitLevels.Setting> levels, Names unlogged, String synchronousCommit) {
-    List<Caveat> all = new ArrayList<>();
+    List<Finding> all = new ArrayList<>();
     CommitLevels.warning(levels, synchronousCommit)
         .map(
             weaker ->
-                new Caveat(
+                Finding.warning(
+                    ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN,
                     weaker,
                     "ALTER ROLE … (or DATABASE …) RESET synchronous_commit, unless these commits may be lost"))
         .ifPresent(all::add);
     if (!unlogged.isEmpty()) {
       all.add(
-          new Caveat(
+          Finding.warning(
+              ProblemCode.UNLOGGED_TABLES,
               "UNLOGGED tables are empty after each start and each failover: " + unlogged,
               "ALTER TABLE … SET LOGGED, unless these rows may be lost"));
     }

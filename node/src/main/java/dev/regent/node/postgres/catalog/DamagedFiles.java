@@ -1,9 +1,10 @@
 package dev.regent.node.postgres.catalog;
 
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,16 +54,17 @@ public final class DamagedFiles {
   }
 
   /** Describes the damaged tables. A table that has a new file since is no longer damaged. */
-  public List<Caveat> caveats(Sessions sessions) throws SQLException, IOException {
+  public List<Finding> caveats(Sessions sessions) throws SQLException, IOException {
     if (!Files.exists(list)) {
       return List.of();
     }
-    List<Caveat> caveats = new ArrayList<>();
+    List<Finding> caveats = new ArrayList<>();
     for (String file : Files.readAllLines(list)) {
       String table = table(file, sessions);
       if (!table.isEmpty()) {
         caveats.add(
-            new Caveat(
+            Finding.warning(
+                ProblemCode.DATA_CORRUPTED,
                 "%s has damaged pages, on the member that was cloned, too".formatted(table),
                 "REINDEX an index; restore a table from a backup, or keep what can be read of it"
                     + " (zero_damaged_pages)"));

@@ -1,9 +1,10 @@
 package dev.regent.node.postgres.catalog;
 
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,15 +35,16 @@ public final class MissingLocales {
     this.session = session;
   }
 
-  public List<Caveat> caveats() throws SQLException, IOException, InterruptedException {
-    List<Caveat> caveats = new ArrayList<>();
+  public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
+    List<Finding> caveats = new ArrayList<>();
     for (List<String> each : session.ask(ONE_OF_EACH, Session.Reader::texts)) {
       try {
         sessions.open(each.getFirst(), TIMEOUT).close();
       } catch (SQLException e) {
         if (Session.reason(e).contains("locale")) {
           caveats.add(
-              new Caveat(
+              Finding.warning(
+                  ProblemCode.LOCALE_MISSING,
                   "nobody can enter the database %s on this member, whose system lacks the locale %s"
                       .formatted(each.get(0), each.get(1)),
                   "as root on every data member, or in the image: "

@@ -1,9 +1,10 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -34,23 +35,25 @@ public final class ArchiveCheck {
   }
 
   /** Why WAL would not get into the archive. */
-  public List<Caveat> caveats() throws SQLException, IOException, InterruptedException {
+  public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
     return session.ask(INFORCE, Session.Reader::texts).stream()
         .flatMap(row -> trouble(row.get(0), row.get(1)).stream())
         .toList();
   }
 
-  private Optional<Caveat> trouble(String inForce, String library) {
+  private Optional<Finding> trouble(String inForce, String library) {
     if (inForce.isBlank() && library.isBlank()) {
       return Optional.of(
-          new Caveat(
+          Finding.warning(
+              ProblemCode.ARCHIVE_COMMAND_MISSING,
               "archive_mode is on without an archive_command: WAL stays on the disk until it fills up",
               "set archive_command (docs/backup/backups.md), or archive_mode = off"));
     }
     return ArchiveCommand.missingProgram(command.get().isEmpty() ? inForce : command.get())
         .map(
             program ->
-                new Caveat(
+                Finding.warning(
+                    ProblemCode.ARCHIVE_COMMAND_MISSING,
                     "archive_command needs %s, which is not installed here: on this member WAL would stay on the disk until it fills up"
                         .formatted(program),
                     "install it on every data member"));

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.sql;
 
-import dev.regent.node.postgres.api.Caveat;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,10 +18,10 @@ final class LoginTrouble {
   private static final Set<String> OF_ALL_CLIENTS = Set.of("53300", "3D000", "55000");
 
   private final long since;
-  private final Optional<Caveat> caveat;
+  private final Optional<Finding> caveat;
   private final boolean ofAllClients;
 
-  private LoginTrouble(long since, Optional<Caveat> caveat, boolean ofAllClients) {
+  private LoginTrouble(long since, Optional<Finding> caveat, boolean ofAllClients) {
     this.since = since;
     this.caveat = caveat;
     this.ofAllClients = ofAllClients;
@@ -55,12 +56,13 @@ final class LoginTrouble {
     return ofAllClients;
   }
 
-  Optional<Caveat> caveat() {
+  Optional<Finding> caveat() {
     return caveat;
   }
 
-  private static Caveat caveat(SQLException failure) {
-    return new Caveat(
+  private static Finding caveat(SQLException failure) {
+    return Finding.warning(
+        ProblemCode.LOGIN_FAILED,
         "Regent cannot log in to PostgreSQL (%s), so repairs of roles and reports wait"
             .formatted(Session.reason(failure)),
         Session.reason(failure).contains("locale")

@@ -1,6 +1,5 @@
 package dev.regent.node.postgres.sql;
 
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.HostAuthentication;
@@ -8,6 +7,7 @@ import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
 import dev.regent.node.tls.Credentials;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -185,7 +185,7 @@ public final class Sessions {
   }
 
   /** Why this node cannot log in to the local server, and how to repair that; empty if it can. */
-  public Optional<Caveat> loginTrouble() {
+  public Optional<Finding> loginTrouble() {
     return trouble.caveat();
   }
 

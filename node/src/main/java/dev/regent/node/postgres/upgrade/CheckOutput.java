@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.upgrade;
 
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ final class CheckOutput {
     FILE.matcher(said).results().forEach(file -> listed.addAll(lines(Path.of(file.group(1)))));
     String reason = FILE.matcher(said).replaceAll("").strip().replaceAll("\\s*\\n\\s*", " ");
     return Remarks.obstacle(
+        ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
         "pg_upgrade --check: " + reason + (listed.isEmpty() ? "" : " " + String.join("; ", listed)),
         "mend that, then check again: pg_upgrade stops at the first obstacle");
   }

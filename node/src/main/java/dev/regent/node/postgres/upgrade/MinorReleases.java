@@ -2,6 +2,7 @@ package dev.regent.node.postgres.upgrade;
 
 import dev.regent.node.postgres.process.ServerVersion;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,6 +30,7 @@ final class MinorReleases {
     if (refusesCap(from) || refusesCap(to)) {
       return Optional.of(
           Remarks.obstacle(
+              ProblemCode.UPGRADE_MINOR_VERSION,
               "pg_upgrade cannot start PostgreSQL %s with max_slot_wal_keep_size, which Regent sets"
                   .formatted(refusesCap(from) ? from : to),
               "update the packages of PostgreSQL 17 to 17.6 or newer on every data member, and run"
@@ -37,6 +39,7 @@ final class MinorReleases {
     if (marksColumns(from) && !marksColumns(to) && MARKING.containsKey(to.major())) {
       return Optional.of(
           Remarks.obstacle(
+              ProblemCode.UPGRADE_MINOR_VERSION,
               "PostgreSQL %s does not know pg_attver, which %s writes into each column"
                   .formatted(to, from),
               "update the packages of PostgreSQL %d to %d.%d or newer on every data member"

@@ -9,6 +9,7 @@ import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.LastLines;
 import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ record NewPrograms(int major, Commands commands, Path data) {
         ? List.of()
         : List.of(
             Remarks.obstacle(
+                ProblemCode.UPGRADE_PACKAGES_MISSING,
                 "%s lacks %s".formatted(commands.folder(), String.join(", ", missing)),
                 "install the whole packages of PostgreSQL %d: server and client".formatted(major)));
   }
@@ -64,6 +66,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       } catch (PostgresException e) {
         findings.add(
             Remarks.obstacle(
+                ProblemCode.UPGRADE_SETTING_REJECTED,
                 "PostgreSQL %d %s the setting %s"
                     .formatted(
                         major,
@@ -89,6 +92,7 @@ record NewPrograms(int major, Commands commands, Path data) {
           (name, databases) ->
               findings.add(
                   Remarks.obstacle(
+                      ProblemCode.UPGRADE_PACKAGES_MISSING,
                       "the extension %s of %s has no files for PostgreSQL %d here"
                           .formatted(name, Names.of(databases), major),
                       "install its package for PostgreSQL %d on every data member, or drop the extension"
@@ -97,6 +101,7 @@ record NewPrograms(int major, Commands commands, Path data) {
         if (!here.hasLibrary(library)) {
           findings.add(
               Remarks.obstacle(
+                  ProblemCode.UPGRADE_PACKAGES_MISSING,
                   "shared_preload_libraries names %s, which PostgreSQL %d does not have here"
                       .formatted(library, major),
                   "install its package for PostgreSQL %d on every data member".formatted(major)));
@@ -119,6 +124,7 @@ record NewPrograms(int major, Commands commands, Path data) {
     } catch (PostgresException e) {
       return List.of(
           Remarks.obstacle(
+              ProblemCode.LOCALE_MISSING,
               "PostgreSQL %d cannot have the databases %s: %s"
                   .formatted(
                       major, Names.of(databases), LastLines.reason(String.valueOf(e.getMessage()))),
@@ -133,6 +139,7 @@ record NewPrograms(int major, Commands commands, Path data) {
         ? List.of()
         : List.of(
             Remarks.note(
+                ProblemCode.UPGRADE_NEEDS_REINDEX,
                 "PostgreSQL %d sorts texts by other rules here than when these databases were made: %s"
                     .formatted(major, Names.of(databases)),
                 "after the upgrade, in each of them: reindex database NAME; alter database NAME refresh"

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.process.TemporaryServer;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,6 +133,7 @@ final class Rehearsal implements AutoCloseable {
         ? List.of()
         : List.of(
             Remarks.obstacle(
+                ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
                 "the new version refuses parts of the schema: "
                     + errors.stream().limit(NAMED).collect(Collectors.joining("; "))
                     + (errors.size() > NAMED ? "; and more" : ""),

@@ -6,6 +6,7 @@ import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.process.ServerVersion;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +101,7 @@ public final class UpgradeCheck {
           versions.places(major).stream().map(Path::toString).collect(Collectors.joining(" or "));
       findings.add(
           Remarks.obstacle(
+              ProblemCode.UPGRADE_PACKAGES_MISSING,
               "PostgreSQL %d is not installed here: there is none in %s".formatted(major, places),
               "install its packages beside the present ones on every data member; in containers, use an"
                   + " image with both versions"));
@@ -157,6 +159,7 @@ public final class UpgradeCheck {
       return new Rehearsed(
           List.of(
               Remarks.obstacle(
+                  ProblemCode.UPGRADE_INSTALL_USER,
                   "pg_upgrade has to log in as %s, who made this database system, and Regent lets only postgres in"
                       .formatted(server.installUser()),
                   "take the data to a new cluster by a dump")),
@@ -203,6 +206,7 @@ public final class UpgradeCheck {
             ? failure.getCause()
             : failure;
     return Remarks.obstacle(
+        ProblemCode.UPGRADE_CHECK_FAILED,
         "cannot check %s: %s"
             .formatted(what, cause.getMessage() == null ? cause : cause.getMessage()),
         "mend that, then check again");
@@ -222,6 +226,7 @@ public final class UpgradeCheck {
         ? List.of()
         : List.of(
             Remarks.obstacle(
+                ProblemCode.UPGRADE_DISK_SPACE,
                 "%d MB are free in %s, and PostgreSQL %d takes %d MB beside the present data"
                     .formatted(free >> 20, beside, major, all >> 20),
                 "make room"));

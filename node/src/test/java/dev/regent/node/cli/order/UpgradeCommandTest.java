@@ -10,6 +10,7 @@ import dev.regent.node.management.ApiDocument;
 import dev.regent.node.upgrade.UpgradeReport;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,9 +25,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code regent upgrade} in a cluster of p, the primary here, its standby s, and a. */
 class UpgradeCommandTest {
   private static final Finding OBSTACLE =
-      Finding.of(Tone.BAD, "PostgreSQL 19 is not installed here", "", "install it");
+      Finding.of(
+          ProblemCode.UPGRADE_PACKAGES_MISSING,
+          Tone.BAD,
+          "PostgreSQL 19 is not installed here",
+          "",
+          "install it");
   private static final Finding NOTE =
-      Finding.of(Tone.WARNING, "slots are kept if they were read", "", "have them run");
+      Finding.of(
+          ProblemCode.UPGRADE_LOGICAL_SLOTS,
+          Tone.WARNING,
+          "slots are kept if they were read",
+          "",
+          "have them run");
 
   @TempDir Path folder;
 
@@ -94,10 +105,10 @@ class UpgradeCommandTest {
     assertThat(run.out())
         .isEqualTo(
             """
-            p, s: PostgreSQL 19 is not installed here
+            p, s: PostgreSQL 19 is not installed here [UPGRADE_PACKAGES_MISSING]
                 -> install it
             To know:
-            p, s: slots are kept if they were read
+            p, s: slots are kept if they were read [UPGRADE_LOGICAL_SLOTS]
                 -> have them run
             1 to mend before an upgrade to PostgreSQL 19
             """);
@@ -108,7 +119,7 @@ class UpgradeCommandTest {
   void theNewVersionHasToBeTheSameOnAll() {
     reports("19.0", "19rc1", Optional.empty());
     assertThat(own.types(folder, "upgrade", "--to", "19", "--check").out())
-        .startsWith("p, s: the new version differs: 19.0 on p, 19rc1 on s\n");
+        .startsWith("p, s: the new version differs: 19.0 on p, 19rc1 on s [UPGRADE_MINOR_VERSION]\n");
   }
 
   @Test

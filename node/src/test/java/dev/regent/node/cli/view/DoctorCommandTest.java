@@ -8,6 +8,7 @@ import dev.regent.node.cli.TypedCommand;
 import dev.regent.node.doctor.Report;
 import dev.regent.node.status.Statuses;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DoctorCommandTest {
-  private static final Finding FOUND = Finding.here("archiving fails", "see archive_command");
+  private static final Finding FOUND =
+      Finding.warning(ProblemCode.ARCHIVING_FAILED, "archiving fails", "see archive_command");
   private static final int NOBODYS = 1;
 
   private FakeMember own;
@@ -43,8 +45,8 @@ class DoctorCommandTest {
 
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.out())
-        .contains("a: it does not say how it is: connection refused, its node does not run\n")
-        .contains("p, s: archiving fails\n    -> see archive_command\n")
+        .contains("a: it does not say how it is: connection refused, its node does not run [MEMBER_UNREACHABLE]\n")
+        .contains("p, s: archiving fails [ARCHIVING_FAILED]\n    -> see archive_command\n")
         .endsWith("2 to mend\n");
   }
 

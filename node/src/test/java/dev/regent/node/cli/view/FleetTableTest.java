@@ -14,7 +14,17 @@ import picocli.CommandLine.Model.CommandSpec;
 
 class FleetTableTest {
   private static String table(int clusters) {
-    Line line = new Line("acme", Tone.GOOD, Optional.of("pg-1"), "safe", "pg-2", "", 1);
+    Line line =
+        new Line(
+            "acme",
+            Tone.GOOD,
+            Optional.of("pg-1"),
+            "safe",
+            "pg-2",
+            "",
+            1,
+            Tone.GOOD,
+            Optional.empty());
     Optional<FleetStatus.Room> room = Optional.of(new FleetStatus.Room(300, "open files"));
     return new FleetTable(CommandSpec.create(), false, false)
         .render(new FleetStatus(Collections.nCopies(clusters, line), Optional.empty(), room));

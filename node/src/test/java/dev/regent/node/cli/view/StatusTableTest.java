@@ -3,6 +3,7 @@ package dev.regent.node.cli.view;
 import static dev.regent.node.status.Statuses.COPY_OF_S;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.report.MemberFindings;
 import dev.regent.node.status.Statuses;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatus.Slot;
@@ -105,7 +106,11 @@ class StatusTableTest {
 
   @Test
   void what_an_operator_must_see_to_has_a_line_of_its_own() {
-    MemberStatus troubled = Statuses.arbiter().troubled("cannot write: No space left on device");
+    MemberStatus troubled =
+        Statuses.arbiter()
+            .withFindings(
+                List.of(
+                    MemberFindings.witnessWriteFailed("cannot write: No space left on device")));
     assertThat(new StatusTable(Statuses.status(troubled), false).render())
         .contains("\na: cannot write: No space left on device; ", "\n    -> check the disk");
   }

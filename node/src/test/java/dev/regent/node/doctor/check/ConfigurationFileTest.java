@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.status.Statuses;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -26,8 +26,10 @@ class ConfigurationFileTest {
 
   @Test
   void settingsThatPostgresqlDoesNotHaveAreNamed() {
-    Caveat trouble = new Caveat("other settings", "correct them");
+    Finding trouble =
+        Finding.warning(ProblemCode.SETTINGS_REJECTED, "other settings", "correct them");
     assertThat(new ConfigurationFile(() -> RIGHT, () -> Optional.of(trouble)).findings())
-        .containsExactly(Finding.here("other settings", "correct them"));
+        .containsExactly(
+            Finding.warning(ProblemCode.SETTINGS_REJECTED, "other settings", "correct them"));
   }
 }

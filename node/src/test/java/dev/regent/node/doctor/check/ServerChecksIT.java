@@ -3,7 +3,6 @@ package dev.regent.node.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import java.nio.file.Files;
@@ -65,14 +64,14 @@ class ServerChecksIT {
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
       for (TestMember each : List.of(one, two)) {
         assertThat(each.ask("caveats", each.postgres.caveats()))
-            .extracting(Caveat::problem)
+            .extracting(Finding::problem)
             .anyMatch(problem -> problem.contains("archive_command needs no-such-archiver"));
       }
     }
     Map<String, String> without = Map.of("archive_mode", "on");
     try (TestMember three = TestMember.member("three", folder, without).asFirstPrimary()) {
       assertThat(three.ask("caveats", three.postgres.caveats()))
-          .extracting(Caveat::problem)
+          .extracting(Finding::problem)
           .containsExactly(
               "archive_mode is on without an archive_command: WAL stays on the disk until it fills up");
     }

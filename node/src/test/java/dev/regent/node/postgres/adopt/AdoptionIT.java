@@ -91,7 +91,7 @@ class AdoptionIT {
           .as("not marked")
           .isInstanceOfSatisfying(
               DataDirectory.Present.class, found -> assertThat(found.copy()).isEmpty());
-      AdoptionRequest.Finding look = marking(one, true).look();
+      AdoptionRequest.Assessment look = marking(one, true).look();
       assertThat(look.obstacles()).isEmpty();
       assertThat(look.remarks())
           .contains("from now on fsync = 'on', not 'off'")

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AdoptionRequestIT {
   @TempDir Path folder;
 
-  private static AdoptionRequest.Finding look(TestMember member, boolean founder) throws Exception {
+  private static AdoptionRequest.Assessment look(TestMember member, boolean founder)
+      throws Exception {
     return new AdoptionRequest(member.me, member.settings, founder).look();
   }
 
@@ -73,7 +74,7 @@ class AdoptionRequestIT {
           "alter database postgres set synchronous_commit = remote_apply",
           "alter role all set synchronous_commit = 'off'");
       former.stop();
-      AdoptionRequest.Finding found = look(one, true);
+      AdoptionRequest.Assessment found = look(one, true);
       assertThat(found.unlogged()).hasToString("shop.basket, store.shelf");
       assertThat(found.remarks())
           .filteredOn(each -> each.startsWith("synchronous_commit"))
@@ -169,7 +170,7 @@ class AdoptionRequestIT {
           "wal_level = everything",
           "nonsense = 1",
           "max_connections 5 = 1");
-      AdoptionRequest.Finding found = look(one, true);
+      AdoptionRequest.Assessment found = look(one, true);
       assertThat(found.obstacles())
           .satisfiesExactlyInAnyOrder(
               each ->

@@ -49,7 +49,7 @@ class OriginsIT {
     return former;
   }
 
-  private static AdoptionRequest.Finding look(TestMember member) throws Exception {
+  private static AdoptionRequest.Assessment look(TestMember member) throws Exception {
     return new AdoptionRequest(member.me, member.settings, true).look();
   }
 

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.ProcessFailure;
+import dev.regent.protocol.status.Finding;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ class CloneIT {
       }
       two.asStandbyOf(one);
       assertThat(two.ask("caveats", two.postgres.caveats()))
-          .extracting(Caveat::problem)
+          .extracting(Finding::problem)
           .containsExactly(
               "public.damaged in the database app has damaged pages, on the member that was cloned,"
                   + " too");

@@ -8,9 +8,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.protocol.status.Finding;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class ContinuedCloneIT {
           .as("what has changed, and some WAL segments of 16 MB, but not the table of 300 MB")
           .isLessThan(100);
       assertThat(two.ask("caveats", two.postgres.caveats()))
-          .extracting(Caveat::problem)
+          .extracting(Finding::problem)
           .singleElement()
           .asString()
           .startsWith("public.damaged in the database app has damaged pages");

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Caveat;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
 import dev.regent.node.values.ReplicationView;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
@@ -211,7 +211,8 @@ class NoLoginIT {
         one.ask("keep", one.postgres.runMaintenance());
         assertThat(one.ask("look", one.postgres.replication()).standbys()).hasSize(1);
         one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
-        told.add(one.ask("caveats", one.postgres.caveats()).stream().map(Caveat::problem).toList());
+        told.add(
+            one.ask("caveats", one.postgres.caveats()).stream().map(Finding::problem).toList());
       }
       List<String> closed = List.of("databases that refuse all clients: postgres");
       assertThat(told).containsExactly(closed, closed, List.of());

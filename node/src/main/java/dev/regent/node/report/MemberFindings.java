@@ -1,0 +1,72 @@
+package dev.regent.node.report;
+
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+
+/** The problems that keep a member from voting or replicating, with consequence and remedy. */
+public final class MemberFindings {
+  private MemberFindings() {}
+
+  /** The witness record cannot be written; the message names the file and the error. */
+  public static Finding witnessWriteFailed(String message) {
+    return warning(
+        ProblemCode.WITNESS_WRITE_FAILED,
+        message,
+        "this member cannot vote, because each vote must be written to disk",
+        "check the disk of this member: free space, permissions and I/O errors");
+  }
+
+  static Finding diskAlmostFull(String message) {
+    return warning(
+        ProblemCode.DISK_ALMOST_FULL,
+        message,
+        "a standby stops receiving WAL, and a primary switches over to a standby",
+        "enlarge the disk, or delete files that do not belong to PostgreSQL; the member then resumes by itself");
+  }
+
+  /** The message already states the consequence and the remedy. */
+  static Finding primaryDataMissing(String message) {
+    return warning(
+        ProblemCode.PRIMARY_DATA_MISSING,
+        message,
+        "",
+        "check that this member's data disk is mounted, then restart its node");
+  }
+
+  static Finding startFailed(String reason) {
+    return warning(
+        ProblemCode.POSTGRES_START_FAILED,
+        "PostgreSQL does not start: " + reason,
+        "Regent keeps the data and retries the start",
+        "read PostgreSQL's error in this member's log, and correct the setting, port or file that it names");
+  }
+
+  static Finding cloneFailed(String reason) {
+    return warning(
+        ProblemCode.CLONE_FAILED,
+        "cannot be cloned: " + reason,
+        "this member cannot take over until a clone succeeds; Regent keeps retrying",
+        "check this member's free disk space and its connection to the primary's PostgreSQL port");
+  }
+
+  static Finding initdbFailed(String reason) {
+    return warning(
+        ProblemCode.INITDB_FAILED,
+        "cannot create the cluster's database: " + reason,
+        "the cluster cannot start until initdb succeeds; Regent keeps retrying",
+        "check the free space and the owner of this member's data directory, and the locale settings");
+  }
+
+  static Finding notStreaming(String reason) {
+    return warning(
+        ProblemCode.STANDBY_NOT_STREAMING,
+        "receives no WAL from the primary: " + reason,
+        "this standby cannot take over",
+        "check that this member reaches the primary's PostgreSQL port, and that both have the same passwords and certificate authority");
+  }
+
+  private static Finding warning(ProblemCode code, String problem, String meaning, String remedy) {
+    return Finding.of(code, Tone.WARNING, problem, meaning, remedy);
+  }
+}

@@ -1,0 +1,154 @@
+package dev.regent.protocol.status;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import java.util.Arrays;
+
+/**
+ * The stable name of a kind of problem. Programs and alerts match on codes, so a released code is
+ * never renamed or given another meaning, while the messages may change.
+ *
+ * <p>To add a code, add a constant here and a section of the same name to a page in {@code
+ * docs/troubleshooting}, from where {@code regent explain} prints it.
+ */
+public enum ProblemCode {
+  // No primary accepts clients, or the reporting member cannot tell.
+  NO_PRIMARY,
+  ELECTION_IN_PROGRESS,
+  CLUSTER_NOT_INITIALIZED,
+  NO_QUORUM,
+  NO_ELIGIBLE_CANDIDATE,
+  PRIMARY_UNREACHABLE,
+  PRIMARY_BLOCKS_CLIENTS,
+  PRIMARY_DEGRADED,
+  PRIMARY_DATA_MISSING(Kind.PREVENTS_PROMOTION),
+
+  // A failover would not be possible.
+  FAILOVER_PAUSED,
+  NO_SYNC_STANDBY,
+  TOO_FEW_SYNC_STANDBYS,
+  NO_STANDBY_IN_SITE,
+  QUORUM_AT_RISK,
+
+  // Members and replication.
+  MEMBER_UNREACHABLE,
+  STANDBY_NOT_IN_SYNC,
+  STANDBY_NOT_STREAMING,
+  REPLICATION_LAG,
+  POSTGRES_START_FAILED(Kind.PREVENTS_PROMOTION),
+  CLONE_FAILED(Kind.PREVENTS_PROMOTION),
+  INITDB_FAILED(Kind.PREVENTS_PROMOTION),
+  LOGIN_FAILED(Kind.CHECKED_BY_DOCTOR),
+  REPLICATION_LIMIT_REACHED,
+
+  // Disks.
+  DISK_ALMOST_FULL(Kind.PREVENTS_PROMOTION),
+  WITNESS_WRITE_FAILED(Kind.PREVENTS_PROMOTION),
+  NO_SPACE_FOR_CLONE,
+  NO_SPACE_FOR_WAL,
+  DISK_SLOW,
+
+  // Network, clocks and certificates.
+  PORT_UNREACHABLE,
+  HOST_NOT_RESOLVED,
+  FENCE_RULES_CHANGED,
+  CLOCK_SKEW,
+  CERTIFICATE_EXPIRING(Kind.CHECKED_BY_DOCTOR),
+  CERTIFICATE_INVALID,
+
+  // Configuration and installed software.
+  CONFIG_INVALID,
+  SETTINGS_REJECTED(Kind.CHECKED_BY_DOCTOR),
+  HBA_INVALID(Kind.CHECKED_BY_DOCTOR),
+  SETTINGS_DIFFER,
+  SETTING_HAS_NO_EFFECT,
+  TOO_MANY_CONFIRMATIONS,
+  POSTGRES_VERSIONS_DIFFER,
+  SOFTWARE_DIFFERS,
+  EXTENSION_MISSING,
+  LIBRARY_MISSING,
+  LOCALE_MISSING(Kind.CHECKED_BY_DOCTOR),
+
+  // Data and databases.
+  ASYNCHRONOUS_COMMIT,
+  SYNCHRONOUS_COMMIT_OVERRIDDEN(Kind.CHECKED_BY_DOCTOR),
+  UNLOGGED_TABLES(Kind.CHECKED_BY_DOCTOR),
+  DATA_CORRUPTED(Kind.CHECKED_BY_DOCTOR),
+  COLLATION_MISMATCH,
+  DATABASE_REJECTS_CONNECTIONS(Kind.CHECKED_BY_DOCTOR),
+  PASSWORD_EXPIRING,
+
+  // WAL archiving, backups and replication slots.
+  ARCHIVING_FAILED(Kind.CHECKED_BY_DOCTOR),
+  ARCHIVING_BEHIND(Kind.CHECKED_BY_DOCTOR),
+  ARCHIVE_COMMAND_MISSING(Kind.CHECKED_BY_DOCTOR),
+  ARCHIVE_GAP_POSSIBLE(Kind.CHECKED_BY_DOCTOR),
+  BACKUP_OVERDUE(Kind.CHECKED_BY_DOCTOR),
+  SLOT_RETAINS_WAL,
+  SLOT_INACTIVE,
+  SLOT_INVALIDATED,
+  SLOT_LOST_ON_FAILOVER,
+  SLOT_ORPHANED,
+
+  // Major upgrades of PostgreSQL.
+  UPGRADE_IN_PROGRESS,
+  UPGRADE_NOT_FINISHED,
+  UPGRADE_CHECK_FAILED,
+  UPGRADE_REGENT_TOO_OLD,
+  UPGRADE_PACKAGES_MISSING,
+  UPGRADE_MINOR_VERSION,
+  UPGRADE_SETTING_REJECTED,
+  UPGRADE_SCHEMA_INCOMPATIBLE,
+  UPGRADE_INSTALL_USER,
+  UPGRADE_DISK_SPACE,
+  UPGRADE_NEEDS_REINDEX,
+  UPGRADE_NEEDS_BACKUP,
+  UPGRADE_LOGICAL_SLOTS,
+
+  // An arbiter that serves many clusters.
+  ARBITER_NOT_RUNNING,
+  ARBITER_OVERLOADED,
+  ARBITER_NEAR_CAPACITY,
+
+  // The diagnosis itself.
+  CHECK_FAILED,
+  /** Reported by another version of Regent, without a code or with one that is unknown here. */
+  UNCLASSIFIED;
+
+  private enum Kind {
+    ORDINARY,
+    PREVENTS_PROMOTION,
+    CHECKED_BY_DOCTOR
+  }
+
+  private final Kind kind;
+
+  ProblemCode() {
+    this(Kind.ORDINARY);
+  }
+
+  ProblemCode(Kind kind) {
+    this.kind = kind;
+  }
+
+  /** Returns the code of this name, or {@link #UNCLASSIFIED} for a code of a later version. */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  public static ProblemCode parse(String name) {
+    return Arrays.stream(values())
+        .filter(code -> code.name().equals(name))
+        .findFirst()
+        .orElse(UNCLASSIFIED);
+  }
+
+  /** Whether a member that reports this problem cannot become the primary. */
+  public boolean preventsPromotion() {
+    return kind == Kind.PREVENTS_PROMOTION;
+  }
+
+  /**
+   * Whether both the status and a check of the doctor report this problem. The status may be a
+   * minute old, so the doctor relies on its own check.
+   */
+  public boolean isCheckedByDoctor() {
+    return kind == Kind.CHECKED_BY_DOCTOR;
+  }
+}
