@@ -17,44 +17,42 @@ import java.util.regex.Pattern;
 
 /** The text of a configuration file. Explains common mistakes that the parser reports unclearly. */
 final class ConfigurationText {
-  private static final Pattern COMMA = Pattern.compile("[=:]\\s*(\\d+),(\\d+\\s*[a-zA-Z]*)");
+  private static final Pattern DECIMAL_COMMA =
+      Pattern.compile("[=:]\\s*(\\d+),(\\d+\\s*[a-zA-Z]*)");
   private static final Pattern TYPOGRAPHIC = Pattern.compile("[“”„‟‘’‚‛«»]");
 
-  /**
-   * A value in single quotes that contains a character with a special meaning outside of double
-   * quotes.
-   */
-  private static final Pattern SINGLE =
+  /** A single-quoted value with a character that HOCON reserves outside of double quotes. */
+  private static final Pattern SINGLE_QUOTED =
       Pattern.compile("[=:]\\s*'([^'\"]*[,$\\[\\]{}#:=+^?!@*&\\\\][^'\"]*)'");
 
   private static final Pattern KEY = Pattern.compile("Key '\"?(.+?)\"?' may not be followed");
 
   private final String name;
-  private final Optional<Charset> foreign;
+  private final Optional<Charset> utf16;
   private final List<String> lines;
 
-  private ConfigurationText(String name, Optional<Charset> foreign, List<String> lines) {
+  private ConfigurationText(String name, Optional<Charset> utf16, List<String> lines) {
     this.name = name;
-    this.foreign = foreign;
+    this.utf16 = utf16;
     this.lines = lines;
   }
 
-  /** Reads a file; empty if that fails. */
+  /** Reads a file, or returns empty if the file cannot be read. */
   static Optional<ConfigurationText> of(Path file) {
     try {
       byte[] bytes = Files.readAllBytes(file);
-      Optional<Charset> foreign = foreign(bytes);
-      String text = new String(bytes, foreign.orElse(StandardCharsets.UTF_8));
+      Optional<Charset> utf16 = utf16(bytes);
+      String text = new String(bytes, utf16.orElse(StandardCharsets.UTF_8));
       return Optional.of(
           new ConfigurationText(
-              file.toString(), foreign, text.replace("\uFEFF", "").lines().toList()));
+              file.toString(), utf16, text.replace("\uFEFF", "").lines().toList()));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  /** Detects UTF-16 by its mark, or by a zero in every second byte. */
-  private static Optional<Charset> foreign(byte[] bytes) {
+  /** Detects UTF-16 by its byte order mark, or by a zero byte in the first character. */
+  private static Optional<Charset> utf16(byte[] bytes) {
     if (bytes.length < 2) {
       return Optional.empty();
     }
@@ -68,33 +66,33 @@ final class ConfigurationText {
         : Optional.empty();
   }
 
-  /** What is wrong with the file's encoding; empty if it is correct. */
+  /** Returns an error message if the file is encoded in UTF-16. */
   Optional<String> mistake() {
-    return foreign.map(encoding -> name + " is saved as UTF-16: save it as UTF-8");
+    return utf16.map(encoding -> name + " is saved as UTF-16: save it as UTF-8");
   }
 
-  /** Explains a parser error; empty if its own message is sufficient. */
+  /** Explains a parser error, or returns empty if the parser's own message is clear enough. */
   Optional<String> mistake(ConfigException failure) {
     int number = lineOf(failure);
     String line = number > 0 ? lines.get(number - 1) : "";
-    Matcher comma = COMMA.matcher(line);
-    Matcher single = SINGLE.matcher(line);
-    String what =
+    Matcher comma = DECIMAL_COMMA.matcher(line);
+    Matcher single = SINGLE_QUOTED.matcher(line);
+    String advice =
         TYPOGRAPHIC.matcher(line).find()
-            ? "it has typographic quotes: write \"…\""
+            ? "the line has typographic quotes: use straight double quotes"
             : single.find()
                 ? "write \"%s\", in double quotes".formatted(single.group(1))
                 : comma.find()
-                    ? "write %s.%s, with a point".formatted(comma.group(1), comma.group(2))
+                    ? "write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2))
                     : "";
-    return what.isEmpty()
+    return advice.isEmpty()
         ? Optional.empty()
-        : Optional.of("%s:%d: %s".formatted(name, number, what));
+        : Optional.of("%s:%d: %s".formatted(name, number, advice));
   }
 
   /**
-   * The line of the mistake; 0 if unknown. The parser often reports a later line, because it reads
-   * on after a key.
+   * Returns the number of the faulty line, or 0 if it is unknown. The parser often reports a later
+   * line, because it looks ahead after a key.
    */
   private int lineOf(ConfigException failure) {
     if (failure.origin() == null) {
@@ -109,19 +107,22 @@ final class ConfigurationText {
     return number;
   }
 
-  /** Parses the file without the lines that the parser cannot read; empty if that fails too. */
-  Config legible() {
-    List<String> left = new ArrayList<>(lines);
+  /**
+   * Parses the file without the lines that the parser rejects. Returns an empty configuration if
+   * that fails too.
+   */
+  Config parseIgnoringErrors() {
+    List<String> remaining = new ArrayList<>(lines);
     for (int attempt = 0; attempt < lines.size(); attempt++) {
       try {
         return ConfigFactory.parseString(
-            String.join("\n", left), ConfigParseOptions.defaults().setOriginDescription(name));
+            String.join("\n", remaining), ConfigParseOptions.defaults().setOriginDescription(name));
       } catch (ConfigException e) {
         int wrong = lineOf(e);
-        if (wrong == 0 || left.get(wrong - 1).isEmpty()) {
+        if (wrong == 0 || remaining.get(wrong - 1).isEmpty()) {
           return ConfigFactory.empty();
         }
-        left.set(wrong - 1, "");
+        remaining.set(wrong - 1, "");
       }
     }
     return ConfigFactory.empty();

@@ -14,29 +14,29 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The configured members, and the one that this node is. */
+/** The configured member list, and this node's own entry in it. */
 final class ConfiguredMembers {
   static final String HOST = "[^\\s/,@?]+";
 
   static final String NAME = "[a-z][a-z0-9-]{0,39}";
 
   private static final String NAME_EXPECTED =
-      "a-z, 0-9 and '-' are expected, a letter first, 40 characters at most";
+      "a name of up to 40 characters from a-z, 0-9 and '-' is expected, starting with a letter";
 
-  /** Two of three are a majority; a smaller cluster has none left after one failure. */
-  private static final int FEWEST_MEMBERS = 3;
+  /** With fewer than three members, one failure leaves no majority. */
+  private static final int MIN_MEMBERS = 3;
 
-  private static final int FEWEST_WITH_DATA = 2;
+  private static final int MIN_DATA_MEMBERS = 2;
 
-  private static final int HIGHEST_PRIORITY = 1000;
+  private static final int MAX_PRIORITY = 1000;
 
   private static final int PORT = 7355;
   private static final int RING_PORT = 7356;
   private static final int POSTGRES_PORT = 5432;
   private static final int MANAGEMENT_PORT = 7626;
 
-  /** Replaces a missing member until the mistake is reported. */
-  private static final Member NOBODY =
+  /** A placeholder for a missing or invalid member, used until the error is reported. */
+  private static final Member PLACEHOLDER =
       new Member(
           new MemberId("nobody"),
           Role.ARBITER,
@@ -99,10 +99,10 @@ final class ConfiguredMembers {
     return members.stream()
         .filter(member -> member.name().name().equals(ownName))
         .findFirst()
-        .orElse(NOBODY);
+        .orElse(PLACEHOLDER);
   }
 
-  /** Reports contradictions between the members. */
+  /** Reports conflicts between the members. */
   void check() {
     if (members.isEmpty()) {
       regent.wrong("members", "a list of {name, role, host} is expected, the same on every member");
@@ -112,25 +112,27 @@ final class ConfiguredMembers {
     String where =
         firstSite().isEmpty()
             ? ""
-            : "in site %s, that of the first data member, ".formatted(firstSite());
+            : "in site %s, where the cluster is created, ".formatted(firstSite());
     long withData = founding.stream().filter(member -> member.role() == Role.DATA).count();
     if (withData == 0) {
-      regent.wrong("no member has role = data, so there would be no database: two are needed");
-    } else if (withData < FEWEST_WITH_DATA) {
+      regent.wrong(
+          "no member has role = data, so there would be no database: configure at least two");
+    } else if (withData < MIN_DATA_MEMBERS) {
       regent.wrong(
           where
-              + "only one member has role = data, so the primary would have no standby: two are needed");
+              + "only one member has role = data, so the primary would have no standby: configure at least two");
     }
-    if (founding.size() < FEWEST_MEMBERS) {
+    if (founding.size() < MIN_MEMBERS) {
       regent.wrong(
           where
-              + ("%d members have no majority after one has failed: %d are needed, and one of"
-                      + " them may be an arbiter")
-                  .formatted(founding.size(), FEWEST_MEMBERS));
+              + ("with %d member(s), one failure leaves no majority: configure at least %d, one"
+                      + " of which may be an arbiter")
+                  .formatted(founding.size(), MIN_MEMBERS));
     }
-    if (withData >= FEWEST_WITH_DATA
-        && founding.stream().filter(Member::promotable).count() < FEWEST_WITH_DATA) {
-      regent.wrong("nofailover or nosync leave fewer than two members that could be primary");
+    if (withData >= MIN_DATA_MEMBERS
+        && founding.stream().filter(Member::promotable).count() < MIN_DATA_MEMBERS) {
+      regent.wrong(
+          "fewer than two members could become primary: remove nofailover or nosync from a data member");
     }
     if (withData > 0
         && !founding.stream()
@@ -139,14 +141,17 @@ final class ConfiguredMembers {
             .orElseThrow()
             .promotable()) {
       regent.wrong(
-          "the first member with role = data creates the cluster, so it cannot be"
+          "the first member with role = data creates the cluster, so it cannot have"
               + " nofailover or nosync");
     }
-    checkDoubles();
+    checkDuplicates();
     checkMe();
   }
 
-  /** The site whose members create the cluster. They have to be enough without the others. */
+  /**
+   * Returns the site in which the cluster is created. Its members must form a valid cluster without
+   * the other sites.
+   */
   private String firstSite() {
     return members.stream()
         .filter(member -> member.role() == Role.DATA)
@@ -164,15 +169,15 @@ final class ConfiguredMembers {
         members.stream().map(member -> member.name().name()).collect(Collectors.joining(", "));
     if (ownName.isBlank()) {
       regent.wrong(
-          "which member is this? Set REGENT_MEMBER in the environment (or regent.member here)"
-              + " to one of "
+          "this node's member name is not set: set the environment variable REGENT_MEMBER or the"
+              + " key regent.member to one of "
               + names);
-    } else if (me().name().equals(NOBODY.name())) {
+    } else if (me().name().equals(PLACEHOLDER.name())) {
       regent.wrong("member", "not one of the members " + names);
     }
   }
 
-  private void checkDoubles() {
+  private void checkDuplicates() {
     members.stream()
         .collect(Collectors.groupingBy(Member::name, LinkedHashMap::new, Collectors.counting()))
         .forEach(
@@ -222,13 +227,13 @@ final class ConfiguredMembers {
             section.port("ring-port", RING_PORT),
             section.port("postgres-port", POSTGRES_PORT),
             section.port("management-port", MANAGEMENT_PORT),
-            section.has("priority") ? section.integer("priority", 0, HIGHEST_PRIORITY) : 0,
+            section.has("priority") ? section.integer("priority", 0, MAX_PRIORITY) : 0,
             role.equals(written(Role.DATA)) && !isSetIn(section, "nofailover", "nosync"),
             false,
             section.has("site") ? section.text("site", NAME, NAME_EXPECTED) : "");
     address(section, "published").ifPresent(address -> published.put(name, address));
     address(section, "published-page").ifPresent(address -> pages.put(name, address));
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return member;
   }
 
@@ -243,9 +248,7 @@ final class ConfiguredMembers {
             .replaceFirst("^\\[(.*)]$", "$1");
     if (host.matches(HOST) && !isInUri(host.contains(":") ? "[" + host + "]" : host)) {
       section.wrong(
-          "host",
-          "an address is expected, or a host name of A-Z, a-z, 0-9, '-' and '.' that does not end in"
-              + " a number");
+          "host", "an IP address or a valid host name is expected, without a port or underscores");
     }
     return host;
   }
@@ -265,8 +268,8 @@ final class ConfiguredMembers {
   }
 
   /**
-   * Whether one of these keys is set. nofailover and nosync mean the same, because commits wait for
-   * exactly those standbys that may be promoted.
+   * Whether any of these flags is true. nofailover and nosync are synonyms, because commits wait
+   * for exactly those standbys that may be promoted.
    */
   private static boolean isSetIn(Section section, String... words) {
     boolean set = false;
@@ -278,7 +281,7 @@ final class ConfiguredMembers {
 
   private static MemberId name(Section section) {
     String name = section.text("name", NAME, NAME_EXPECTED);
-    return name.matches(NAME) ? new MemberId(name) : NOBODY.name();
+    return name.matches(NAME) ? new MemberId(name) : PLACEHOLDER.name();
   }
 
   private static String written(Role role) {

@@ -5,18 +5,19 @@ import com.typesafe.config.ConfigValue;
 import java.util.Map;
 
 /**
- * Names of earlier releases, each with its current name. They still work, but are not documented.
- * Former options of commands are hidden options of these commands.
+ * Maps names from earlier releases to their current names. The old names still work but are not
+ * documented. Renamed command-line options are not listed here: they are hidden options of their
+ * commands.
  */
 public final class FormerNames {
-  /** Keys of the configuration. */
+  /** Renamed configuration keys. */
   public static final Map<String, String> SETTINGS =
       Map.of("regent.replication.never-alone", "regent.replication.strict");
 
-  /** Keys of the status. */
+  /** Renamed keys of the status JSON. */
   public static final Map<String, String> STATUS = Map.of("mandate", "clusterState");
 
-  /** Paths of health checks. */
+  /** Renamed health check paths. */
   public static final Map<String, String> PATHS = Map.of("/startup", "/alive");
 
   private FormerNames() {}
@@ -36,7 +37,7 @@ public final class FormerNames {
     return replaced;
   }
 
-  /** Whether the value is a default. */
+  /** Whether the value comes from reference.conf rather than from the operator. */
   static boolean isDefault(ConfigValue value) {
     return value.origin().description().contains("reference.conf");
   }

@@ -53,7 +53,7 @@ final class HostLine {
   private static int bits(String address) {
     if (address.contains(":") && address.matches("[0-9a-fA-F:.]+")) {
       try {
-        // Does not use DNS for numeric addresses.
+        // A numeric address causes no DNS lookup.
         return InetAddress.getByName(address).getAddress().length * 8;
       } catch (UnknownHostException e) {
         return 0;

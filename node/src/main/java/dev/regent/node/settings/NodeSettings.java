@@ -12,12 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A member's complete and checked configuration.
+ * A member's complete, validated configuration.
  *
  * @param members every configured member, in order; the first data member creates the cluster
  * @param me this node's member
- * @param witnessDirectory the folder of the witness's record; its disk must survive a failure of
- *     the machine
+ * @param witnessDirectory the directory of the witness record, which must be on durable storage
  */
 public record NodeSettings(
     String cluster,
@@ -32,7 +31,6 @@ public record NodeSettings(
     Tls tls,
     Hooks hooks) {
 
-  /** Copies the list. */
   public NodeSettings {
     members = List.copyOf(members);
   }
@@ -53,9 +51,9 @@ public record NodeSettings(
       boolean strict) {}
 
   /**
-   * Durations of the protocol.
+   * The timeouts and intervals of the failover protocol.
    *
-   * @param lease how long after an acknowledged heartbeat the primary may serve clients
+   * @param lease how long the primary may serve clients after an acknowledged heartbeat
    * @param downAfter how long a member may be unreachable before it is removed from the gossip ring
    * @param unresponsive how long PostgreSQL may fail to answer before it is killed
    */
@@ -72,23 +70,23 @@ public record NodeSettings(
   /**
    * Settings of the fence.
    *
-   * @param nft the command {@code nft}
-   * @param virtualAddress the address that leads to the primary
+   * @param nft the path or name of the {@code nft} program
+   * @param virtualAddress the virtual IP that follows the primary
    */
   public record Fence(Kind kind, String nft, int primaryPort, Optional<String> virtualAddress) {
-    /** What enforces the end of the lease. */
+    /** The mechanism that blocks clients when the lease expires. */
     public enum Kind {
       /** The kernel's firewall. */
       NFTABLES,
-      /** A second process. */
+      /** A watchdog process that stops PostgreSQL. */
       PROCESS
     }
   }
 
   /**
-   * The operator's hooks for changes.
+   * The hooks that the operator has configured.
    *
-   * @param hooks commands and HTTP addresses, by the kind of change
+   * @param hooks a shell command or an HTTP URL for each kind of event
    */
   public record Hooks(Duration deadline, Map<String, String> hooks) {
     public Hooks {
@@ -97,25 +95,25 @@ public record NodeSettings(
   }
 
   /**
-   * Settings of the HTTP interface for status, health checks and orders.
+   * Settings of the HTTP API, which serves the status, health checks and commands.
    *
-   * @param tokenFile the file with the token that operators need
-   * @param pages the addresses of members for browsers outside their network, as {@code host:port}
+   * @param tokenFile the file with the token that authorizes operators
+   * @param pages the {@code host:port} of each member's web UI, for browsers outside the members'
+   *     network
    */
   public record Management(
       String host, int port, Path tokenFile, Reading reading, Map<MemberId, String> pages) {
-    /** Copies the map. */
     public Management {
       pages = Map.copyOf(pages);
     }
 
-    /** The member's URL for browsers. */
+    /** Returns the {@code host:port} of the member's web UI. */
     public String page(Member member) {
       return pages.getOrDefault(
           member.name(), member.hostInAddress() + ":" + member.managementPort());
     }
 
-    /** Who may read pages and status. Health checks are always open. */
+    /** Who may read the status and the web UI. Health checks never need authentication. */
     public enum Reading {
       /** Reading needs no authentication. */
       OPEN,
@@ -124,7 +122,7 @@ public record NodeSettings(
     }
   }
 
-  /** Identifies this cluster's messages. */
+  /** Returns the hash that marks messages as belonging to this cluster. */
   public ClusterHash hash() {
     return ClusterHash.of(cluster);
   }
@@ -134,12 +132,12 @@ public record NodeSettings(
     return new MemberList(members);
   }
 
-  /** Every member but this node's. */
+  /** Returns all members except this one. */
   public List<Member> others() {
     return members.stream().filter(member -> !member.name().equals(me.name())).toList();
   }
 
-  /** The member that creates the data of a new cluster. */
+  /** Returns the member that initializes the database of a new cluster. */
   public Member founder() {
     return members.stream().filter(member -> member.role() == Role.DATA).findFirst().orElseThrow();
   }

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * PostgreSQL settings that Regent overrides even if an operator sets them. Ignoring them is safe,
- * so the member starts nevertheless.
+ * PostgreSQL settings that Regent overrides even if an operator sets them. Ignoring the operator's
+ * value is safe, so the member still starts.
  */
 public final class OverriddenSettings {
   private static final String PREFIX = "postgres.settings.";
@@ -13,7 +13,7 @@ public final class OverriddenSettings {
   private OverriddenSettings() {}
 
   /**
-   * What overrides this value; empty if it is used.
+   * Returns a phrase that completes "overridden by", or empty if the value takes effect.
    *
    * @param name the name of the PostgreSQL setting, or its key below {@code regent}
    */
@@ -23,11 +23,12 @@ public final class OverriddenSettings {
       case "lc_messages" ->
           written.matches("c|c\\.utf-?8|posix")
               ? Optional.empty()
-              : Optional.of("Regent, which reads PostgreSQL's messages in English");
+              : Optional.of("Regent, which needs PostgreSQL's messages in English");
       case "update_process_title" ->
           written.matches("on|true|yes|1")
               ? Optional.empty()
-              : Optional.of("Regent, which reads there what a process waits for");
+              : Optional.of(
+                  "Regent, which reads process titles to see what a process is waiting for");
       case "ssl" -> written.matches("on|true|yes|1") ? Optional.empty() : byCertificate(tls);
       case "ssl_cert_file", "ssl_key_file" -> byCertificate(tls);
       default -> Optional.empty();
@@ -36,7 +37,7 @@ public final class OverriddenSettings {
 
   private static Optional<String> byCertificate(Tls tls) {
     return tls.enabled()
-        ? Optional.of("Regent: PostgreSQL has this member's certificate, in " + tls.folder())
+        ? Optional.of("Regent, which gives PostgreSQL the member certificate in " + tls.folder())
         : Optional.empty();
   }
 }

@@ -11,24 +11,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Settings of the local PostgreSQL.
+ * Settings of the local PostgreSQL server.
  *
- * @param binaries the folder with {@code postgres} and {@code initdb}; more is not needed
- * @param dataDirectory its parent must be writable too, for the side directories
- * @param port the port on which it listens, on every address
- * @param secrets a folder with the files superuser, replicator, rewind and app: one password each
- * @param triggerFile the file by which an operator requests a promotion
+ * @param binaries the directory with {@code postgres} and {@code initdb}, the only required
+ *     programs
+ * @param dataDirectory the data directory; its parent must be writable too, because Regent creates
+ *     working directories next to it
+ * @param port the port on which PostgreSQL listens
+ * @param secrets a directory with the password files superuser, replicator, rewind and app
+ * @param triggerFile the file that an operator creates to request a promotion
  * @param synchronousCommit off, local, remote_write, on or remote_apply
- * @param probeDeadline the deadline of each probe
+ * @param probeDeadline the timeout of each health probe
  * @param stopDeadline how long a fast shutdown may take before it becomes an immediate one
  * @param backupOverdue how old the last backup may be before the status reports it
  * @param cloneLimit how many megabytes per second a clone may read from its source; 0 for no limit
- * @param startsOpen whether PostgreSQL itself accepts clients from its start on, because a firewall
- *     blocks them; otherwise access has to be opened
+ * @param startsOpen whether pg_hba.conf admits clients from startup, because the firewall does the
+ *     fencing; otherwise Regent opens access in pg_hba.conf later
  * @param clients the clients that may connect while client access is open
- * @param remote how it follows a primary in another site
- * @param own the operator's own PostgreSQL settings, which come last in the generated file
- * @param tls encryption of connections between the members' servers
+ * @param remote how this server follows a primary in another site
+ * @param own the operator's PostgreSQL settings, which come last in the generated file
+ * @param tls the encryption of connections between the members' servers
  */
 @RecordBuilder
 public record PostgresSettings(
@@ -69,14 +71,15 @@ public record PostgresSettings(
   /**
    * How this server follows a primary in another site.
    *
-   * @param delay how long after each commit it replays that; zero for at once
-   * @param upstream from which member it receives WAL, or {@link #ARCHIVE}; empty for the primary
+   * @param delay how long the replay of each commit is delayed; zero for no delay
+   * @param upstream the member from which this server receives WAL, or {@link #ARCHIVE}; empty for
+   *     the primary
    */
   public record Remote(Duration delay, String upstream) {
     /** The upstream of a standby that gets all WAL by {@code restore_command}. */
     public static final String ARCHIVE = "archive";
 
-    /** As any standby. */
+    /** Streams from the primary without a delay. */
     public static final Remote NONE = new Remote(Duration.ZERO, "");
 
     public boolean readsArchive() {
@@ -104,10 +107,9 @@ public record PostgresSettings(
    * The clients that {@code pg_hba.conf} admits.
    *
    * @param networks networks from which clients may connect with a password
-   * @param lines the operator's own lines, which come first
+   * @param lines the operator's own lines, which take precedence over the networks
    */
   public record Clients(List<String> networks, List<String> lines) {
-    /** Copies the lists. */
     public Clients {
       networks = List.copyOf(networks);
       lines = List.copyOf(lines);

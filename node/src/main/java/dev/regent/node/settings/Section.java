@@ -24,8 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A block of the configuration, read key by key. All blocks add their errors to one list, so that
- * all are reported at once. The values are valid only if that list stays empty.
+ * A block of the configuration, read key by key. All blocks add their problems to one shared
+ * collection, so that the operator sees them together. The returned values are meaningful only if
+ * no error was collected.
  */
 final class Section {
   /** Quotes that HOCON treats as part of the text. */
@@ -37,7 +38,7 @@ final class Section {
   private final Config config;
   private final String path;
   private final List<String> problems;
-  private final Set<String> asked = new LinkedHashSet<>();
+  private final Set<String> knownKeys = new LinkedHashSet<>();
 
   private Section(Config config, String path, List<String> problems) {
     this.config = config;
@@ -50,7 +51,7 @@ final class Section {
   }
 
   boolean has(String key) {
-    asked.add(key);
+    knownKeys.add(key);
     return config.hasPath(key);
   }
 
@@ -60,10 +61,10 @@ final class Section {
   }
 
   String text(String key) {
-    return read(key, "", "a text is expected", config::getString);
+    return read(key, "", "a string is expected", config::getString);
   }
 
-  /** Reads a text that must match the pattern. */
+  /** Reads a string that must match the pattern. */
   String text(String key, String pattern, String expected) {
     String text = read(key, "", expected, config::getString);
     if (config.hasPath(key) && !text.matches(pattern)) {
@@ -77,10 +78,7 @@ final class Section {
         key, String.join("|", allowed), "one of " + String.join(", ", allowed) + " is expected");
   }
 
-  /**
-   * Reads a constant of an enum, written in lower case. Returns the first one if the value is
-   * wrong.
-   */
+  /** Reads an enum constant by its name. Returns the first constant if the value is invalid. */
   <E extends Enum<E>> E choice(String key, E[] allowed) {
     Map<String, E> byName = new LinkedHashMap<>();
     for (E each : allowed) {
@@ -93,17 +91,17 @@ final class Section {
     return read(key, Path.of(""), "a path is expected", Section.this::absolutePath);
   }
 
-  int integer(String key, int least, int most) {
-    String expected = "a whole number from %d to %d is expected".formatted(least, most);
-    Integer number = read(key, least, expected, config::getInt);
-    if (number < least || number > most) {
+  int integer(String key, int min, int max) {
+    String expected = "a whole number from %d to %d is expected".formatted(min, max);
+    Integer number = read(key, min, expected, config::getInt);
+    if (number < min || number > max) {
       wrong(key, expected);
     }
     return number;
   }
 
-  int port(String key, int otherwise) {
-    return has(key) ? integer(key, 1, 65_535) : otherwise;
+  int port(String key, int defaultPort) {
+    return has(key) ? integer(key, 1, 65_535) : defaultPort;
   }
 
   boolean flag(String key) {
@@ -128,7 +126,7 @@ final class Section {
     return duration;
   }
 
-  /** Reads a list of texts, which may be empty. Each must be accepted by the predicate. */
+  /** Reads a list of strings, which may be empty. The predicate must accept every element. */
   List<String> texts(String key, Predicate<String> accepted, String expected) {
     List<String> texts = read(key, List.of(), expected, config::getStringList);
     if (!texts.stream().allMatch(accepted)) {
@@ -152,15 +150,15 @@ final class Section {
           texts.put(name, text);
         }
         case LIST ->
-            problem(key + "." + name, entry.getValue(), "a text is expected, such as \"a, b\"");
+            problem(key + "." + name, entry.getValue(), "a string is expected, such as \"a, b\"");
         case OBJECT, NULL ->
-            problem(key + "." + name, entry.getValue(), "a text or a number is expected");
+            problem(key + "." + name, entry.getValue(), "a string or a number is expected");
       }
     }
     return texts;
   }
 
-  /** Reads a block of durations, each by a name. */
+  /** Reads a block that maps names to durations. */
   Map<String, Duration> durations(String key) {
     Map<String, Duration> durations = new LinkedHashMap<>();
     Section block = section(key);
@@ -172,7 +170,7 @@ final class Section {
     int before = problems.size();
     Config block = read(key, ConfigFactory.empty(), "a block {…} is expected", config::getConfig);
     boolean broken = problems.size() > before;
-    // If the block itself is missing, its keys are not reported as well.
+    // If the block itself is missing or invalid, errors about its keys would only add noise.
     return new Section(block, qualified(key), broken ? new ArrayList<>() : problems);
   }
 
@@ -184,10 +182,10 @@ final class Section {
         .toList();
   }
 
-  /** Reports the keys that were not read. Call it last. */
-  void refuseOthers() {
+  /** Reports every key that has not been read as unknown. Call this after reading the block. */
+  void rejectUnknownKeys() {
     config.root().entrySet().stream()
-        .filter(entry -> !asked.contains(entry.getKey()))
+        .filter(entry -> !knownKeys.contains(entry.getKey()))
         .sorted(Map.Entry.comparingByKey())
         .forEach(
             entry ->
@@ -196,23 +194,23 @@ final class Section {
                         .formatted(
                             qualified(entry.getKey()),
                             origin(entry.getValue()),
-                            Spelling.closest(entry.getKey(), asked)
+                            Spelling.closest(entry.getKey(), knownKeys)
                                 .map(meant -> ", did you mean " + meant + "?")
                                 .orElse(""))));
   }
 
-  /** Reports a wrong value. */
+  /** Reports an invalid value. */
   void wrong(String key, String why) {
     problem(key, config.getValue(key), why);
   }
 
-  /** Reports an error that concerns no single value. */
+  /** Reports an error that concerns the block as a whole. */
   void wrong(String why) {
     problems.add(path + ": " + why);
   }
 
-  private <T> T read(String key, T instead, String expected, Function<String, T> getter) {
-    asked.add(key);
+  private <T> T read(String key, T placeholder, String expected, Function<String, T> getter) {
+    knownKeys.add(key);
     try {
       return getter.apply(key);
     } catch (ConfigException.Missing e) {
@@ -220,20 +218,20 @@ final class Section {
     } catch (ConfigException | InvalidPathException e) {
       wrong(key, expected);
     }
-    return instead;
+    return placeholder;
   }
 
   private Path absolutePath(String key) {
     String text = config.getString(key);
     if (text.isBlank() || QUOTED.matcher(text).matches()) {
-      throw new InvalidPathException(text, "empty, or in quotes that are a part of it");
+      throw new InvalidPathException(text, "the path is empty or includes its quotes");
     }
     return Path.of(text).toAbsolutePath();
   }
 
   private void problem(String key, ConfigValue value, String why) {
     String rendered = value.render(ConfigRenderOptions.concise());
-    String reason = mistyped(String.valueOf(value.unwrapped())).orElse(why);
+    String reason = correction(String.valueOf(value.unwrapped())).orElse(why);
     problems.add("%s = %s%s: %s".formatted(qualified(key), rendered, origin(value), reason));
   }
 
@@ -242,18 +240,18 @@ final class Section {
     return quoted.matches() && quoted.group("typographic") != null;
   }
 
-  /** Suggests the correct form of a text with wrong quotes or a decimal comma. */
-  private static Optional<String> mistyped(String text) {
+  /** Suggests a correction for a value with the wrong kind of quotes or a decimal comma. */
+  private static Optional<String> correction(String text) {
     Matcher quoted = QUOTED.matcher(text);
     if (quoted.matches()) {
       String meant = isTypographic(text) ? quoted.group("typographic") : quoted.group("single");
       return Optional.of(
-          "%s quotes are taken for a part of it: write \"%s\""
+          "%s quotes would become part of the value: write \"%s\""
               .formatted(isTypographic(text) ? "typographic" : "single", meant));
     }
     Matcher comma = COMMA.matcher(text);
     return comma.matches()
-        ? Optional.of("write %s.%s, with a point".formatted(comma.group(1), comma.group(2)))
+        ? Optional.of("write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2)))
         : Optional.empty();
   }
 
@@ -261,7 +259,7 @@ final class Section {
     return path.isEmpty() ? key : path + "." + key;
   }
 
-  /** The origin of a value: file and line, or the environment variable. */
+  /** Describes where a value was set: a file and line, or an environment variable. */
   private static String origin(ConfigValue value) {
     return " (" + value.origin().description().replaceAll(": (?=\\d+$)", ":") + ")";
   }

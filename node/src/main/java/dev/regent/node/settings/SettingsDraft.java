@@ -16,14 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the settings of a configuration, and collects all mistakes. The settings are valid only if
- * there are none; until then a wrong value is replaced by some other value.
+ * Reads the settings from a configuration and collects all problems. An invalid value is replaced
+ * by a placeholder so that reading can continue, so the settings are meaningful only if there are
+ * no errors.
  */
 final class SettingsDraft {
   private static final List<String> SYNCHRONOUS_COMMITS =
       List.of("off", "local", "remote_write", "on", "remote_apply");
 
-  /** The kinds of changes for which a hook can be set. */
+  /** The events for which a hook can be configured. */
   private static final List<String> HOOKS =
       List.of(
           "failover",
@@ -40,13 +41,13 @@ final class SettingsDraft {
 
   private static final String ADDRESS = "an address or a host name is expected";
   private static final String IPV4 = "|\\d{1,3}(\\.\\d{1,3}){3}";
-  private static final int MOST_CONFIRMATIONS = 100;
+  private static final int MAX_CONFIRMATIONS = 100;
 
   private static final String DELAY = "delay";
   private static final String UPSTREAM = "upstream";
 
-  /** PostgreSQL takes no more than this. */
-  private static final Duration LONGEST_DELAY = Duration.ofDays(24);
+  /** PostgreSQL's {@code recovery_min_apply_delay} is limited to just under 25 days. */
+  private static final Duration MAX_DELAY = Duration.ofDays(24);
 
   /** A lease must outlive two lost heartbeats. */
   private static final int HEARTBEATS_PER_LEASE = 3;
@@ -58,13 +59,13 @@ final class SettingsDraft {
   private final ConfiguredMembers members;
   private final NodeSettings settings;
 
-  /** Reads the configuration, and adds every unknown key and wrong value to the problems. */
+  /** Reads the configuration, and adds every unknown key and invalid value to the problems. */
   SettingsDraft(Config config, List<String> problems) {
     Section regent = Section.of(FormerNames.replaced(config), problems).section("regent");
     members = ConfiguredMembers.read(regent);
     String cluster = cluster(regent);
     regent.text(
-        // Read only to check it, because Pekko's configuration uses it directly.
+        // This key is only validated here. Pekko's configuration refers to it directly.
         "listen", ConfiguredMembers.HOST, ADDRESS);
     replication = regent.section("replication");
     String synchronousCommit = replication.choice("synchronous-commit", SYNCHRONOUS_COMMITS);
@@ -94,7 +95,7 @@ final class SettingsDraft {
                 delays.getOrDefault(me.name().name(), PostgresSettings.Remote.NONE.delay()),
                 upstreams.getOrDefault(me.name().name(), PostgresSettings.Remote.NONE.upstream())),
             tls);
-    regent.refuseOthers();
+    regent.rejectUnknownKeys();
     settings =
         new NodeSettings(
             cluster,
@@ -114,14 +115,14 @@ final class SettingsDraft {
     return settings;
   }
 
-  /** Adds contradictions between values that are valid on their own. */
+  /** Reports conflicts between values that are valid on their own. */
   void check() {
     members.check();
     Timing timing = settings.timing();
     if (settings.fence().primaryPort() == settings.me().postgresPort()) {
-      firewall.wrong("primary-port", "is PostgreSQL's own port: another one is expected");
+      firewall.wrong("primary-port", "PostgreSQL already listens on this port: choose another one");
     }
-    if (!holds(timing.lease(), HEARTBEATS_PER_LEASE, timing.heartbeatInterval())) {
+    if (!isAtLeast(timing.lease(), HEARTBEATS_PER_LEASE, timing.heartbeatInterval())) {
       String least = HEARTBEATS_PER_LEASE + " times heartbeat-interval";
       time.wrong(
           "lease",
@@ -132,7 +133,7 @@ final class SettingsDraft {
           "witness-gone-after",
           "at least the lease (%s) is expected".formatted(time.text("lease")));
     }
-    if (!holds(timing.unresponsive(), 2, settings.postgres().probeDeadline())) {
+    if (!isAtLeast(timing.unresponsive(), 2, settings.postgres().probeDeadline())) {
       time.wrong(
           "unresponsive-after",
           "at least twice postgres.probe-deadline (%s) is expected"
@@ -140,20 +141,23 @@ final class SettingsDraft {
     }
     if (settings.postgres().remote().readsArchive()
         && !settings.postgres().own().containsKey("restore_command")) {
-      replication.wrong(UPSTREAM, "archive needs postgres.settings.restore_command");
+      replication.wrong(
+          UPSTREAM, "archive requires regent.postgres.settings.restore_command: set that too");
     }
     String level = settings.postgres().synchronousCommit();
     if (settings.replication().strict() && PostgresSettings.isAsynchronous(level)) {
       replication.wrong(
-          "strict", "commits do not wait for standbys with" + " synchronous-commit = " + level);
+          "strict",
+          "commits do not wait for standbys with synchronous-commit = %s: change one of the two settings"
+              .formatted(level));
     }
   }
 
   /**
-   * Whether the duration is at least this multiple of the part. Avoids {@link
-   * Duration#multipliedBy}, whose first call takes longer than everything else here.
+   * Whether {@code whole} is at least {@code times} as long as {@code part}. Avoids {@link
+   * Duration#multipliedBy}, whose first call takes longer than reading the whole configuration.
    */
-  private static boolean holds(Duration whole, int times, Duration part) {
+  private static boolean isAtLeast(Duration whole, int times, Duration part) {
     return whole.toNanos() / times >= part.toNanos();
   }
 
@@ -161,15 +165,16 @@ final class SettingsDraft {
     return regent.text(
         "cluster",
         "[A-Za-z0-9][A-Za-z0-9._-]{0,62}",
-        "1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-' are expected");
+        "a name of 1 to 63 characters from A-Z, a-z, 0-9, '.', '_' and '-' is expected");
   }
 
   private static Map<String, Duration> delays(Section section) {
     Map<String, Duration> delays = section.durations(DELAY);
     delays.forEach(
         (member, delay) -> {
-          if (delay.compareTo(LONGEST_DELAY) > 0) {
-            section.wrong(DELAY, "%dd at most are expected".formatted(LONGEST_DELAY.toDays()));
+          if (delay.compareTo(MAX_DELAY) > 0) {
+            section.wrong(
+                DELAY, "a delay of at most %dd is expected".formatted(MAX_DELAY.toDays()));
           }
         });
     return delays;
@@ -178,19 +183,19 @@ final class SettingsDraft {
   private static Replication replication(Section section) {
     Replication replication =
         new Replication(
-            section.integer("confirmations", 1, MOST_CONFIRMATIONS),
+            section.integer("confirmations", 1, MAX_CONFIRMATIONS),
             section.duration("drop-after"),
             section.duration("gone-after"),
             section.bytes("maximum-lag"),
             section.duration("patience"),
             section.flag("strict"));
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return replication;
   }
 
   /**
-   * Adjusts defaults to the values that are set; for example a shorter lease needs more frequent
-   * heartbeats.
+   * Reads the timeouts, and adapts the defaults to the values that the operator has set. For
+   * example, a shorter lease needs more frequent heartbeats.
    */
   private static Timing timing(Section section, Duration probeDeadline) {
     Duration heartbeat = section.duration("heartbeat-interval");
@@ -199,7 +204,7 @@ final class SettingsDraft {
     if (section.isDefault("lease")) {
       lease = atLeast(lease, HEARTBEATS_PER_LEASE, heartbeat);
     } else if (section.isDefault("heartbeat-interval")
-        && !holds(lease, HEARTBEATS_PER_LEASE, heartbeat)) {
+        && !isAtLeast(lease, HEARTBEATS_PER_LEASE, heartbeat)) {
       heartbeat = Duration.ofMillis(Math.max(1, lease.toMillis() / HEARTBEATS_PER_LEASE));
     }
     if (section.isDefault("unresponsive-after")) {
@@ -215,12 +220,12 @@ final class SettingsDraft {
             section.duration("down-after"),
             section.duration("witness-gone-after"),
             unresponsive);
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return timing;
   }
 
   private static Duration atLeast(Duration whole, int times, Duration part) {
-    return holds(whole, times, part) ? whole : Duration.ofNanos(times * part.toNanos());
+    return isAtLeast(whole, times, part) ? whole : Duration.ofNanos(times * part.toNanos());
   }
 
   private static PostgresSettings postgres(
@@ -255,12 +260,12 @@ final class SettingsDraft {
                 section.texts(
                     "hba",
                     HostLine::isValid,
-                    "a list of lines as in pg_hba.conf is expected, each host… DATABASE USER"
+                    "a list of pg_hba.conf lines is expected, each of the form host DATABASE USER"
                         + " ADDRESS METHOD")),
             remote,
             own(section.texts("settings")),
             tls);
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return postgres;
   }
 
@@ -271,7 +276,7 @@ final class SettingsDraft {
 
   private static Path witness(Section section) {
     Path directory = section.path("directory");
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return directory;
   }
 
@@ -279,18 +284,20 @@ final class SettingsDraft {
     Fence fence =
         new Fence(
             section.choice("kind", Fence.Kind.values()),
-            section.text("nft", ".*\\S.*", "a command"),
+            section.text("nft", ".*\\S.*", "the path or name of the nft program is expected"),
             section.integer("primary-port", 0, 65_535),
             Optional.of(section.text("virtual-address", IPV4, "an IPv4 address is expected"))
                 .filter(address -> !address.isEmpty()));
     if (fence.kind() == Fence.Kind.PROCESS && fence.primaryPort() > 0) {
-      section.wrong("primary-port", "needs kind = nftables: the kernel's firewall opens that port");
+      section.wrong(
+          "primary-port", "this requires kind = nftables, because the firewall opens the port");
     }
     if (fence.kind() == Fence.Kind.PROCESS && fence.virtualAddress().isPresent()) {
       section.wrong(
-          "virtual-address", "needs kind = nftables, as a node without privileges sets none");
+          "virtual-address",
+          "this requires kind = nftables, because an unprivileged node cannot add an IP address");
     }
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return fence;
   }
 
@@ -302,15 +309,18 @@ final class SettingsDraft {
             section.path("token-file"),
             section.choice("reading", Reading.values()),
             members.pages());
-    // Read only to check it. SettingsInForce has the current value.
-    section.texts("former-operators", name -> name.matches(ConfiguredMembers.NAME), "names");
-    section.refuseOthers();
+    // This key is only validated here. It can be reloaded, so SettingsInForce holds its value.
+    section.texts(
+        "former-operators",
+        name -> name.matches(ConfiguredMembers.NAME),
+        "a list of certificate names is expected, such as [alice, bob]");
+    section.rejectUnknownKeys();
     return management;
   }
 
   private static Tls tls(Section section) {
     Tls tls = new Tls(section.flag("enabled"), section.path("folder"));
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return tls;
   }
 
@@ -323,7 +333,7 @@ final class SettingsDraft {
         hooks.put(kind, hook);
       }
     }
-    section.refuseOthers();
+    section.rejectUnknownKeys();
     return new Hooks(deadline, hooks);
   }
 }

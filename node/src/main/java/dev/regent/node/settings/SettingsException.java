@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
 
-/** The configuration is wrong. The message lists all errors on one line. */
+/** Signals an invalid configuration. The message lists all errors on one line. */
 public final class SettingsException extends RuntimeException {
   private final transient Optional<Config> rest;
 
-  /** Flattens the text to one line. */
+  /** Joins the lines of the message into one. */
   public SettingsException(String message) {
     this(message, Optional.empty());
   }
@@ -17,7 +17,7 @@ public final class SettingsException extends RuntimeException {
     this(String.join("; ", problems));
   }
 
-  /** Keeps the part of the configuration that can be read. */
+  /** Also carries the part of the configuration that could be parsed. */
   SettingsException(String message, Config rest) {
     this(message, Optional.of(rest));
   }
@@ -27,7 +27,7 @@ public final class SettingsException extends RuntimeException {
     this.rest = rest;
   }
 
-  /** The readable part of a file that the parser rejects, together with the defaults. */
+  /** Returns the parseable part of a file with a syntax error, merged with the defaults. */
   Optional<Config> rest() {
     return rest;
   }

@@ -1,10 +1,10 @@
 package dev.regent.node.settings;
 
-/** The settings that this node uses now: {@code regent reload} replaces some of them. */
+/** The settings that this node currently uses. {@code regent reload} changes some of them. */
 public final class SettingsInForce {
   private volatile WrittenSettings now;
 
-  /** Begins with the settings at the node's start. */
+  /** Starts with the settings that the node read at startup. */
   public SettingsInForce(WrittenSettings now) {
     this.now = now;
   }
@@ -13,13 +13,12 @@ public final class SettingsInForce {
     return now;
   }
 
-  /** Whether this operator's certificate is no longer accepted. */
+  /** Whether the certificate with this name is listed in {@code management.former-operators}. */
   public boolean isFormerOperator(String name) {
-    // The value is a list in JSON.
+    // The value is a JSON array of strings.
     return now.value("management.former-operators").contains('"' + name + '"');
   }
 
-  /** Replaces the settings. */
   public void replaceBy(WrittenSettings next) {
     now = next;
   }

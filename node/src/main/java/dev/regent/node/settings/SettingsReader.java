@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads the configuration block {@code regent { … }}. A configuration with a mistake is rejected
- * completely.
+ * Reads the configuration block {@code regent { … }}. A configuration with any error is rejected as
+ * a whole.
  */
 public final class SettingsReader {
   private static final String TLS = "regent.tls.enabled";
@@ -31,16 +31,16 @@ public final class SettingsReader {
   private static final String MEMBER_KEY = "regent.member";
   private static final String CLUSTER = "regent.cluster";
 
-  /** What the members of a cluster have in common, as far as arbiters use it. */
-  private static final List<String> OF_ARBITERS =
+  /** Prefixes of the cluster-wide settings that an arbiter uses. */
+  private static final List<String> ARBITER_SETTINGS =
       List.of(
-          MEMBER_KEY, // This is also how the list of members begins.
+          MEMBER_KEY, // As a prefix, this also matches regent.members.
           "regent.timing.",
           TLS,
           "regent.management.reading",
           "regent.management.former-operators");
 
-  private static final ConfigParseOptions THERE =
+  private static final ConfigParseOptions MUST_EXIST =
       ConfigParseOptions.defaults().setAllowMissing(false);
 
   private static final ConfigParseOptions MEMBER =
@@ -51,10 +51,10 @@ public final class SettingsReader {
   private SettingsReader() {}
 
   /**
-   * Loads the process's configuration: the file that the system property {@code config.file} names,
-   * with the defaults of Regent and all libraries.
+   * Loads the file named by the system property {@code config.file}, with the defaults of Regent
+   * and of all libraries.
    *
-   * @throws SettingsException when it cannot be read
+   * @throws SettingsException if the file cannot be read
    */
   public static Config load() {
     try {
@@ -65,11 +65,11 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads the configuration file again, without the libraries' defaults, which would take too long
-   * for a command. What {@link #load} has cached does not change, so that a gossip ring that starts
-   * later is not affected by a new mistake in the file.
+   * Reads the configuration file from disk, without the libraries' defaults, which would slow down
+   * every command. The configuration cached by {@link #load} is not affected, so a new error in the
+   * file cannot keep the gossip ring from restarting.
    *
-   * @throws SettingsException when it cannot be read
+   * @throws SettingsException if the file cannot be read
    */
   public static Config loadOwn() {
     return loadOwn(Optional.ofNullable(System.getProperty("config.file")).map(Path::of));
@@ -80,38 +80,39 @@ public final class SettingsReader {
   }
 
   /**
-   * Loads the configuration of a cluster whose arbiter shares its process with those of others. It
-   * may be the very file of the cluster's other members: without {@code regent.member} it is for
-   * the only arbiter in the list. System properties are for the whole process, and change nothing
-   * here.
+   * Loads the configuration of one cluster for an arbiter process that serves many clusters. The
+   * file may be a copy of the one that the other members use: if {@code regent.member} is not set,
+   * it defaults to the only arbiter in the member list. System properties are ignored, because they
+   * would apply to every cluster.
    *
-   * @param home has the certificates and the record, unless the file names other folders
-   * @throws SettingsException when it cannot be read
+   * @param home the directory for the certificates and the witness record, unless the file sets
+   *     other directories
+   * @throws SettingsException if the file cannot be read
    */
   public static Config loadArbiter(Path file, Path home) {
     Path folder = home.toAbsolutePath();
-    Config places =
+    Config directories =
         ConfigFactory.parseMap(
             Map.of(
                 "regent.member", "",
                 "regent.tls.folder", folder.resolve("tls").toString(),
                 "regent.witness.directory", folder.resolve("witness").toString()),
             "the folder " + folder);
-    Config config = loadOwn(Optional.of(file), ConfigFactory.empty(), places);
+    Config config = loadOwn(Optional.of(file), ConfigFactory.empty(), directories);
     return onlyArbiter(config)
         .map(
             arbiter ->
                 loadOwn(
                     Optional.of(file),
                     ConfigFactory.empty(),
-                    places.withValue(MEMBER_KEY, ConfigValueFactory.fromAnyRef(arbiter))))
+                    directories.withValue(MEMBER_KEY, ConfigValueFactory.fromAnyRef(arbiter))))
         .orElse(config);
   }
 
   /**
-   * The part of a written configuration that an arbiter on another machine needs.
+   * Extracts the settings that an arbiter on another machine needs.
    *
-   * @throws ConfigException if it has a mistake that keeps it from being read
+   * @throws ConfigException if the configuration cannot be resolved
    */
   public static Config ofArbiter(Config written) {
     Config whole =
@@ -121,7 +122,7 @@ public final class SettingsReader {
     Config part = ConfigFactory.empty().withValue(CLUSTER, whole.getValue(CLUSTER));
     for (Map.Entry<String, ConfigValue> setting : whole.getConfig("regent").entrySet()) {
       String path = "regent." + setting.getKey();
-      if (OF_ARBITERS.stream().anyMatch(path::startsWith)
+      if (ARBITER_SETTINGS.stream().anyMatch(path::startsWith)
           && !FormerNames.isDefault(setting.getValue())) {
         part = part.withValue(path, setting.getValue());
       }
@@ -129,7 +130,10 @@ public final class SettingsReader {
     return part;
   }
 
-  /** Empty if the configuration says which member it is for, or has several arbiters. */
+  /**
+   * Returns the name of the only arbiter, or empty if {@code regent.member} is set or the cluster
+   * does not have exactly one arbiter.
+   */
   private static Optional<String> onlyArbiter(Config config) {
     if (!config.getString(MEMBER_KEY).isBlank()) {
       return Optional.empty();
@@ -142,21 +146,22 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads a file over Regent's own defaults.
+   * Reads a file and merges it with Regent's own defaults.
    *
-   * @param overrides settings that go over those of the file
-   * @param instead defaults that replace some of them
+   * @param overrides settings that take precedence over the file
+   * @param extraDefaults defaults that take precedence over reference.conf
    */
-  private static Config loadOwn(Optional<Path> file, Config overrides, Config instead) {
+  private static Config loadOwn(Optional<Path> file, Config overrides, Config extraDefaults) {
     Optional<ConfigurationText> text = file.flatMap(ConfigurationText::of);
     Optional<String> mistake = text.flatMap(ConfigurationText::mistake);
     if (mistake.isPresent()) {
       throw new SettingsException(mistake.get(), legible(text));
     }
     try {
-      return readOver(instead.withFallback(ConfigFactory.parseURL(ownDefaults())), file, overrides);
+      return readOver(
+          extraDefaults.withFallback(ConfigFactory.parseURL(ownDefaults())), file, overrides);
     } catch (ConfigException.UnresolvedSubstitution e) {
-      return loadAll(file, overrides, instead); // The file refers to a default of a library.
+      return loadAll(file, overrides, extraDefaults); // The file refers to a default of a library.
     } catch (ConfigException e) {
       throw new SettingsException(
           text.flatMap(it -> it.mistake(e)).orElse(String.valueOf(e.getMessage())), legible(text));
@@ -164,17 +169,18 @@ public final class SettingsReader {
   }
 
   /**
-   * The readable settings of a possibly faulty configuration, sufficient to find members.
+   * The settings that could be read from a possibly invalid configuration. They are good enough to
+   * find the members.
    *
-   * @param mistake why a node would not start with this configuration; empty if it would
+   * @param mistake why a node would not start with this configuration, or empty if it would
    */
   public record Legible(NodeSettings settings, Optional<String> mistake) {}
 
   /**
-   * Reads a configuration as far as possible, despite mistakes. Unreadable settings have their
-   * default or a meaningless value.
+   * Reads as much of a configuration as possible, ignoring errors. An unreadable setting gets its
+   * default or a placeholder.
    *
-   * @param configuration loads the configuration, as {@link #loadOwn} does; may fail
+   * @param configuration loads the configuration, like {@link #loadOwn}, and may throw
    */
   public static Legible legible(Supplier<Config> configuration) {
     Config config;
@@ -199,7 +205,8 @@ public final class SettingsReader {
         ConfigFactory.defaultOverrides().withFallback(ConfigFactory.parseURL(ownDefaults()));
     try {
       return ConfigFactory.defaultOverrides()
-          .withFallback(text.map(ConfigurationText::legible).orElse(ConfigFactory.empty()))
+          .withFallback(
+              text.map(ConfigurationText::parseIgnoringErrors).orElse(ConfigFactory.empty()))
           .withFallback(defaults)
           .resolve();
     } catch (ConfigException e) {
@@ -207,10 +214,10 @@ public final class SettingsReader {
     }
   }
 
-  private static Config loadAll(Optional<Path> file, Config overrides, Config instead) {
+  private static Config loadAll(Optional<Path> file, Config overrides, Config extraDefaults) {
     try {
       return readOver(
-          instead.withFallback(ConfigFactory.defaultReferenceUnresolved()), file, overrides);
+          extraDefaults.withFallback(ConfigFactory.defaultReferenceUnresolved()), file, overrides);
     } catch (ConfigException e) {
       throw new SettingsException(String.valueOf(e.getMessage()));
     }
@@ -218,20 +225,20 @@ public final class SettingsReader {
 
   private static Config readOver(Config defaults, Optional<Path> file, Config overrides) {
     Config application =
-        file.map(it -> ConfigFactory.parseFile(it.toFile(), THERE))
+        file.map(it -> ConfigFactory.parseFile(it.toFile(), MUST_EXIST))
             .orElseGet(ConfigFactory::defaultApplication);
     return plainWithoutCertificates(
         overrides.withFallback(application).withFallback(defaults).resolve());
   }
 
   /**
-   * Disables encryption for an older Compose file that mounts no certificates into the container,
-   * so that it keeps working. If the folder is mounted or the configuration mentions certificates,
-   * missing certificates are an error.
+   * Disables TLS for an older Compose file that mounts no certificates into the container, so that
+   * such a deployment keeps working. If the directory is mounted or the configuration has TLS
+   * settings, missing certificates remain an error.
    */
   static Config plainWithoutCertificates(Config config) {
     if (!config.hasPath(TLS) || !config.hasPath(CERTIFICATES)) {
-      return config; // The mistake is reported later.
+      return config; // SettingsDraft reports the missing key.
     }
     boolean unmentioned =
         FormerNames.isDefault(config.getValue(TLS))
@@ -243,8 +250,8 @@ public final class SettingsReader {
   }
 
   /**
-   * The location of Regent's own reference.conf, next to this class. A search would open the
-   * archives of all libraries, because each has a file of this name.
+   * Locates Regent's own reference.conf next to this class. A class path search would open the
+   * archive of every library, because many have a file with that name.
    */
   private static URL ownDefaults() {
     URL code = SettingsReader.class.getProtectionDomain().getCodeSource().getLocation();
@@ -257,9 +264,9 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads one member in the format of the configuration: {@code {name, role, host, …}}.
+   * Reads one entry of the member list, given as JSON: {@code {name, role, host, …}}.
    *
-   * @throws SettingsException which names every unknown key and wrong value
+   * @throws SettingsException listing every unknown key and invalid value
    */
   public static Member configured(String member) {
     List<String> problems = new ArrayList<>();
@@ -270,7 +277,7 @@ public final class SettingsReader {
     } catch (ConfigException e) {
       throw new SettingsException(String.valueOf(e.getMessage()));
     }
-    refuse(problems);
+    throwIfAny(problems);
     return configured;
   }
 
@@ -284,26 +291,27 @@ public final class SettingsReader {
   public static NodeSettings read(Config config) {
     List<String> problems = new ArrayList<>();
     SettingsDraft draft = new SettingsDraft(config, problems);
-    refuse(problems);
+    throwIfAny(problems);
     draft.check();
-    refuse(problems);
+    throwIfAny(problems);
     return draft.settings();
   }
 
   /**
-   * The addresses of data members for clients outside their network, as {@code host:port}.
+   * Returns the {@code host:port} at which clients outside the members' network reach each data
+   * member.
    *
-   * @throws SettingsException as {@link #read}
+   * @throws SettingsException if the member list is invalid
    */
   public static Map<MemberId, String> published(Config config) {
     List<String> problems = new ArrayList<>();
     Map<MemberId, String> published =
         ConfiguredMembers.read(Section.of(config, problems).section("regent")).published();
-    refuse(problems);
+    throwIfAny(problems);
     return published;
   }
 
-  private static void refuse(List<String> problems) {
+  private static void throwIfAny(List<String> problems) {
     if (!problems.isEmpty()) {
       throw new SettingsException(problems);
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 final class Spelling {
   private Spelling() {}
 
-  /** The most similar word; empty if none is similar enough. */
+  /** Returns the most similar word, or empty if no word is similar enough. */
   static Optional<String> closest(String written, Collection<String> words) {
     return words.stream()
         .min(Comparator.comparingInt(word -> distance(written, word)))

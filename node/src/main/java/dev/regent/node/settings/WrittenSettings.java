@@ -15,19 +15,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Every setting below {@code regent} as written, by its key. Used to compare two versions of a
- * file.
+ * Every setting below {@code regent} as a string, by key. Regent uses this form to compare two
+ * versions of the file, or the files of two members.
  *
- * @param environment the settings that the environment sets, each with the variable or option
+ * @param environment the keys that are set by an environment variable or a system property, each
+ *     with the name of its source
  */
 public record WrittenSettings(Map<String, String> values, Map<String, String> environment) {
-  /** Begins the keys of members that replay later while the primary is in another site. */
+  /** The prefix of the keys that configure delayed standbys. */
   public static final String DELAY = "replication.delay.";
 
-  /** Begins the keys of members that then receive WAL from others than the primary. */
+  /** The prefix of the keys that configure cascading replication and archive recovery. */
   public static final String UPSTREAM = "replication.upstream.";
 
-  /** How the configuration library describes the origin of a value. */
+  /** The prefix with which the configuration library describes a value from the environment. */
   private static final String VARIABLE = "env var ";
 
   private static final String OPTION = "system properties";
@@ -35,7 +36,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
   /** The prefix of PostgreSQL's own settings, whose names are not case-sensitive. */
   private static final String SERVER = "postgres.settings.";
 
-  /** Set by the environment on purpose, so that all members can use the same file. */
+  /** This key is not reported as overridden, because it is meant to come from the environment. */
   private static final String MEMBER = "member";
 
   private static final List<String> SAME_ON_ALL =
@@ -55,7 +56,6 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
           "postgres.stop-deadline",
           "postgres.backup-overdue-after");
 
-  /** Copies the maps. */
   public WrittenSettings {
     values = Map.copyOf(values);
     environment = Map.copyOf(environment);
@@ -90,7 +90,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
         : value.render(ConfigRenderOptions.concise());
   }
 
-  /** The value of a setting; empty if it is not set. */
+  /** Returns the value of a setting, or an empty string if it is not set. */
   public String value(String key) {
     return values.getOrDefault(key, "");
   }
@@ -111,7 +111,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
     return shared;
   }
 
-  /** The keys whose values differ, in their order. */
+  /** Returns the keys whose values differ, sorted. */
   public SortedSet<String> differing(WrittenSettings other) {
     SortedSet<String> keys = new TreeSet<>(values.keySet());
     keys.addAll(other.values.keySet());

@@ -1,4 +1,4 @@
-/** The configuration, read once and checked as a whole: all errors are reported on one line. */
+/** Reads and validates the configuration as a whole, and reports all errors on one line. */
 @NullMarked
 package dev.regent.node.settings;
 

@@ -58,10 +58,10 @@ class ConfigurationTextTest {
       quoteCharacter = '~',
       textBlock =
           """
-          regent.timing.lease = 1,5s                                      | write 1.5s, with a point
-          regent { timing { lease = 1,5s } }                              | write 1.5s, with a point
+          regent.timing.lease = 1,5s                                      | write 1.5s, with a decimal point
+          regent { timing { lease = 1,5s } }                              | write 1.5s, with a decimal point
           regent.postgres.settings.search_path = 'a, b'                   | write "a, b", in double quotes
-          regent.postgres.settings.search_path = “a, b”                   | it has typographic quotes: write "…"
+          regent.postgres.settings.search_path = “a, b”                   | the line has typographic quotes: use straight double quotes
           """)
   void whatTheParserStumblesOverIsNamed(String line, String mistake) throws Exception {
     Path file = save(MEMBERS + line + "\n# The end.\n", StandardCharsets.UTF_8);

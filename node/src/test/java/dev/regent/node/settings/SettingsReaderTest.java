@@ -198,24 +198,24 @@ class SettingsReaderTest {
           timing.unresponsive-after = 1999ms    | regent.timing.unresponsive-after = "1999ms" (application.conf:7): at least twice postgres.probe-deadline (1s) is expected
           timing = fast                         | regent.timing = "fast" (application.conf:7): a block {…} is expected
           replication.synchronous-commit = all  | regent.replication.synchronous-commit = "all" (application.conf:7): one of off, local, remote_write, on, remote_apply is expected
-          replication.delay.a = 25d             | regent.replication.delay = {"a":"25d"} (application.conf:7): 24d at most are expected
-          replication.upstream.pg-slave = archive | regent.replication.upstream = {"pg-slave":"archive"} (application.conf:7): archive needs postgres.settings.restore_command
+          replication.delay.a = 25d             | regent.replication.delay = {"a":"25d"} (application.conf:7): a delay of at most 24d is expected
+          replication.upstream.pg-slave = archive | regent.replication.upstream = {"pg-slave":"archive"} (application.conf:7): archive requires regent.postgres.settings.restore_command: set that too
           replication.delay.a = soon            | regent.replication.delay.a = "soon" (application.conf:7): a duration of at least 1ms is expected, such as 300ms, 1s or 2m
           replication.confirmations = -1        | regent.replication.confirmations = -1 (application.conf:7): a whole number from 1 to 100 is expected
           replication.maximum-lag = -1          | regent.replication.maximum-lag = -1 (application.conf:7): a size of at least 1B is expected, such as 500kB or 1MB
-          replication {strict = true, synchronous-commit = off} | regent.replication.strict = true (application.conf:7): commits do not wait for standbys with synchronous-commit = off
+          replication {strict = true, synchronous-commit = off} | regent.replication.strict = true (application.conf:7): commits do not wait for standbys with synchronous-commit = off: change one of the two settings
           fence.kind = moat                     | regent.fence.kind = "moat" (application.conf:7): one of nftables, process is expected
           postgres.clients = ["10.0.0.1"]       | regent.postgres.clients = ["10.0.0.1"] (application.conf:7): a list of networks is expected, such as ["10.0.0.0/8", "fd00::/8"]
           postgres.clients = all                | regent.postgres.clients = "all" (application.conf:7): a list of networks is expected, such as ["10.0.0.0/8", "fd00::/8"]
-          postgres.hba = ["all all trust"]      | regent.postgres.hba = ["all all trust"] (application.conf:7): a list of lines as in pg_hba.conf is expected, each host… DATABASE USER ADDRESS METHOD
-          postgres.settings.work_mem = [1]      | regent.postgres.settings.work_mem = [1] (application.conf:7): a text is expected, such as "a, b"
-          postgres.settings.work_mem = “64MB”   | regent.postgres.settings.work_mem = "“64MB”" (application.conf:7): typographic quotes are taken for a part of it: write "64MB"
-          postgres.data-directory = '/data'     | regent.postgres.data-directory = "'/data'" (application.conf:7): single quotes are taken for a part of it: write "/data"
-          cluster = „orders“                    | regent.cluster = "„orders“" (application.conf:7): typographic quotes are taken for a part of it: write "orders"
-          timing.lease = "1,5s"                 | regent.timing.lease = "1,5s" (application.conf:7): write 1.5s, with a point
+          postgres.hba = ["all all trust"]      | regent.postgres.hba = ["all all trust"] (application.conf:7): a list of pg_hba.conf lines is expected, each of the form host DATABASE USER ADDRESS METHOD
+          postgres.settings.work_mem = [1]      | regent.postgres.settings.work_mem = [1] (application.conf:7): a string is expected, such as "a, b"
+          postgres.settings.work_mem = “64MB”   | regent.postgres.settings.work_mem = "“64MB”" (application.conf:7): typographic quotes would become part of the value: write "64MB"
+          postgres.data-directory = '/data'     | regent.postgres.data-directory = "'/data'" (application.conf:7): single quotes would become part of the value: write "/data"
+          cluster = „orders“                    | regent.cluster = "„orders“" (application.conf:7): typographic quotes would become part of the value: write "orders"
+          timing.lease = "1,5s"                 | regent.timing.lease = "1,5s" (application.conf:7): write 1.5s, with a decimal point
           postgres.data-directory = ""          | regent.postgres.data-directory = "" (application.conf:7): a path is expected
-          cluster = "a b"                       | regent.cluster = "a b" (application.conf:7): 1 to 63 of A-Z, a-z, 0-9, '.', '_' and '-' are expected
-          member = ""                           | regent: which member is this? Set REGENT_MEMBER in the environment (or regent.member here) to one of pg-master, pg-slave, arbiter
+          cluster = "a b"                       | regent.cluster = "a b" (application.conf:7): a name of 1 to 63 characters from A-Z, a-z, 0-9, '.', '_' and '-' is expected
+          member = ""                           | regent: this node's member name is not set: set the environment variable REGENT_MEMBER or the key regent.member to one of pg-master, pg-slave, arbiter
           member = pg-third                     | regent.member = "pg-third" (application.conf:7): not one of the members pg-master, pg-slave, arbiter
           members = []                          | regent.members = [] (application.conf:7): a list of {name, role, host} is expected, the same on every member
           members = 3                           | regent.members = 3 (application.conf:7): a list [{…}, {…}] is expected
@@ -231,19 +231,19 @@ class SettingsReaderTest {
           """
           {name = a, rôle = data, role = data, host = h}       | regent.members[0].rôle (application.conf:2): unknown key, did you mean role?
           {name = a, role = boss, host = h}                    | regent.members[0].role = "boss" (application.conf:2): one of data, arbiter is expected
-          {role = data, host = h}                              | regent.members[0].name: not set; a-z, 0-9 and '-' are expected, a letter first, 40 characters at most
-          {name = A_1, role = data, host = h}                  | regent.members[0].name = "A_1" (application.conf:2): a-z, 0-9 and '-' are expected, a letter first, 40 characters at most
+          {role = data, host = h}                              | regent.members[0].name: not set; a name of up to 40 characters from a-z, 0-9 and '-' is expected, starting with a letter
+          {name = A_1, role = data, host = h}                  | regent.members[0].name = "A_1" (application.conf:2): a name of up to 40 characters from a-z, 0-9 and '-' is expected, starting with a letter
           {name = a, role = data}                              | regent.members[0].host: not set; an address or a host name is expected
-          {name = a, role = data, host = pg_1}                 | regent.members[0].host = "pg_1" (application.conf:2): an address is expected, or a host name of A-Z, a-z, 0-9, '-' and '.' that does not end in a number
-          {name = a, role = data, host = "pg-1:7355"}          | regent.members[0].host = "pg-1:7355" (application.conf:2): an address is expected, or a host name of A-Z, a-z, 0-9, '-' and '.' that does not end in a number
-          {name = a, role = data, host = 10.0.0.256}           | regent.members[0].host = "10.0.0.256" (application.conf:2): an address is expected, or a host name of A-Z, a-z, 0-9, '-' and '.' that does not end in a number
+          {name = a, role = data, host = pg_1}                 | regent.members[0].host = "pg_1" (application.conf:2): an IP address or a valid host name is expected, without a port or underscores
+          {name = a, role = data, host = "pg-1:7355"}          | regent.members[0].host = "pg-1:7355" (application.conf:2): an IP address or a valid host name is expected, without a port or underscores
+          {name = a, role = data, host = 10.0.0.256}           | regent.members[0].host = "10.0.0.256" (application.conf:2): an IP address or a valid host name is expected, without a port or underscores
           {name = a, role = data, host = h, port = 70000}      | regent.members[0].port = 70000 (application.conf:2): a whole number from 1 to 65535 is expected
           {name = a, role = data, host = h, published = here}  | regent.members[0].published = "here" (application.conf:2): host:port is expected
-          {name = a, role = data, host = h, nosync = true}     | regent: nofailover or nosync leave fewer than two members that could be primary; regent: the first member with role = data creates the cluster, so it cannot be nofailover or nosync
+          {name = a, role = data, host = h, nosync = true}     | regent: fewer than two members could become primary: remove nofailover or nosync from a data member; regent: the first member with role = data creates the cluster, so it cannot have nofailover or nosync
           {name = b, role = data, host = h}                    | regent: 2 members have the name b
           {name = a, role = data, host = i, port = 1, ring-port = 2, management-port = 3} | regent: i:5432 is used twice: as postgres-port of a and as postgres-port of b
-          {name = a, role = data, host = h, site = B}          | regent.members[0].site = "B" (application.conf:2): a-z, 0-9 and '-' are expected, a letter first, 40 characters at most
-          {name = a, role = data, host = h, site = b}          | regent: in site b, that of the first data member, only one member has role = data, so the primary would have no standby: two are needed; regent: in site b, that of the first data member, 1 members have no majority after one has failed: 3 are needed, and one of them may be an arbiter
+          {name = a, role = data, host = h, site = B}          | regent.members[0].site = "B" (application.conf:2): a name of up to 40 characters from a-z, 0-9 and '-' is expected, starting with a letter
+          {name = a, role = data, host = h, site = b}          | regent: in site b, where the cluster is created, only one member has role = data, so the primary would have no standby: configure at least two; regent: in site b, where the cluster is created, with 1 member(s), one failure leaves no majority: configure at least 3, one of which may be an arbiter
           {name = a, role = data, host = h, ring-port = 7355}  | regent: h:7355 is used twice: as port of a and as ring-port of a
           """)
   void one_mistake_in_a_member(String member, String sentence) {
@@ -294,15 +294,15 @@ class SettingsReaderTest {
 
     assertThat(complaint(data + ", {name = b, role = data, host = b}]"))
         .isEqualTo(
-            "regent: 2 members have no majority after one has failed: 3 are needed, and one"
-                + " of them may be an arbiter");
+            "regent: with 2 member(s), one failure leaves no majority: configure at least 3, one"
+                + " of which may be an arbiter");
     assertThat(complaint(data + arbiters + "]"))
         .isEqualTo(
-            "regent: only one member has role = data, so the primary would have no standby: two are"
-                + " needed");
+            "regent: only one member has role = data, so the primary would have no standby: configure"
+                + " at least two");
     assertThat(complaint("regent.member = x, regent.members = [" + arbiters.substring(2) + "]"))
         .startsWith(
-            "regent: no member has role = data, so there would be no database: two are needed; ");
+            "regent: no member has role = data, so there would be no database: configure at least two; ");
     assertThat(read(data + ", {name = b, role = data, host = b}" + arbiters + "]").members())
         .as("an even number is allowed")
         .hasSize(4);
