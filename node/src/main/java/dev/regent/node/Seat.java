@@ -5,6 +5,7 @@ import dev.regent.node.decision.state.Effect;
 import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.fleet.RecordLock;
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.witness.Journal;
 import dev.regent.node.witness.KeptRecord;
@@ -97,6 +98,8 @@ final class Seat {
     try {
       lock = lock();
       record = KeptRecord.in(cluster.settings().witnessDirectory(), journal);
+      SettingsReader.warnings(cluster.config())
+          .forEach(warning -> LOG.warn("configuration of {}: {}", cluster.name(), warning));
       Node started =
           Node.start(
               cluster.settings(),

@@ -143,7 +143,7 @@ final class SettingsReload {
   private Answer read() {
     try {
       Config config = configuration.get();
-      NodeSettings next = SettingsReader.read(config);
+      NodeSettings next = SettingsReader.readStrictly(config);
       WrittenSettings file = WrittenSettings.of(config);
       Map<String, PendingSetting> pending = new HashMap<>();
       if (postgres.isPresent()) {

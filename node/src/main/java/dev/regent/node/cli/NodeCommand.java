@@ -6,6 +6,7 @@ import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 
 /** Runs the member's node, and exits with it. */
@@ -32,6 +33,11 @@ final class NodeCommand implements Callable<Integer> {
     Config config = configuration.get();
     NodeSettings settings = SettingsReader.read(config);
     System.setProperty(MEMBER_PROPERTY, settings.me().name().name());
+    // The logger is created only now, because the log pattern includes the property above.
+    SettingsReader.warnings(config)
+        .forEach(
+            warning ->
+                LoggerFactory.getLogger(NodeCommand.class).warn("configuration: {}", warning));
     return node.run(settings, WrittenSettings.of(config));
   }
 }

@@ -27,6 +27,9 @@ final class ConfigurationText {
 
   private static final Pattern KEY = Pattern.compile("Key '\"?(.+?)\"?' may not be followed");
 
+  private static final Pattern BLANK = Pattern.compile("\\s*((#|//).*)?");
+  private static final Pattern NO_VALUE = Pattern.compile("[^#]*[\\w\"]\\s*[=:]\\s*(#.*)?");
+
   private final String name;
   private final Optional<Charset> utf16;
   private final List<String> lines;
@@ -74,9 +77,13 @@ final class ConfigurationText {
   /** Explains a parser error, or returns empty if the parser's own message is clear enough. */
   Optional<String> mistake(ConfigException failure) {
     int number = lineOf(failure);
-    String line = number > 0 ? lines.get(number - 1) : "";
+    String line = line(number);
     Matcher comma = DECIMAL_COMMA.matcher(line);
     Matcher single = SINGLE_QUOTED.matcher(line);
+    if (NO_VALUE.matcher(line).matches()) {
+      return Optional.of(
+          "%s:%d: the value is missing: add one, or remove the line".formatted(name, number));
+    }
     String advice =
         TYPOGRAPHIC.matcher(line).find()
             ? "the line has typographic quotes: use straight double quotes"
@@ -104,7 +111,23 @@ final class ConfigurationText {
     while (number > 0 && !lines.get(number - 1).contains(word)) {
       number--;
     }
-    return number;
+    // After "key =" the parser takes the next line as the value, and fails there.
+    int previous = number - 1;
+    while (previous > 0 && BLANK.matcher(line(previous)).matches()) {
+      previous--;
+    }
+    boolean isValue = line(number).strip().matches("[\\[{\"].*");
+    return NO_VALUE.matcher(line(previous)).matches() && !isValue ? previous : number;
+  }
+
+  /** Returns the line with this number, counted from 1, or an empty string if there is none. */
+  String line(int number) {
+    return number > 0 && number <= lines.size() ? lines.get(number - 1) : "";
+  }
+
+  /** Whether any line contains a match of the pattern. */
+  boolean contains(Pattern pattern) {
+    return lines.stream().anyMatch(line -> pattern.matcher(line).find());
   }
 
   /**

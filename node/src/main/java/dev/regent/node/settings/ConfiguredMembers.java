@@ -263,8 +263,19 @@ final class ConfiguredMembers {
 
   private static Optional<String> address(Section section, String key) {
     return section.has(key)
-        ? Optional.of(section.text(key, HOST + ":\\d{1,5}", "host:port is expected"))
+        ? Optional.of(reachable(section.text(key, HOST + ":\\d{1,5}", "host:port is expected")))
         : Optional.empty();
+  }
+
+  /**
+   * Compose accepts {@code ADDRESS:PORT} in a port variable, and application.conf puts {@code
+   * localhost:} before that variable. Clients must then use the bound address instead, unless that
+   * includes localhost.
+   */
+  private static String reachable(String address) {
+    return address
+        .replaceFirst("^localhost:(?:127\\.0\\.0\\.1|0\\.0\\.0\\.0|\\[::1?]):", "localhost:")
+        .replaceFirst("^localhost:(?=.+:\\d+$)", "");
   }
 
   /**

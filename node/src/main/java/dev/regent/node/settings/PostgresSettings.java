@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -50,11 +48,6 @@ public record PostgresSettings(
     Map<String, String> own,
     Tls tls) {
   /**
-   * A quoted value of {@code postgresql.conf}. A quote inside is doubled or escaped by a backslash.
-   */
-  private static final Pattern QUOTED = Pattern.compile("(?s)'((?:[^'\\\\]|''|\\\\.)*)'");
-
-  /**
    * Removes settings that Regent overrides, and converts names to lower case as PostgreSQL does.
    */
   public PostgresSettings {
@@ -85,17 +78,6 @@ public record PostgresSettings(
     public boolean readsArchive() {
       return upstream.equals(ARCHIVE);
     }
-  }
-
-  /**
-   * Removes the quotes that a value has in {@code postgresql.conf}. Values of shell commands are
-   * kept, because there the quotes may belong to the command.
-   */
-  static String unquoted(String name, String value) {
-    Matcher quoted = QUOTED.matcher(value.strip());
-    return quoted.matches() && !name.toLowerCase(Locale.ROOT).endsWith("_command")
-        ? quoted.group(1).replace("''", "'").replaceAll("\\\\(['\\\\])", "$1")
-        : value;
   }
 
   /** Whether commits do not wait for a standby at this level. */

@@ -6,10 +6,10 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,18 +35,23 @@ final class Section {
 
   private static final Pattern COMMA = Pattern.compile("(\\d+),(\\d+\\s*[a-zA-Z]*)");
 
+  private static final Pattern NUMBER = Pattern.compile("\\+?[\\d.]*\\d\\.?([eE][+-]?\\d+)?");
+
+  /** Also matches 1.000, in which the point may be meant as a thousands separator. */
+  private static final Pattern FRACTION = Pattern.compile("[+-]?\\d*\\.(?!0$)\\d+");
+
   private final Config config;
   private final String path;
-  private final List<String> problems;
+  private final Problems problems;
   private final Set<String> knownKeys = new LinkedHashSet<>();
 
-  private Section(Config config, String path, List<String> problems) {
+  private Section(Config config, String path, Problems problems) {
     this.config = config;
     this.path = path;
     this.problems = problems;
   }
 
-  static Section of(Config config, List<String> problems) {
+  static Section of(Config config, Problems problems) {
     return new Section(config, "", problems);
   }
 
@@ -73,9 +78,10 @@ final class Section {
     return text;
   }
 
+  /** Reads one of the allowed words, in any case, and returns it in lower case. */
   String choice(String key, List<String> allowed) {
-    return text(
-        key, String.join("|", allowed), "one of " + String.join(", ", allowed) + " is expected");
+    String expected = "one of " + String.join(", ", allowed) + " is expected";
+    return text(key, "(?i)" + String.join("|", allowed), expected).toLowerCase(Locale.ROOT);
   }
 
   /** Reads an enum constant by its name. Returns the first constant if the value is invalid. */
@@ -96,6 +102,8 @@ final class Section {
     Integer number = read(key, min, expected, config::getInt);
     if (number < min || number > max) {
       wrong(key, expected);
+    } else if (isWrittenAs(key, FRACTION)) {
+      warn(key, "the value is read as %d: write a whole number".formatted(number));
     }
     return number;
   }
@@ -105,12 +113,12 @@ final class Section {
   }
 
   boolean flag(String key) {
-    return read(key, false, "true or false is expected", config::getBoolean);
+    return read(key, false, "true or false is expected", this::booleanValue);
   }
 
   long bytes(String key) {
     String expected = "a size of at least 1B is expected, such as 500kB or 1MB";
-    Long bytes = read(key, 1L, expected, config::getBytes);
+    Long bytes = read(key, 1L, expected, it -> Units.bytes(config, it));
     if (bytes < 1) {
       wrong(key, expected);
     }
@@ -119,9 +127,15 @@ final class Section {
 
   Duration duration(String key) {
     String expected = "a duration of at least 1ms is expected, such as 300ms, 1s or 2m";
-    Duration duration = read(key, Duration.ofMillis(1), expected, config::getDuration);
+    Duration duration = read(key, Duration.ofMillis(1), expected, it -> Units.duration(config, it));
     if (duration.toMillis() < 1) {
       wrong(key, expected);
+    } else if (isWrittenAs(key, NUMBER)) {
+      String number = config.getString(key).strip();
+      warn(
+          key,
+          "a duration without a unit is read as milliseconds: write %ss or %sms"
+              .formatted(number, number));
     }
     return duration;
   }
@@ -167,11 +181,11 @@ final class Section {
   }
 
   Section section(String key) {
-    int before = problems.size();
+    int before = problems.errors().size();
     Config block = read(key, ConfigFactory.empty(), "a block {…} is expected", config::getConfig);
-    boolean broken = problems.size() > before;
+    boolean broken = problems.errors().size() > before;
     // If the block itself is missing or invalid, errors about its keys would only add noise.
-    return new Section(block, qualified(key), broken ? new ArrayList<>() : problems);
+    return new Section(block, qualified(key), broken ? new Problems() : problems);
   }
 
   List<Section> sections(String key) {
@@ -189,14 +203,16 @@ final class Section {
         .sorted(Map.Entry.comparingByKey())
         .forEach(
             entry ->
-                problems.add(
-                    "%s%s: unknown key%s"
-                        .formatted(
-                            qualified(entry.getKey()),
-                            origin(entry.getValue()),
-                            Spelling.closest(entry.getKey(), knownKeys)
-                                .map(meant -> ", did you mean " + meant + "?")
-                                .orElse(""))));
+                problems
+                    .errors()
+                    .add(
+                        "%s%s: unknown key%s"
+                            .formatted(
+                                qualified(entry.getKey()),
+                                origin(entry.getValue()),
+                                Spelling.closest(entry.getKey(), knownKeys)
+                                    .map(meant -> ", did you mean " + meant + "?")
+                                    .orElse(""))));
   }
 
   /** Reports an invalid value. */
@@ -206,7 +222,7 @@ final class Section {
 
   /** Reports an error that concerns the block as a whole. */
   void wrong(String why) {
-    problems.add(path + ": " + why);
+    problems.errors().add(path + ": " + why);
   }
 
   private <T> T read(String key, T placeholder, String expected, Function<String, T> getter) {
@@ -214,11 +230,38 @@ final class Section {
     try {
       return getter.apply(key);
     } catch (ConfigException.Missing e) {
-      problems.add(qualified(key) + ": not set; " + expected);
+      problems.errors().add(qualified(key) + ": not set; " + expected);
     } catch (ConfigException | InvalidPathException e) {
       wrong(key, expected);
     }
     return placeholder;
+  }
+
+  /** Accepts the same words as PostgreSQL, in any case. */
+  private boolean booleanValue(String key) {
+    return switch (config.getString(key).toLowerCase(Locale.ROOT)) {
+      case "true", "on", "yes", "1" -> true;
+      case "false", "off", "no", "0" -> false;
+      default -> throw new ConfigException.BadValue(key, "not a boolean");
+    };
+  }
+
+  private boolean isWrittenAs(String key, Pattern form) {
+    if (!config.hasPath(key)) {
+      return false;
+    }
+    ConfigValueType type = config.getValue(key).valueType();
+    return (type == ConfigValueType.NUMBER || type == ConfigValueType.STRING)
+        && form.matcher(config.getString(key).strip()).matches();
+  }
+
+  private void warn(String key, String why) {
+    problems
+        .warnings()
+        .add(
+            "%s = %s%s: %s"
+                .formatted(
+                    qualified(key), config.getString(key), origin(config.getValue(key)), why));
   }
 
   private Path absolutePath(String key) {
@@ -232,7 +275,9 @@ final class Section {
   private void problem(String key, ConfigValue value, String why) {
     String rendered = value.render(ConfigRenderOptions.concise());
     String reason = correction(String.valueOf(value.unwrapped())).orElse(why);
-    problems.add("%s = %s%s: %s".formatted(qualified(key), rendered, origin(value), reason));
+    problems
+        .errors()
+        .add("%s = %s%s: %s".formatted(qualified(key), rendered, origin(value), reason));
   }
 
   private static boolean isTypographic(String text) {
@@ -260,7 +305,7 @@ final class Section {
   }
 
   /** Describes where a value was set: a file and line, or an environment variable. */
-  private static String origin(ConfigValue value) {
+  static String origin(ConfigValue value) {
     return " (" + value.origin().description().replaceAll(": (?=\\d+$)", ":") + ")";
   }
 }

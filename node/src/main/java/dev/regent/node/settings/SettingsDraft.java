@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -60,7 +61,7 @@ final class SettingsDraft {
   private final NodeSettings settings;
 
   /** Reads the configuration, and adds every unknown key and invalid value to the problems. */
-  SettingsDraft(Config config, List<String> problems) {
+  SettingsDraft(Config config, Problems problems) {
     Section regent = Section.of(FormerNames.replaced(config), problems).section("regent");
     members = ConfiguredMembers.read(regent);
     String cluster = cluster(regent);
@@ -270,7 +271,11 @@ final class SettingsDraft {
   }
 
   private static Map<String, String> own(Map<String, String> written) {
-    written.replaceAll(PostgresSettings::unquoted);
+    written.replaceAll(
+        (name, value) ->
+            name.toLowerCase(Locale.ROOT).endsWith("_command")
+                ? SingleQuotes.removedFromCommand(value)
+                : SingleQuotes.removed(value));
     return written;
   }
 
@@ -328,7 +333,7 @@ final class SettingsDraft {
     Duration deadline = section.duration("deadline");
     Map<String, String> hooks = new HashMap<>();
     for (String kind : HOOKS) {
-      String hook = section.text(kind);
+      String hook = SingleQuotes.removedFromCommand(section.text(kind));
       if (!hook.isBlank()) {
         hooks.put(kind, hook);
       }

@@ -15,7 +15,6 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,21 +195,20 @@ public final class SettingsReader {
       mistake = String.valueOf(e.getMessage());
       config = e.rest().orElseGet(() -> legible(Optional.empty()));
     }
-    return new Legible(
-        new SettingsDraft(config, new ArrayList<>()).settings(), Optional.of(mistake));
+    return new Legible(new SettingsDraft(config, new Problems()).settings(), Optional.of(mistake));
   }
 
   private static Config legible(Optional<ConfigurationText> text) {
     Config defaults =
         ConfigFactory.defaultOverrides().withFallback(ConfigFactory.parseURL(ownDefaults()));
     try {
-      return ConfigFactory.defaultOverrides()
-          .withFallback(
-              text.map(ConfigurationText::parseIgnoringErrors).orElse(ConfigFactory.empty()))
-          .withFallback(defaults)
-          .resolve();
+      return resolve(
+          ConfigFactory.defaultOverrides()
+              .withFallback(
+                  text.map(ConfigurationText::parseIgnoringErrors).orElse(ConfigFactory.empty()))
+              .withFallback(defaults));
     } catch (ConfigException e) {
-      return defaults.resolve();
+      return resolve(defaults);
     }
   }
 
@@ -228,7 +226,11 @@ public final class SettingsReader {
         file.map(it -> ConfigFactory.parseFile(it.toFile(), MUST_EXIST))
             .orElseGet(ConfigFactory::defaultApplication);
     return plainWithoutCertificates(
-        overrides.withFallback(application).withFallback(defaults).resolve());
+        resolve(overrides.withFallback(application).withFallback(defaults)));
+  }
+
+  private static Config resolve(Config config) {
+    return new Variables(ConfigFactory.systemEnvironment().root()).resolve(config);
   }
 
   /**
@@ -269,7 +271,7 @@ public final class SettingsReader {
    * @throws SettingsException listing every unknown key and invalid value
    */
   public static Member configured(String member) {
-    List<String> problems = new ArrayList<>();
+    Problems problems = new Problems();
     Member configured;
     try {
       Config block = ConfigFactory.parseString(member, MEMBER);
@@ -277,24 +279,47 @@ public final class SettingsReader {
     } catch (ConfigException e) {
       throw new SettingsException(String.valueOf(e.getMessage()));
     }
-    throwIfAny(problems);
+    problems.throwIfInvalid();
+    throwIfAny(problems.warnings());
     return configured;
   }
 
   /**
-   * Reads and checks the settings of a configuration.
+   * Reads and validates the settings as a node does at startup, which tolerates {@link #warnings}.
    *
    * @param config a resolved configuration with defaults, as {@link #load} returns it
-   * @throws SettingsException with every unknown key and wrong value or, if there are none, with
-   *     all contradictions between values
+   * @throws SettingsException listing every unknown key and invalid value or, if there are none,
+   *     every conflict between values
    */
   public static NodeSettings read(Config config) {
-    List<String> problems = new ArrayList<>();
+    Problems problems = new Problems();
     SettingsDraft draft = new SettingsDraft(config, problems);
-    throwIfAny(problems);
-    draft.check();
-    throwIfAny(problems);
+    if (problems.errors().isEmpty()) {
+      draft.check();
+    }
+    if (!problems.errors().isEmpty()) {
+      problems.warnings().addAll(MisreadLines.in(config));
+    }
+    problems.throwIfInvalid();
     return draft.settings();
+  }
+
+  /** Like {@link #read}, but also throws if there are {@link #warnings}. A reload uses this. */
+  public static NodeSettings readStrictly(Config config) {
+    NodeSettings settings = read(config);
+    throwIfAny(warnings(config));
+    return settings;
+  }
+
+  /**
+   * Describes each line that is probably not read as its author meant it, with a correction. These
+   * are not errors at startup, because an update must not keep a node from starting.
+   */
+  public static List<String> warnings(Config config) {
+    Problems problems = new Problems();
+    var unused = new SettingsDraft(config, problems);
+    problems.warnings().addAll(MisreadLines.in(config));
+    return List.copyOf(problems.warnings());
   }
 
   /**
@@ -304,10 +329,10 @@ public final class SettingsReader {
    * @throws SettingsException if the member list is invalid
    */
   public static Map<MemberId, String> published(Config config) {
-    List<String> problems = new ArrayList<>();
+    Problems problems = new Problems();
     Map<MemberId, String> published =
         ConfiguredMembers.read(Section.of(config, problems).section("regent")).published();
-    throwIfAny(problems);
+    problems.throwIfInvalid();
     return published;
   }
 

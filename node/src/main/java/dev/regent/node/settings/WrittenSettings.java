@@ -39,6 +39,15 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
   /** This key is not reported as overridden, because it is meant to come from the environment. */
   private static final String MEMBER = "member";
 
+  /** The keys whose values are case-insensitive keywords. */
+  private static final List<String> KEYWORDS =
+      List.of(
+          "replication.synchronous-commit",
+          "replication.strict",
+          "fence.kind",
+          "management.reading",
+          "tls.enabled");
+
   private static final List<String> SAME_ON_ALL =
       List.of("timing.", "management.reading", "management.former-operators");
 
@@ -70,7 +79,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
       String written = String.join(".", ConfigUtil.splitPath(entry.getKey()));
       String key = written.startsWith(SERVER) ? written.toLowerCase(Locale.ROOT) : written;
       ConfigValue value = entry.getValue();
-      values.put(key, text(value));
+      values.put(key, KEYWORDS.contains(key) ? text(value).toLowerCase(Locale.ROOT) : text(value));
       String origin = value.origin().description();
       if (key.equals(MEMBER)) {
         continue;

@@ -60,11 +60,13 @@ class ConfigurationTextTest {
           """
           regent.timing.lease = 1,5s                                      | write 1.5s, with a decimal point
           regent { timing { lease = 1,5s } }                              | write 1.5s, with a decimal point
+          regent.postgres.settings.work_mem =                             | the value is missing: add one, or remove the line
           regent.postgres.settings.search_path = 'a, b'                   | write "a, b", in double quotes
           regent.postgres.settings.search_path = “a, b”                   | the line has typographic quotes: use straight double quotes
           """)
   void whatTheParserStumblesOverIsNamed(String line, String mistake) throws Exception {
-    Path file = save(MEMBERS + line + "\n# The end.\n", StandardCharsets.UTF_8);
+    Path file =
+        save(MEMBERS + line + "\n# A comment.\nregent.cluster = orders\n", StandardCharsets.UTF_8);
     assertThatThrownBy(() -> load(file)).hasMessage("%s:6: %s".formatted(file, mistake));
     SettingsReader.Legible legible = SettingsReader.legible(() -> load(file));
     assertThat(legible.mistake()).hasValue("%s:6: %s".formatted(file, mistake));

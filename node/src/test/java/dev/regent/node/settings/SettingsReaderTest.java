@@ -277,7 +277,7 @@ class SettingsReaderTest {
           session_preload_libraries = 'auto_explain'    | auto_explain
           search_path = "'\\"$user\\", it''s'"            | "$user", it's
           archive_command = "'/my tools/push' '%p'"     | '/my tools/push' '%p'
-          archive_command = "'/my tools/push'"          | '/my tools/push'
+          archive_command = 'cp %p /backup/%f'          | cp %p /backup/%f
           shared_buffers = 1 GB                         | 1 GB
           shared_preload_libraries = "a, b"             | a, b
           """)

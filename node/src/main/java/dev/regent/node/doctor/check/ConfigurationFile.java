@@ -23,7 +23,15 @@ public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Finding
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
     try {
-      SettingsReader.read(file.get());
+      Config config = file.get();
+      SettingsReader.read(config);
+      for (String warning : SettingsReader.warnings(config)) {
+        findings.add(
+            Finding.warning(
+                ProblemCode.CONFIG_INVALID,
+                "regent reload would reject the configuration file: " + warning,
+                "correct application.conf, then run regent reload"));
+      }
     } catch (SettingsException e) {
       findings.add(
           Finding.warning(

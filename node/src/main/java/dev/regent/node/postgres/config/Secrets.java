@@ -81,6 +81,12 @@ public final class Secrets {
   public void requireExact(String role) throws IOException {
     String password = password(role);
     Path file = file(role);
+    if (password.indexOf('\u200B')
+        >= 0) { // SASLprep implementations disagree about this character.
+      throw new IOException(
+          file
+              + " contains a zero-width space (U+200B), so some clients could not log in: remove it, and run this again");
+    }
     if (Files.exists(file)) {
       String line = Files.readString(file).lines().findFirst().orElse("");
       if (!PasswordText.withoutMark(line).equals(password)) {

@@ -25,6 +25,16 @@ class ConfigurationFileTest {
   }
 
   @Test
+  void aLineThatANodeOnlyToleratesIsReported() {
+    Config ignored = ConfigFactory.parseString("replication.strict = true").withFallback(RIGHT);
+    assertThat(new ConfigurationFile(() -> ignored, Optional::empty).findings())
+        .singleElement()
+        .extracting(Finding::problem)
+        .asString()
+        .endsWith("did you mean regent.replication.strict?");
+  }
+
+  @Test
   void settingsThatPostgresqlDoesNotHaveAreNamed() {
     Finding trouble =
         Finding.warning(ProblemCode.SETTINGS_REJECTED, "other settings", "correct them");

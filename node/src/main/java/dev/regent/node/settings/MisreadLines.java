@@ -1,0 +1,144 @@
+package dev.regent.node.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds lines that are valid HOCON but do not mean what their author intended: keys outside of the
+ * block {@code regent}, and values that the parser has truncated or altered.
+ */
+final class MisreadLines {
+  private static final String PREFIX = "regent.";
+
+  /** Top-level blocks that belong to libraries, or to the application.conf that we ship. */
+  private static final Set<String> OTHER_BLOCKS =
+      Set.of("pekko", "ssl-config", "config", "management-dispatcher", "shared", "compose");
+
+  /** The blocks in which the operator chooses the keys. */
+  private static final List<String> OPEN_BLOCKS =
+      List.of("postgres.settings.", WrittenSettings.DELAY, WrittenSettings.UPSTREAM);
+
+  private final SortedMap<String, ConfigValue> values = new TreeMap<>();
+  private final Map<String, Optional<ConfigurationText>> files = new HashMap<>();
+
+  private MisreadLines(Config config) {
+    config.entrySet().forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+  }
+
+  /** Returns one warning for each such line, with its location and a correction. */
+  static List<String> in(Config config) {
+    return new MisreadLines(config).warnings();
+  }
+
+  private List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    values.forEach(
+        (key, value) -> {
+          if (FormerNames.isDefault(value)
+              || value.origin().description().equals("system properties")) {
+            return;
+          }
+          (key.startsWith(PREFIX) ? alteredValue(key, value) : ignoredKey(key))
+              .ifPresent(why -> warnings.add(key + Section.origin(value) + ": " + why));
+        });
+    return warnings;
+  }
+
+  private Optional<String> ignoredKey(String key) {
+    List<String> path = ConfigUtil.splitPath(key);
+    if (OTHER_BLOCKS.contains(path.getFirst()) || isVariable(path.getFirst())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "this key has no effect, because it is not in the block regent"
+            + intendedKey(String.join(".", path))
+                .map(intended -> ": did you mean " + intended + "?")
+                .orElse(": move it there or remove it"));
+  }
+
+  /** Whether one of the files refers to this top-level key in a substitution. */
+  private boolean isVariable(String name) {
+    Pattern reference = Pattern.compile("\\$\\{\\??\\s*\"?" + Pattern.quote(name) + "\"?\\s*[.}]");
+    return values.values().stream()
+        .filter(value -> !FormerNames.isDefault(value))
+        .flatMap(value -> file(value.origin()).stream())
+        .distinct()
+        .anyMatch(file -> file.contains(reference));
+  }
+
+  private Optional<String> intendedKey(String written) {
+    String lower = written.toLowerCase(Locale.ROOT);
+    int dot = lower.indexOf('.');
+    boolean misspelledPrefix =
+        dot > 0 && Spelling.closest(lower.substring(0, dot), List.of("regent")).isPresent();
+    String key = misspelledPrefix ? lower.substring(dot + 1) : lower;
+    if (values.containsKey(PREFIX + key) || OPEN_BLOCKS.stream().anyMatch(key::startsWith)) {
+      return Optional.of(PREFIX + key);
+    }
+    List<String> known = values.keySet().stream().filter(it -> it.startsWith(PREFIX)).toList();
+    return known.stream()
+        .filter(it -> it.endsWith("." + key))
+        .findFirst()
+        // Only PostgreSQL's settings have underscores in their names.
+        .or(() -> Optional.of(PREFIX + "postgres.settings." + key).filter(it -> key.contains("_")));
+  }
+
+  private Optional<String> alteredValue(String key, ConfigValue value) {
+    String text = String.valueOf(value.unwrapped());
+    if (text.indexOf('\uFFFD') >= 0) {
+      return Optional.of("the value is not valid UTF-8: save the file as UTF-8");
+    }
+    if (value.valueType() != ConfigValueType.STRING) {
+      return Optional.empty();
+    }
+    String line = file(value.origin()).map(it -> it.line(value.origin().lineNumber())).orElse("");
+    String assignment = Pattern.quote(ConfigUtil.splitPath(key).getLast()) + "\"?\\s*[=:]\\s*";
+    if (text.startsWith("'")) {
+      return alteredInSingleQuotes(text, assignment, line);
+    }
+    Matcher cut =
+        Pattern.compile(assignment + "(" + Pattern.quote(text) + "//[^\\s#][^#]*)").matcher(line);
+    return cut.find()
+        ? Optional.of(
+            "the value is read as %s, because // starts a comment: write %s"
+                .formatted(text, ConfigUtil.quoteString(cut.group(1).strip())))
+        : Optional.empty();
+  }
+
+  /** HOCON has no single quotes, so it interprets {@code #}, {@code //} and {@code "} in them. */
+  private static Optional<String> alteredInSingleQuotes(
+      String text, String assignment, String line) {
+    Matcher written = Pattern.compile(assignment + "(" + SingleQuotes.VALUE + ")").matcher(line);
+    if (!written.find()) {
+      return text.lastIndexOf('\'') == 0
+          ? Optional.of("the value %s has no closing single quote: add one".formatted(text))
+          : Optional.empty();
+    }
+    String quoted = written.group(1);
+    return text.startsWith(quoted) || quoted.contains("${")
+        ? Optional.empty()
+        : Optional.of(
+            "the value is read as %s, because single quotes do not protect #, // and \": write %s"
+                .formatted(text, ConfigUtil.quoteString(SingleQuotes.removed(quoted))));
+  }
+
+  private Optional<ConfigurationText> file(ConfigOrigin origin) {
+    return Optional.ofNullable(origin.filename())
+        .flatMap(name -> files.computeIfAbsent(name, it -> ConfigurationText.of(Path.of(it))));
+  }
+}
