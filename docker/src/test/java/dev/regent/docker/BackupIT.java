@@ -2,24 +2,32 @@ package dev.regent.docker;
 
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static dev.regent.docker.Member.ARBITER;
-import static dev.regent.docker.Member.PG_MASTER;
-import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** A backup is restored to yesterday, whatever failed since. */
+/** Runs the manual's point-in-time recovery procedures on a cluster that has failed over. */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It begins with the shared cluster, and leaves none.
 @Soak
 final class BackupIT {
   private static final String SERVICE = "backup";
   private static final int FAILOVERS = 3;
+  private static final Path FOLDER = Output.folder("restore");
+  private static final TypedPage PAGE =
+      TypedPage.read(Path.of("../docs/backup/point-in-time-recovery.md"));
 
-  /** As docs/backup/backups.md has it. */
+  /** Captures the timeline of the newest archived WAL segment. */
+  private static final Pattern ARCHIVED =
+      Pattern.compile("wal archive min/max \\(\\d+\\): \\w{24}/(\\w{8})");
+
+  /** The settings from docs/backup/backups.md. */
   private static final String SETTINGS =
       """
       regent.postgres.settings {
@@ -61,30 +69,31 @@ final class BackupIT {
             () -> cluster.exec(ARBITER, "regent", "status").output().contains("Last backup:  20"));
 
     Member primary = cluster.primary();
-    String before = cluster.ask(primary, "select clock_timestamp()");
-    cluster.ask(primary, "select pg_sleep(1)");
-    cluster.ask(primary, "drop table regent_writes");
-    String segment = cluster.ask(primary, "select pg_walfile_name(pg_switch_wal())");
-    cluster
-        .waiting()
-        .until(
-            segment + " is archived",
-            Cluster.TIMEOUT,
-            () ->
-                cluster
-                    .ask(primary, "select last_archived_wal from pg_stat_archiver")
-                    .equals(segment));
-    cluster.stop(PG_MASTER, PG_SLAVE, ARBITER);
-    for (Member member : Profile.NONE.members()) {
-      cluster.oneOff().onVolumeOf(member, "rm -r /var/lib/regent/*");
-    }
-    restore(cluster, before);
-    cluster.begin();
-    cluster.spoil();
+    String tooEarly = now(cluster, primary);
+    cluster.ask(primary, "create table sale as select generate_series(1, 1000) as id");
+    String target = now(cluster, primary);
+    cluster.ask(primary, "drop table regent_writes, sale");
+    pgbackrest(cluster, "check");
+    String timeline = archivedTimeline(cluster);
+
+    cluster.type(
+        FOLDER,
+        variables(target, timeline)
+            + "PRIMARY=%s\n".formatted(primary.service())
+            + PAGE.lines("Restore a single table"),
+        "");
+    assertThat(cluster.ask(primary, "select count(*) from sale")).isEqualTo("1000");
+
+    restoreCluster(cluster, tooEarly, timeline);
+    assertThat(cluster.ask(cluster.primary(), "select to_regclass('sale') is null")).isEqualTo("t");
+    // The archive now has a newer timeline, which the second attempt must not follow.
+    pgbackrest(cluster, "check");
+    restoreCluster(cluster, target, timeline);
+    assertThat(cluster.ask(cluster.primary(), "select count(*) from sale")).isEqualTo("1000");
     run.verify().assertNothingLost();
 
     RunningWriter next = cluster.write().start();
-    pgbackrest(cluster, "--type=full", "backup");
+    pgbackrest(cluster, "--type=full", "--no-expire-auto", "backup");
     failOver(cluster, next);
     next.finish().assertNothingLost();
     pgbackrest(cluster, "check");
@@ -98,24 +107,30 @@ final class BackupIT {
     cluster.awaitRedundant();
   }
 
-  private static void restore(Cluster cluster, String time) {
-    cluster
-        .oneOff()
-        .run(
-            PG_MASTER.service(),
-            "pgbackrest",
-            "--stanza=regent",
-            "--type=time",
-            "--target=" + time,
-            "restore")
-        .orFail();
-    assertThat(cluster.oneOff().run(PG_MASTER.service(), "adopt").orFail().output())
-        .contains("Recovering", "Marked: ");
+  /** Returns a time that is later than all earlier commits and earlier than all later ones. */
+  private static String now(Cluster cluster, Member primary) {
+    return cluster.ask(primary, "select clock_timestamp()");
   }
 
-  private static void pgbackrest(Cluster cluster, String... words) {
+  /** Finds the timeline in the way that the manual describes. */
+  private static String archivedTimeline(Cluster cluster) {
+    Matcher range = ARCHIVED.matcher(pgbackrest(cluster, "info"));
+    assertThat(range.find()).as("pgbackrest info shows the range of archived WAL").isTrue();
+    return "0x" + range.group(1);
+  }
+
+  private static String variables(String target, String timeline) {
+    return "TARGET='%s'\nTIMELINE=%s\n".formatted(target, timeline);
+  }
+
+  private static void restoreCluster(Cluster cluster, String target, String timeline) {
+    cluster.begin(FOLDER, variables(target, timeline) + PAGE.lines("Restore the whole cluster"));
+    cluster.spoil();
+  }
+
+  private static String pgbackrest(Cluster cluster, String... words) {
     String[] command =
         Stream.concat(Stream.of("pgbackrest"), Stream.of(words)).toArray(String[]::new);
-    cluster.execBeside(SERVICE, SERVICE, "", command).orFail();
+    return cluster.execBeside(SERVICE, SERVICE, "", command).orFail().output();
   }
 }

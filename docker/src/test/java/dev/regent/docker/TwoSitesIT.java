@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 final class TwoSitesIT {
-  private static final List<String> BLOCKS =
-      TypedPage.read(Path.of("../docs/backup/disaster-recovery.md"))
-          .blocks("A copy in another site");
+  private static final TypedPage PAGE =
+      TypedPage.read(Path.of("../docs/backup/disaster-recovery.md"));
 
   private static final Pattern FOLLOWS =
       Pattern.compile("site b: pg-slave-new follows, \\S+ behind");
@@ -34,7 +33,7 @@ final class TwoSitesIT {
   @Test
   void eachSiteDies_andComesBack(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY).addSite();
-    types(cluster, BLOCKS.get(0));
+    types(cluster, PAGE.lines("Add a remote standby"));
     cluster.await(
         "its lag is known", now -> now.row(THERE).flatMap(MemberRow::lagBytes).isPresent());
     for (String command : List.of("status", "doctor")) {
@@ -70,7 +69,7 @@ final class TwoSitesIT {
 
   private static void aPlannedChangeThere_andBack_andAFailoverHere_loseNothing(Cluster cluster) {
     RunningWriter run = cluster.write().start();
-    for (String line : BLOCKS.get(1).lines().toList()) {
+    for (String line : PAGE.lines("Planned site switchover").lines().toList()) {
       types(cluster, line);
       run.goesOn();
     }
@@ -92,7 +91,9 @@ final class TwoSitesIT {
     cluster.network().heal(THERE);
 
     Instant begin = Instant.now();
-    assertThat(cluster.type(Output.folder("site"), BLOCKS.get(2), "pg-master pg-slave arbiter\n"))
+    assertThat(
+            cluster.type(
+                Output.folder("site"), PAGE.lines("Site failover"), "pg-master pg-slave arbiter\n"))
         .containsPattern("\\d+ bytes are missing, or more; this copy had all of it \\d+\\.\\d s")
         .contains("pg-slave-new is now primary and accepts clients");
     Output.measured(
@@ -103,7 +104,7 @@ final class TwoSitesIT {
   private static void itComesBack_servesNobody_andTakesOverAgain(Cluster cluster) {
     RunningWriter run = cluster.write().start();
     Instant begin = Instant.now();
-    for (String line : BLOCKS.get(3).lines().toList()) {
+    for (String line : PAGE.lines("Failback").lines().toList()) {
       types(cluster, line);
       run.goesOn();
     }
