@@ -25,7 +25,7 @@ public interface Fence {
   CompletionStage<Boolean> open(long untilNanos);
 
   /**
-   * Announces that the lease was renewed, possibly while an earlier call is still running; {@link
+   * Announces a renewed lease, possibly while an earlier call is still running. A call of {@link
    * #open} follows. Only a fence that kills PostgreSQL needs this.
    */
   default void renewed(long untilNanos) {}
@@ -45,8 +45,8 @@ public interface Fence {
   CompletionStage<Void> block(Optional<String> oldPrimaryAddress);
 
   /**
-   * Sets the members that always have access to PostgreSQL. Fails if the name of one of them cannot
-   * be resolved; the others have access nevertheless.
+   * Sets the members that always have access to PostgreSQL. Fails if a member's name cannot be
+   * resolved, but still admits the other members.
    */
   CompletionStage<Void> peers(List<Peer> others);
 

@@ -2,7 +2,7 @@ package dev.regent.node.fencing;
 
 import java.util.concurrent.CompletionStage;
 
-/** PostgreSQL, as used by the fence that works without a firewall. */
+/** The operations on PostgreSQL that the fence without a firewall needs. */
 public interface FencedServer {
 
   /**

@@ -20,9 +20,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Executes the orders to the fence, one after the other, and reports whether client access is open.
- * A newer order about the lease replaces one that still waits. A failed order is repeated until a
- * newer one replaces it; the lease expires by itself meanwhile.
+ * Executes commands to the fence one at a time, and reports whether client access is open. A newer
+ * lease command replaces one that is still queued. A failed command is retried until a newer one
+ * replaces it; meanwhile the lease expires by itself.
  */
 public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
@@ -41,23 +41,23 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
   private record Failed(Effect.ToFence order, Throwable failure) implements Command {}
 
-  private enum Look implements Command {
-    AT_RULES,
-    AT_LEASE,
-    AT_ORDERS,
-    AT_PEERS
+  private enum Timer implements Command {
+    VERIFY,
+    LEASE_EXPIRED,
+    RETRY_COMMAND,
+    RETRY_PEERS
   }
 
   private record Verified(boolean intact) implements Command {}
 
-  /** The delay before a failed order is repeated. */
-  private static final Duration AGAIN = Duration.ofMillis(50);
+  /** The delay before a failed command is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   /**
    * The delay before names are resolved again. A member whose name does not resolve has probably
    * not been started yet.
    */
-  private static final Duration AGAIN_FOR_PEERS = Duration.ofSeconds(5);
+  private static final Duration PEERS_RETRY_DELAY = Duration.ofSeconds(5);
 
   private final Fence fence;
   private final Function<MemberId, String> addresses;
@@ -88,8 +88,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /**
    * Creates the actor for an installed fence.
    *
-   * @param insideClients receives whether clients inside the server, which no fence can block, may
-   *     go on; must not block
+   * @param insideClients is told whether writers inside the server, such as background workers, may
+   *     run, because no fence can block them; must not block
    */
   public static Behavior<Command> create(
       Fence fence,
@@ -101,7 +101,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
             Behaviors.withTimers(
                 timers -> {
                   context.setLoggerName(Fencing.class);
-                  timers.startTimerWithFixedDelay(Look.AT_RULES, Duration.ofSeconds(1));
+                  timers.startTimerWithFixedDelay(Timer.VERIFY, Duration.ofSeconds(1));
                   fence.onKill(() -> coordinator.tell(new Event.Killed()));
                   Fencing fencing =
                       new Fencing(fence, addresses, insideClients, coordinator, context, timers);
@@ -128,7 +128,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         }
         if (order instanceof Effect.OpenClientAccess(long until)) {
           Duration left = Duration.ofNanos(Math.max(1, until - System.nanoTime()));
-          timers.startSingleTimer(Look.AT_LEASE, left); // The kernel blocks access at that time.
+          timers.startSingleTimer(
+              Timer.LEASE_EXPIRED, left); // The kernel blocks access at that time.
         }
       }
       case Failed(Effect.ToFence order, Throwable failure) -> {
@@ -137,8 +138,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         if (!replaced && !(order instanceof Effect.OpenClientAccess)) {
           waiting.addFirst(order);
         }
-        // The order counts as unfinished until it is repeated.
-        timers.startSingleTimer(Look.AT_ORDERS, AGAIN);
+        // The actor stays busy until the retry is due.
+        timers.startSingleTimer(Timer.RETRY_COMMAND, RETRY_DELAY);
         return this;
       }
       case AdmitPeers(List<Fence.Peer> others) -> {
@@ -146,7 +147,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         admitPeers();
       }
       case PeersAdmitted onPeersAdmitted -> onPeersAdmitted(onPeersAdmitted);
-      case Look look -> look(look);
+      case Timer onTimer -> onTimer(onTimer);
       case Verified(boolean intact) -> {
         if (!intact) {
           getContext()
@@ -191,7 +192,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     };
   }
 
-  /** Admits the other members. This bypasses the queue of orders, because it may wait for DNS. */
+  /** Admits the other members. This bypasses the command queue, because it may wait for DNS. */
   private void admitPeers() {
     if (admitting || peers.isEmpty()) {
       return;
@@ -219,16 +220,16 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     } else if (failure.isEmpty()) {
       peers = Optional.empty();
     } else {
-      timers.startSingleTimer(Look.AT_PEERS, AGAIN_FOR_PEERS);
+      timers.startSingleTimer(Timer.RETRY_PEERS, PEERS_RETRY_DELAY);
     }
   }
 
-  private void look(Look at) {
+  private void onTimer(Timer at) {
     switch (at) {
-      case AT_LEASE -> changed(false);
-      case AT_ORDERS -> busy = false;
-      case AT_PEERS -> admitPeers();
-      case AT_RULES ->
+      case LEASE_EXPIRED -> changed(false);
+      case RETRY_COMMAND -> busy = false;
+      case RETRY_PEERS -> admitPeers();
+      case VERIFY ->
           getContext()
               .pipeToSelf(
                   fence.verify(), (intact, failure) -> new Verified(failure == null && intact));
@@ -238,9 +239,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /** Describes a failure without the names of exception classes. */
   private static String reason(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof FenceException
-        ? String.valueOf(cause.getMessage())
-        : failure.toString();
+    return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
   private static boolean replaces(Effect.ToFence later, Effect.ToFence earlier) {

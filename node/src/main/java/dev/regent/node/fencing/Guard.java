@@ -11,8 +11,8 @@ import java.io.IOException;
 public interface Guard {
 
   /**
-   * Sets when the lease ends. The guard then suspends PostgreSQL. A renewal that follows at once
-   * resumes it; otherwise it is killed.
+   * Sets when the lease ends. At that time the guard suspends PostgreSQL. It resumes PostgreSQL if
+   * the lease is renewed promptly, and kills it otherwise.
    *
    * @param untilNanos the end of the lease, by {@link System#nanoTime}
    * @return false if that time has already passed, in which case nothing has changed

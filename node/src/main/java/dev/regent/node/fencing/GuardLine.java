@@ -7,25 +7,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A message between the node and its guard, sent as one line. An answer repeats the number of the
- * order.
+ * A message between the node and its guard, sent as one line. A reply repeats the number of its
+ * request.
  *
  * @param value a time by {@link System#nanoTime}; 0 if the message has none
  */
 record GuardLine(Command command, long number, long value) {
   private static final Pattern FORM = Pattern.compile("([a-z]+) (\\d{1,18}) (-?\\d{1,19})");
 
-  /** The order, or the kind of answer. */
+  /** The kind of request or reply. */
   enum Command {
-    /** Order to suspend PostgreSQL at this time. The answer confirms it. */
+    /** Request to suspend PostgreSQL at this time. The reply confirms it. */
     LEASE,
-    /** Answer to a lease that has already ended. */
+    /** Reply to a lease that has already expired. */
     OVER,
-    /** Order to end the lease without a consequence for PostgreSQL. */
+    /** Request to end the lease and leave PostgreSQL running. */
     RELEASE,
     /** Request for the time of the guard's clock. */
     LOOK,
-    /** Answer to that request while PostgreSQL is suspended. */
+    /** Reply to {@link #LOOK} while PostgreSQL is suspended. */
     SUSPENDED,
     /** Report that the lease ended and PostgreSQL was killed. */
     KILLED

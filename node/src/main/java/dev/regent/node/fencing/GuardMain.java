@@ -35,7 +35,7 @@ public final class GuardMain {
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   /** The time between two checks of a suspended PostgreSQL. */
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final Path data;
   private final SignalShell signals;
@@ -54,7 +54,7 @@ public final class GuardMain {
   /** Guards the data directory given as the only argument. */
   public static void main(String... arguments) throws Exception {
     Path data = Path.of(arguments[0]);
-    // Waits until an older guard, whose node has died, has killed what it guarded.
+    // The lock waits until the guard of a previous, dead node has killed its PostgreSQL.
     Path lock = data.resolveSibling(data.getFileName() + ".guard");
     Files.createDirectories(lock.resolveSibling(""));
     try (FileChannel channel =
@@ -75,7 +75,7 @@ public final class GuardMain {
         GuardLine.parse(line).ifPresent(order -> inbox.add(Optional.of(order)));
       }
     } catch (IOException e) {
-      log("WARN", "cannot read from the node any more: " + e);
+      log("WARN", "cannot read from the node any more: " + e.getMessage());
     } finally {
       inbox.add(Optional.empty());
     }
@@ -115,7 +115,7 @@ public final class GuardMain {
 
   private long pause(LeaseWatch watch) {
     long left = watch.nanosLeft(System.nanoTime());
-    return suspension.isPresent() ? Math.min(left, LOOK.toNanos()) : left;
+    return suspension.isPresent() ? Math.min(left, POLL_INTERVAL.toNanos()) : left;
   }
 
   /** Ends the lease. PostgreSQL serves no client when this returns. */
@@ -170,7 +170,7 @@ public final class GuardMain {
 
   private static void complain(Throwable failure) {
     try {
-      log("ERROR", "PostgreSQL is still running, trying to kill it: " + failure);
+      log("ERROR", "PostgreSQL is still running, trying to kill it: " + failure.getMessage());
     } catch (Throwable e) {
       // Logging may fail for lack of memory, and must not prevent the next attempt.
     }

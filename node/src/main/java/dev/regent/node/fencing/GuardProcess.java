@@ -37,10 +37,10 @@ public final class GuardProcess implements Guard {
   private static final Duration END = Duration.ofSeconds(10);
 
   /**
-   * Makes the guard ignore the signals that a terminal sends to all its processes, such as Ctrl-C.
-   * The shell sets them to be ignored, {@code exec} keeps that, and {@code -Xrs} prevents Java from
-   * changing it. Otherwise Ctrl-C would end the guard, and so kill PostgreSQL during an orderly
-   * handover.
+   * Makes the guard ignore the signals that a terminal sends to its whole process group, such as
+   * Ctrl-C. The shell ignores them, {@code exec} preserves that, and {@code -Xrs} keeps Java from
+   * installing handlers. Otherwise Ctrl-C would stop the guard, which would kill PostgreSQL during
+   * a graceful switchover.
    */
   private static final String IGNORING_TERMINAL_SIGNALS =
       "trap '' HUP INT QUIT TERM TSTP; exec \"$@\"";

@@ -20,7 +20,7 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
    */
   static final Duration PATIENCE = Duration.ofMillis(500);
 
-  /** The state after an order, with the answer to send. */
+  /** The state after a request, with the reply to send. */
   record Heard(LeaseWatch next, GuardLine answer) {}
 
   static LeaseWatch until(long end) {
@@ -28,8 +28,8 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
   }
 
   /**
-   * Whether PostgreSQL has to be suspended now or, if it already is, killed. Must be checked before
-   * an order is handled.
+   * Whether PostgreSQL has to be suspended now or, if it is already suspended, killed. Check this
+   * before handling a request.
    */
   boolean isDue(long now) {
     return end.filter(moment -> now - moment >= 0).isPresent();
@@ -40,13 +40,14 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
     return new LeaseWatch(Optional.of(now + PATIENCE.toNanos()), true);
   }
 
-  /** How long to wait for an order before there is something to do. */
+  /** How long the guard may wait for a request before it has to act. */
   long nanosLeft(long now) {
     return end.map(moment -> Math.max(0, moment - now)).orElse(Long.MAX_VALUE);
   }
 
   /**
-   * Handles an order. A lease may also be shortened. One that has already ended changes nothing.
+   * Handles a request. A new lease may be shorter than the current one. A lease that has already
+   * expired changes nothing.
    */
   Heard handle(GuardLine order, long now) {
     return switch (order.command()) {

@@ -23,12 +23,12 @@ final class Nft {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * A new process is started after so many calls, because nft keeps every line and gets slower with
-   * each.
+   * The process is replaced after this many calls, because nft keeps every line in its history and
+   * slows down.
    */
-  private static final int MOST_CALLS = 1000;
+  private static final int MAX_CALLS = 1000;
 
-  private static final int MOST_LINES = 1000;
+  private static final int MAX_LINES = 1000;
 
   /**
    * A command that nft answers without the kernel. Its answer shows that the previous command is
@@ -46,9 +46,9 @@ final class Nft {
   private int calls;
 
   /**
-   * Does not start a process yet.
+   * Creates the wrapper. The process starts with the first call.
    *
-   * @param first the first command of every process; it may fail
+   * @param first the command that every new process runs first; it may fail
    */
   Nft(String program, String first) {
     this.program = program;
@@ -65,13 +65,13 @@ final class Nft {
   /** The process, and its output line by line. An empty item marks the end of the output. */
   private record Running(Process process, BlockingQueue<Optional<String>> lines) {
     static Running start(String program) throws IOException {
-      // Numeric output.
+      // -n selects numeric output, and -i the interactive mode.
       ProcessBuilder builder = new ProcessBuilder(program, "-n", "-i").redirectErrorStream(true);
       // Otherwise nft would write its history to the home directory.
       builder.environment().put("HOME", "/nonexistent");
       Process process = builder.start();
-      Running running = new Running(process, new LinkedBlockingQueue<>(MOST_LINES));
-      // A read of a pipe would keep one of the few carriers of virtual threads for good.
+      Running running = new Running(process, new LinkedBlockingQueue<>(MAX_LINES));
+      // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
       Thread.ofPlatform().daemon().name("nft's answers").start(running::listen);
       return running;
     }
@@ -114,7 +114,7 @@ final class Nft {
   private Running running() throws IOException, InterruptedException {
     Running current = running;
     boolean works = current != null && current.process().isAlive();
-    if (current != null && works && (++calls <= MOST_CALLS || !successorAnswers())) {
+    if (current != null && works && (++calls <= MAX_CALLS || !successorAnswers())) {
       return current;
     }
     Running next = successor;
@@ -131,8 +131,8 @@ final class Nft {
   }
 
   /**
-   * Whether the next process works. The old one is kept until then: an update may just be replacing
-   * the program, and without a process clients would be disconnected.
+   * Whether the replacement process responds. The old process is kept until then, because a package
+   * update may be replacing the program, and without a process the lease would expire.
    */
   private boolean successorAnswers() {
     Running next = successor;
@@ -176,7 +176,7 @@ final class Nft {
 
   /**
    * Kills the process, so that delayed output is not mistaken for the answer to the next call.
-   * Waits for its end, because only then the next process can change the table.
+   * Waits until it has exited, because only then can the next process take over the table.
    */
   private void end() throws InterruptedException {
     Running current = running;

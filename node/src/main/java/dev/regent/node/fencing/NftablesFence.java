@@ -24,10 +24,12 @@ import org.slf4j.LoggerFactory;
 public final class NftablesFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFence.class);
 
-  /** How much longer than the previous call a call may take without a correction. */
+  /**
+   * How much slower than the previous call a call may be before the timeout has to be corrected.
+   */
   private static final Duration SLACK = Duration.ofMillis(50);
 
-  /** How many calls may be made to match the end of the lease. */
+  /** How many calls may be spent on correcting a timeout that would expire too early. */
   private static final int ATTEMPTS = 3;
 
   /** Applies a batch, which is built as late as possible. */
@@ -56,7 +58,7 @@ public final class NftablesFence implements Fence {
   private volatile Optional<Long> broken = Optional.empty();
 
   /**
-   * Does not change the firewall before {@link #install}.
+   * Creates the fence. The firewall does not change until {@link #install}.
    *
    * @param nft the program, by path or name
    * @param port the port of PostgreSQL on every member
@@ -196,17 +198,17 @@ public final class NftablesFence implements Fence {
       onCut.run(); // Reported even if clients are admitted again at once.
     }
     blocked = false;
-    // Client access is blocked. The element added here expires with the lease, which limits when
-    // access can be opened.
+    // Client access is blocked here. The first batch adds an element that expires with the lease,
+    // and the second batch opens access only while that element exists.
     return setUntil(untilNanos, rules::prepare, rules::prepare)
         && setUntil(untilNanos, rules::open, rules::extend);
   }
 
   /**
-   * Sets an element that expires with the lease. The timeout is relative, so it depends on how long
-   * the call takes. After a slower call the element would outlive the lease, and after a much
-   * faster one it would expire too early; both are corrected at once. Calls may all be slow on a
-   * busy machine, which alone must not disconnect clients.
+   * Sets an element that expires with the lease. The kernel takes a relative timeout, so the expiry
+   * depends on how long the call takes. After an unexpectedly slow call the element would outlive
+   * the lease, and after a very fast one it would expire too early; both are corrected immediately.
+   * Calls that are consistently slow, as on a busy machine, must not disconnect clients.
    *
    * @param again builds the batch that replaces an existing element
    */
@@ -309,7 +311,7 @@ public final class NftablesFence implements Fence {
       return Stream.of(address(host));
     } catch (FenceException e) {
       LOG.warn(
-          "{}: this member cannot connect to PostgreSQL here until its name resolves",
+          "{}: that member cannot connect to this PostgreSQL until its name resolves",
           e.getMessage());
       return Stream.empty();
     }

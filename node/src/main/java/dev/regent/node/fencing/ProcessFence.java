@@ -3,6 +3,7 @@ package dev.regent.node.fencing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,8 +23,8 @@ public final class ProcessFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessFence.class);
 
   /**
-   * The longest time before the end of a lease at which this process blocks clients itself, so that
-   * the guard need not kill PostgreSQL.
+   * At most this long before the lease expires, this process blocks clients itself, so that the
+   * guard does not have to kill PostgreSQL.
    */
   private static final Duration MARGIN = Duration.ofMillis(400);
 
@@ -42,9 +43,9 @@ public final class ProcessFence implements Fence {
   private volatile Runnable killListener = () -> {};
 
   /**
-   * Does not change anything before {@link #install}.
+   * Creates the fence. Nothing changes until {@link #install}.
    *
-   * @param server starts with client access blocked
+   * @param server a server that starts with client access blocked
    */
   public ProcessFence(FencedServer server, Guard.Starter guards, Duration lease) {
     this(server, guards, lease, new LeaseClock.OfTheSystem());
@@ -106,8 +107,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Does nothing, because only a firewall could. PostgreSQL's own settings are sufficient to
-   * detach.
+   * Does nothing, because only a firewall can block outgoing connections. Clearing {@code
+   * primary_conninfo} is sufficient to detach.
    */
   @Override
   public CompletionStage<Void> block(Optional<String> oldPrimaryAddress) {
@@ -142,10 +143,7 @@ public final class ProcessFence implements Fence {
         "process",
         "no firewall: shortly before the lease of "
             + lease.toMillis()
-            + " ms ends unrenewed, a second process suspends and soon kills PostgreSQL if this one hangs "
-            + "or is dead. Not "
-            + "covered: both processes stopped or killed at once (PostgreSQL then serves clients until "
-            + "this one is started again), a suspended machine, and connections to an old primary, "
+            + " ms expires, a guard process suspends and then kills PostgreSQL if this node hangs or is dead. Not covered: node and guard stopped or killed together (PostgreSQL then serves clients until the node is started again), a suspended machine, and connections to an old primary, "
             + "which no firewall blocks");
   }
 
@@ -168,8 +166,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * When the guard acts: a quarter of the margin before the end of the lease, so that PostgreSQL is
-   * dead by then.
+   * The time at which the guard acts: a quarter of the margin before the lease expires, so that
+   * PostgreSQL has stopped serving clients by the expiry.
    */
   private long guardActsAt(long until) {
     return until - margin.toNanos() / 4;
@@ -247,8 +245,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Whether the guard has suspended PostgreSQL. It is asked only if that is possible, because the
-   * guard itself may hang.
+   * Whether the guard has suspended PostgreSQL. The guard is asked only once its deadline has
+   * passed, because it may itself be hanging.
    */
   private boolean isSuspended() throws InterruptedException {
     boolean due = leased.filter(until -> time.nanos() - guardActsAt(until) >= 0).isPresent();
@@ -307,21 +305,23 @@ public final class ProcessFence implements Fence {
       server.kill().toCompletableFuture().join();
     } catch (CompletionException e) {
       if (guard.isEmpty()) {
-        throw new FenceException(String.valueOf(e.getCause()), e);
+        throw new FenceException(reason(e), e);
       }
-      LOG.error(
-          "PostgreSQL cannot be killed from here, the guard process does it: {}",
-          String.valueOf(e.getCause()));
+      LOG.error("this node cannot kill PostgreSQL, so the guard process kills it: {}", reason(e));
       guard.get().strike();
     }
     killListener.run();
+  }
+
+  private static String reason(CompletionException failure) {
+    return String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
   }
 
   private boolean admit(boolean clients) {
     try {
       return server.admit(clients).toCompletableFuture().join();
     } catch (CompletionException e) {
-      throw new FenceException(String.valueOf(e.getCause()), e);
+      throw new FenceException(reason(e), e);
     }
   }
 }

@@ -64,7 +64,7 @@ final class Ruleset {
   private final int primaryPort;
 
   /**
-   * Describes the rules of one server.
+   * Creates the rules for one server.
    *
    * @param primaryPort an additional port that is open on the primary only; 0 for none
    */
@@ -74,8 +74,8 @@ final class Ruleset {
   }
 
   /**
-   * Makes the calling process the owner of a table whose owner has ended, so that no other process
-   * can change it. Needs Linux 6.9 or later.
+   * Makes the calling process the owner of a table whose previous owner has exited, so that no
+   * other process can change the table. Needs Linux 6.9 or later.
    */
   String adopt() {
     return "add table inet regent_%d { flags owner, persist; }".formatted(port);

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An IPv4 address that leads to the primary. It is this machine's only as long as client access is
- * renewed: the kernel removes it a second after the last time, whatever became of this process. It
- * only shows clients the way; whether they get in is the fence's matter.
+ * A virtual IPv4 address for the primary. This machine holds it only while client access is being
+ * renewed: the kernel removes it one second after the last renewal, even if this process hangs or
+ * dies. The address only routes clients; the fence decides whether they are admitted.
  */
 public final class VirtualAddress {
   private static final Logger LOG = LoggerFactory.getLogger(VirtualAddress.class);
@@ -31,12 +31,12 @@ public final class VirtualAddress {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * With how many renewals neighbours are told where the address is. One that has heard of another
-   * machine within the last second does not believe the first.
+   * The number of renewals that also announce the address by ARP. One is not enough, because a
+   * neighbour ignores an update within a second of its previous one.
    */
-  private static final int TIMES = 10;
+  private static final int ANNOUNCEMENTS = 10;
 
-  /** Where nobody listens: what counts is the question that the kernel asks before it sends. */
+  /** The discard port. The datagram only serves to make the kernel send an ARP request. */
   private static final int DISCARD = 9;
 
   private final String address;
@@ -47,15 +47,15 @@ public final class VirtualAddress {
           Thread.ofPlatform().daemon().name("virtual address").factory());
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile boolean wanted;
-  private int told;
+  private int announced;
   private @Nullable Process renewing;
-  private String said = "";
+  private String lastError = "";
 
   /**
-   * Changes nothing yet.
+   * Creates the helper without changing any address.
    *
    * @param own an address or name of this machine in the same network
-   * @param neighbours addresses or names of others there, at least one
+   * @param neighbours addresses or names of other machines in that network, at least one
    */
   public VirtualAddress(String address, String own, List<String> neighbours) {
     this.address = address;
@@ -63,28 +63,33 @@ public final class VirtualAddress {
     this.neighbours = List.copyOf(neighbours);
   }
 
-  /** To be told at each renewal of client access, and when it ends. Does not block. */
+  /**
+   * Must be called at each renewal of client access, and when access is blocked. Does not block.
+   */
   public void follow(boolean open) {
     wanted = open;
     if (!due.getAndSet(true)) {
-      thread.execute(this::obey);
+      thread.execute(this::apply);
     }
   }
 
-  private void obey() {
+  private void apply() {
     due.set(false);
     try {
       if (wanted) {
         hold();
-      } else if (told > 0) {
-        told = 0;
+      } else if (announced > 0) {
+        announced = 0;
         run("addr del %s/32 dev %s\n".formatted(address, network()));
       }
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage());
-      if (!reason.equals(said)) {
-        LOG.error("clients do not find this primary at {}: {}", address, reason);
-        said = reason;
+      if (!reason.equals(lastError)) {
+        LOG.error(
+            "cannot assign the virtual IP {}, so clients cannot reach this primary there: {}",
+            address,
+            reason);
+        lastError = reason;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -95,7 +100,7 @@ public final class VirtualAddress {
     String network = network();
     String renewal =
         "addr replace %s/32 dev %s valid_lft 1 preferred_lft 1\n".formatted(address, network);
-    if (told >= TIMES) {
+    if (announced >= ANNOUNCEMENTS) {
       renew(renewal);
       return;
     }
@@ -104,7 +109,7 @@ public final class VirtualAddress {
             .map(neighbour -> new InetSocketAddress(neighbour, DISCARD))
             .filter(neighbour -> !neighbour.isUnresolved())
             .toList();
-    // The kernel asks everybody for a neighbour that it does not know, in the name of this address.
+    // Deleting the neighbour entries makes the kernel broadcast ARP requests from the virtual IP.
     String forgotten =
         known.stream()
             .map(
@@ -120,7 +125,7 @@ public final class VirtualAddress {
     } catch (SocketException e) {
       throw new IOException(output.lines().findFirst().orElse(String.valueOf(e.getMessage())), e);
     }
-    told++;
+    announced++;
   }
 
   private String network() throws IOException {
@@ -131,7 +136,10 @@ public final class VirtualAddress {
     return found.getName();
   }
 
-  /** Several times a second, and so by one process for all times. */
+  /**
+   * Renews the address through one long-running process, because this happens several times a
+   * second.
+   */
   private void renew(String renewal) throws IOException {
     Process current = renewing;
     if (current == null || !current.isAlive()) {

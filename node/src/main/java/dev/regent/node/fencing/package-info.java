@@ -1,4 +1,6 @@
-/** The fence: blocks client access when the lease ends, whatever becomes of this process. */
+/**
+ * The fence, which blocks client access when the lease expires, even if this process hangs or dies.
+ */
 @NullMarked
 package dev.regent.node.fencing;
 

@@ -315,7 +315,8 @@ class ProcessFenceTest {
     done(fence.block(Optional.of("10.0.0.2")));
     assertThat(deeds).isEmpty();
     assertThat(fence.describe().kind()).isEqualTo("process");
-    assertThat(fence.describe().note()).contains("1000 ms", "killed at once", "no firewall blocks");
+    assertThat(fence.describe().note())
+        .contains("1000 ms", "killed together", "no firewall blocks");
   }
 
   private boolean noMoreGuards;

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Builds the command by which PostgreSQL archives a file, from the operator's {@code
+ * Builds the {@code archive_command} that PostgreSQL runs from the operator's {@code
  * archive_command} and {@code restore_command}.
  */
 public final class ArchiveCommand {
@@ -24,18 +24,18 @@ public final class ArchiveCommand {
   private static final String FETCHED = "pg_wal/regent.archived";
 
   /**
-   * The value for the oldest file that a restore still needs. This one means that all files are
-   * needed.
+   * The value for {@code %r}, the oldest file that a restore still needs. All zeros means that
+   * every file is needed.
    */
   private static final String OLDEST = "0".repeat(24);
 
   private static final Pattern COMMENT = Pattern.compile("(^|[\\s;&|()])#");
 
-  /** The first word of a command that names a program, after variables. */
+  /** Matches the program name of a shell command, after any variable assignments. */
   private static final Pattern PROGRAM =
       Pattern.compile("\\s*(?:\\w+=\\S*\\s+)*([\\w.+/-]+)(?:\\s.*)?", Pattern.DOTALL);
 
-  private static final Set<String> OF_THE_SHELL =
+  private static final Set<String> SHELL_KEYWORDS =
       Set.of(
           ".", "case", "cd", "command", "eval", "exec", "export", "for", "if", "set", "trap",
           "umask", "until", "while");
@@ -43,12 +43,12 @@ public final class ArchiveCommand {
   private ArchiveCommand() {}
 
   /**
-   * The program that such a command begins with, if it is not installed here. Empty, too, where
-   * only a shell could tell.
+   * Returns the program that the command runs first, if it is not installed on this machine.
+   * Returns empty if it is installed, or if only a shell could resolve it.
    */
   public static Optional<String> missingProgram(String command) {
     Matcher words = PROGRAM.matcher(command);
-    if (!words.matches() || OF_THE_SHELL.contains(words.group(1))) {
+    if (!words.matches() || SHELL_KEYWORDS.contains(words.group(1))) {
       return Optional.empty();
     }
     String program = words.group(1);
@@ -64,12 +64,13 @@ public final class ArchiveCommand {
   }
 
   /**
-   * Builds the command; empty if the operator has none. After a failover a file may be archived
-   * twice, which is marked. If the archive already has it with the same content, it counts as
-   * archived. An empty history file never replaces an existing one.
+   * Wraps the operator's {@code archive_command} so that archiving is idempotent, because a new
+   * primary may archive a file for the second time. A file counts as archived if the archive
+   * already has it with the same content, and an empty history file never replaces an existing one.
+   * Returns empty unless both {@code archive_command} and {@code restore_command} are set.
    *
-   * @throws IllegalArgumentException if a setting contains a comment, which would hide the rest of
-   *     the command
+   * @throws IllegalArgumentException if a setting contains a shell comment, which would hide the
+   *     rest of the wrapper
    */
   static Optional<String> of(Map<String, String> own) {
     String archive = value(ARCHIVE, own);
@@ -80,7 +81,7 @@ public final class ArchiveCommand {
     for (String command : List.of(archive, restore)) {
       if (COMMENT.matcher(command).find()) {
         throw new IllegalArgumentException(
-            "PostgreSQL's settings %s and %s cannot have a comment: remove it from %s"
+            "PostgreSQL's settings %s and %s must not contain a shell comment: remove it from %s"
                 .formatted(ARCHIVE, RESTORE, command));
       }
     }

@@ -40,7 +40,7 @@ public final class Configuration {
   /** The setting that shows a standby whether commits may be confirmed from its memory (S4). */
   public static final String FROM_MEMORY = "regent.from_memory";
 
-  /** The folder for sockets on Debian; PostgreSQL's default is {@code /tmp}. */
+  /** The socket directory on Debian. PostgreSQL's built-in default is {@code /tmp}. */
   private static final Path DEBIAN = Path.of("/var/run/postgresql");
 
   private static final String REMOTE_WRITE = "remote_write";
@@ -56,12 +56,12 @@ public final class Configuration {
   /** Why the server does not use the configured settings; empty if it does. */
   private volatile String setAside = "";
 
-  /** Whether every standby has recorded that it confirms commits from memory. */
+  /** Whether every standby has recorded that it confirms commits before flushing them to disk. */
   private volatile boolean reliesOnMemory;
 
   /**
-   * The value shown to standbys. Once true, it stays true while this node runs, because running
-   * statements keep their commit level.
+   * The value of {@link #FROM_MEMORY}. Once true, it stays true while this node runs, because
+   * running statements keep their {@code synchronous_commit} level.
    */
   private volatile boolean fromMemory;
 
@@ -106,13 +106,14 @@ public final class Configuration {
   }
 
   /**
-   * Sets whether commits may rely on the memory of standbys, which {@code remote_write} needs (S4).
+   * Sets whether commits may be confirmed by standbys that have not flushed them yet, as {@code
+   * remote_write} requires (S4).
    */
   public void relyOnMemory(boolean next) {
     reliesOnMemory = next && isRemoteWrite();
   }
 
-  /** The commit level that is in force. */
+  /** The value of {@code synchronous_commit} that is in effect. */
   public String synchronousCommit() {
     return isRemoteWrite() && !reliesOnMemory ? "on" : settings.synchronousCommit();
   }
@@ -140,8 +141,8 @@ public final class Configuration {
     List<String> slots = slotsThatKeepWalLevel(directory);
     if (!slots.isEmpty()) {
       LOG.warn(
-          "wal_level stays logical, without which PostgreSQL does not start with these replication "
-              + "slots: {}. It changes at the next start after they are dropped on the primary",
+          "wal_level stays logical, because these logical replication slots need it: "
+              + "{}. To lower it, drop them on the primary and run regent restart",
           String.join(", ", slots));
     }
     generateSettings(directory, majorVersion, limits, "");
@@ -186,8 +187,8 @@ public final class Configuration {
   }
 
   /**
-   * Writes the complete configuration into a single file of another folder, to test it with a
-   * server there.
+   * Writes the complete configuration into a single file in the scratch directory, so that
+   * PostgreSQL can validate it there.
    */
   public void generateWhole(
       Path directory,
@@ -216,8 +217,8 @@ public final class Configuration {
   }
 
   /**
-   * Sets the members that may replicate from here. Takes effect with the next start or {@link
-   * #admit}.
+   * Sets the members that may replicate from this server. Takes effect with the next start or
+   * {@link #admit}.
    */
   public void peers(List<Upstream> others) {
     peers = List.copyOf(others);
@@ -229,7 +230,7 @@ public final class Configuration {
    * @return the members whose names cannot be resolved
    */
   public List<String> lookUp() {
-    lookups.lock(); // One lookup at a time, so that the last one has the newest peers.
+    lookups.lock(); // Lookups are serialized, so that the last result is for the newest peers.
     try {
       List<Upstream> others = peers;
       List<String> unknown = new ArrayList<>();
@@ -254,7 +255,10 @@ public final class Configuration {
     return new ServerSettings.Place(directory, limits, former, LogicalSlots.in(directory));
   }
 
-  /** The logical replication slots that prevent the operator's wal_level. */
+  /**
+   * The logical replication slots that force {@code wal_level = logical} although a lower level is
+   * configured.
+   */
   public List<String> slotsThatKeepWalLevel(Path directory) throws IOException {
     ServerSettings.Place place =
         place(directory, Map.of(), new FormerConfiguration(directory).settings());
@@ -267,16 +271,16 @@ public final class Configuration {
   }
 
   /**
-   * The settings that Regent will set in a directory that is not adopted yet.
+   * The settings that Regent would set in a data directory that has not been adopted yet.
    *
-   * @param staying former settings that the directory keeps
+   * @param staying the directory's existing settings that the adoption keeps
    */
   public Map<String, String> inForce(Path directory, int majorVersion, Map<String, String> staying)
       throws IOException {
     return ServerSettings.inForce(me, settings, majorVersion, place(directory, Map.of(), staying));
   }
 
-  /** The run-time settings as they were written last. */
+  /** Reads the run-time settings that were last written. */
   public RuntimeSettings runtime(Path directory) throws IOException {
     Path file = directory.resolve(RUNTIME);
     return Files.exists(file)
@@ -294,8 +298,8 @@ public final class Configuration {
   }
 
   /**
-   * Changes the run-time settings, unless a later order has replaced this one, which must not be
-   * undone (S5, S6).
+   * Changes the run-time settings, unless this request has been superseded. A late request must not
+   * undo a newer one (S5, S6).
    */
   public synchronized void changeRuntime(Path directory, BooleanSupplier newest, Change change)
       throws IOException {
@@ -308,9 +312,9 @@ public final class Configuration {
   /**
    * Removes the upstream before a promotion.
    *
-   * @param ordered whether the promotion is still wanted; the server may follow another primary by
-   *     now
-   * @return the settings that are in force until the next reload
+   * @param ordered whether the promotion is still wanted; the server may be following another
+   *     primary by now
+   * @return the previous settings, which stay in effect until the next reload
    */
   public synchronized RuntimeSettings endStreaming(Path directory, BooleanSupplier ordered)
       throws IOException {
@@ -321,11 +325,14 @@ public final class Configuration {
     return before;
   }
 
-  /** Opens or blocks client access with the next reload. Sessions then show the order's name. */
+  /**
+   * Opens or blocks client access with the next reload. Sessions then show the id of this request
+   * as {@link RuntimeSettings#CLIENTS}.
+   */
   public void admit(Path directory, boolean clients, String order) throws IOException {
     writeHostAuthentication(directory, clients);
-    // Written after pg_hba.conf, because PostgreSQL reads it first. So a session that shows this
-    // order also uses the new pg_hba.conf.
+    // The id is written after pg_hba.conf, and PostgreSQL reads it before pg_hba.conf. So a session
+    // that shows this id also uses the new pg_hba.conf.
     changeRuntime(directory, old -> old.admitting(order));
   }
 
@@ -359,7 +366,7 @@ public final class Configuration {
             .orElse(HostAuthentication.clientsFrom(rules.networks()));
   }
 
-  /** Whether a file that was already archived counts as archived when it is archived again. */
+  /** Whether archiving is idempotent: archiving the same file a second time succeeds. */
   public boolean archivesAgain() {
     return ArchiveCommand.of(settings.own()).isPresent();
   }
@@ -375,8 +382,9 @@ public final class Configuration {
   }
 
   /**
-   * The folders of additional sockets for administrators: those that the operator configured,
-   * otherwise the default of {@code psql}. Clients are rejected there.
+   * The directories of additional Unix-domain sockets for administrators: the configured {@code
+   * unix_socket_directories}, or else the directory that {@code psql} uses by default. Clients are
+   * rejected on these sockets.
    */
   public List<Path> socketFolders() {
     String usual = Files.isWritable(DEBIAN) ? DEBIAN.toString() : "/tmp";
@@ -398,8 +406,8 @@ public final class Configuration {
           .map(address -> address.replaceAll("%.*", ""));
     } catch (UnknownHostException e) {
       LOG.warn(
-          "the host name {} cannot be resolved: this member cannot replicate from here"
-              + " until it can be",
+          "cannot resolve the host name {}, so that member cannot replicate from this "
+              + "server: check DNS or /etc/hosts",
           host);
       return Stream.empty();
     }

@@ -16,14 +16,14 @@ public final class Conninfo {
           + " tcp_user_timeout=3000 gssencmode=disable";
 
   /**
-   * How long the sender waits for a member that does not answer. Subscribers use the server's
-   * setting.
+   * Sets how long the WAL sender waits for an unresponsive member. Logical subscribers keep the
+   * server's own {@code wal_sender_timeout}.
    */
   private static final String SENDER = " options='-c wal_sender_timeout=4s'";
 
   private final Secrets secrets;
 
-  /** How the other server is authenticated. */
+  /** The TLS parameters that verify the other server's certificate; empty without TLS. */
   private final String encryption;
 
   public Conninfo(Secrets secrets, Tls tls) {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The configuration files that an adopted directory had before. They are kept in the directory and
- * all its clones, because some of their settings stay in force.
+ * The original configuration files of an adopted data directory. They are kept in the directory and
+ * in all its clones, because some of their settings stay in effect.
  */
 public final class FormerConfiguration {
   public static final String FOLDER = "regent.adopted";
@@ -26,14 +26,20 @@ public final class FormerConfiguration {
   public static final String HOSTS = "pg_hba.conf";
   static final String USERS = "pg_ident.conf";
 
-  /** The file with the former settings that override Regent's defaults, written at the adoption. */
+  /**
+   * The file that lists the original settings that override Regent's defaults. It is written during
+   * the adoption.
+   */
   private static final String SETTINGS = "settings";
 
-  /** Where the directory and its files were: they are all in one place from now on. */
+  /**
+   * Matches settings for file locations. They are commented out, because Regent keeps all files in
+   * the data directory.
+   */
   private static final Pattern PLACE =
       Pattern.compile("(?im)^\\h*(?:data_directory|external_pid_file|hba_file|ident_file)\\b");
 
-  /** Up to the name of a file that is looked for beside the one that includes it. */
+  /** Matches the start of an {@code include} directive with a relative path. */
   private static final Pattern INCLUDED =
       Pattern.compile("(?im)^(\\h*+include[a-z_]*+\\h*+=?+\\h*+'?+)(?=[^/])");
 
@@ -48,7 +54,7 @@ public final class FormerConfiguration {
     this.kept = directory.resolve(FOLDER);
   }
 
-  /** The file that has Regent's own format. The others have PostgreSQL's. */
+  /** The only saved file that is in Regent's format rather than PostgreSQL's. */
   public static Path ownFile(Path directory) {
     return directory.resolve(FOLDER).resolve(SETTINGS);
   }
@@ -77,15 +83,20 @@ public final class FormerConfiguration {
     Durable.rename(half, kept);
   }
 
-  /** Restores the main file, together with the settings of ALTER SYSTEM. */
+  /**
+   * Rewrites {@code postgresql.conf} from the saved copy, with the settings of ALTER SYSTEM
+   * appended.
+   */
   public void restoreMain() throws IOException {
     write(directory.resolve(MAIN), merged(read(MAIN).orElse(""), read(AUTO).orElse("")));
   }
 
-  /** Puts the files back as they were, and removes Regent's own. May be repeated until the end. */
+  /**
+   * Restores the original files and removes those that Regent added. Can be repeated after an
+   * interruption.
+   */
   public void putBack() throws IOException {
-    Durable.deleteTree(
-        directory.resolve(AUTO + ".tmp")); // Where ALTER SYSTEM was kept from working.
+    Durable.deleteTree(directory.resolve(AUTO + ".tmp")); // This directory blocked ALTER SYSTEM.
     for (String name : List.of(MAIN, AUTO, HOSTS, USERS)) {
       Path file = kept.resolve(name);
       if (Files.isRegularFile(file)) {
@@ -96,7 +107,10 @@ public final class FormerConfiguration {
     }
   }
 
-  /** The same text, for a directory that is not adopted yet and a file in any place. */
+  /**
+   * Returns the text that {@link #restoreMain} would write, for a directory that has not been
+   * adopted yet. Include paths are made absolute, so that the text can be stored anywhere.
+   */
   public static String merged(Path directory) throws IOException {
     Path auto = directory.resolve(AUTO);
     return withPaths(
@@ -112,12 +126,12 @@ public final class FormerConfiguration {
             .collect(Collectors.joining());
   }
 
-  /** Has a text include the same files from another place. */
+  /** Makes the relative paths of {@code include} directives absolute. */
   static String withPaths(String text, Path directory) {
     return INCLUDED.matcher(text).replaceAll("$1" + Matcher.quoteReplacement(directory + "/"));
   }
 
-  /** The former settings that stay in force; empty if the directory was not adopted. */
+  /** The original settings that stay in effect; empty if the directory was not adopted. */
   Map<String, String> settings() throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
     read(SETTINGS)

@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which former settings of an adopted database override Regent's defaults: sizes,
- * preferences, and settings that the data needs.
+ * Decides which original settings of an adopted database override Regent's defaults: sizes,
+ * preferences, and settings that the data depends on.
  */
 public final class FormerSettings {
   private static final List<String> PREFERENCES = List.of("shared_buffers", "password_encryption");
 
-  /** Settings with Regent's value as a minimum; the database may need a higher one. */
+  /** The original value of these settings is kept only if it is higher than this minimum. */
   private static final Map<String, Integer> MINIMUMS =
       Map.of(
           "max_connections", 0,
@@ -27,12 +27,12 @@ public final class FormerSettings {
           "max_worker_processes", 0,
           "wal_keep_size", 256);
 
-  /** Libraries of tools whose work is Regent's now. */
+  /** Preloaded libraries of tools that Regent replaces. */
   public static final Set<String> SUPERFLUOUS = Set.of("repmgr");
 
   public static final String PRELOADED = "shared_preload_libraries";
 
-  /** The files are in the data directory from now on. */
+  /** These are not reported as overridden, because the files only move into the data directory. */
   private static final Set<String> PLACES = Set.of("hba_file", "ident_file");
 
   private static final String WAL_LEVEL = "wal_level";
@@ -40,7 +40,7 @@ public final class FormerSettings {
 
   private FormerSettings() {}
 
-  /** The former settings that stay, by name. */
+  /** Returns the original settings that stay in effect, by name. */
   public static Map<String, String> staying(OfflineSettings files)
       throws IOException, InterruptedException {
     Map<String, String> staying = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ public final class FormerSettings {
         staying.put(name, value);
       }
     }
-    if (files.value(WAL_LEVEL).equals(LOGICAL)) { // Logical slots would prevent a start.
+    if (files.value(WAL_LEVEL).equals(LOGICAL)) { // A server with logical slots needs it to start.
       staying.put(WAL_LEVEL, LOGICAL);
     }
     List<String> libraries = libraries(files.value(PRELOADED));
@@ -65,7 +65,7 @@ public final class FormerSettings {
     return staying;
   }
 
-  /** The names in such a setting. */
+  /** Splits a comma-separated list of libraries. */
   public static List<String> libraries(String value) {
     return Stream.of(value.split(",", -1))
         .map(name -> name.strip().replace("\"", ""))

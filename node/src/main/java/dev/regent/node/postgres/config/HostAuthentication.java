@@ -32,14 +32,17 @@ public final class HostAuthentication {
   public static final String MEMBERS_DATABASE = "regent_members";
 
   /**
-   * For the superuser and not for everybody, a socket's, or for replication; but not what initdb
-   * writes for the latter.
+   * Matches lines that Regent's own earlier lines override: TCP lines for the role {@code
+   * postgres}, lines for Unix-domain sockets, and replication lines other than those of initdb.
    */
   private static final Pattern WITHOUT_EFFECT =
       Pattern.compile(
           "(?i)host\\w* \\S+ \"?postgres\"? |local (?!replication )|\\w+ \"?replication\"? (?!all )");
 
-  /** Another file may be included that does. */
+  /**
+   * Matches lines that admit clients from other machines, and {@code include} directives, which may
+   * do so.
+   */
   private static final Pattern OTHER_MACHINES =
       Pattern.compile(
           "(?i)include|host\\w* (?!\"?replication\"? )\\S+ \\S+"
@@ -103,12 +106,14 @@ public final class HostAuthentication {
     return text.toString();
   }
 
-  /** Lines of a former file that let nobody in behind {@link #clientsBegin}. */
+  /**
+   * Returns the lines of an adopted pg_hba.conf that have no effect after {@link #clientsBegin}.
+   */
   public static List<String> withoutEffect(String former) {
     return lines(former).filter(line -> WITHOUT_EFFECT.matcher(line).lookingAt()).toList();
   }
 
-  /** Whether a former file lets clients in that are on other machines, as far as can be seen. */
+  /** Whether an adopted pg_hba.conf appears to admit clients from other machines. */
   public static boolean admitsOtherMachines(String former) {
     return lines(former).anyMatch(line -> OTHER_MACHINES.matcher(line).lookingAt());
   }
@@ -125,9 +130,9 @@ public final class HostAuthentication {
   }
 
   /**
-   * Maps this process's system user to a superuser on the local socket.
+   * Maps this process's operating system user to the superusers on the local socket.
    *
-   * @param the former pg_ident.conf of an adopted directory, to which its former pg_hba.conf may
+   * @param former the original pg_ident.conf of an adopted directory, to which its pg_hba.conf may
    *     refer
    */
   static String renderIdent(String systemUser, String former) {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Records in the data directory with which of the operator's settings the server last started, so
- * that a later start can fall back to them.
+ * Records in the data directory the operator's settings with which the server last started, so that
+ * a later start can fall back to them.
  */
 public final class LastStart {
   private static final String FILE = "regent.started";
@@ -39,7 +39,10 @@ public final class LastStart {
     }
   }
 
-  /** The given settings with the recorded values; empty if they do not differ. */
+  /**
+   * Returns the given settings with the recorded values instead; empty if they are the same or none
+   * are recorded.
+   */
   public Optional<PostgresSettings> insteadOf(PostgresSettings next) throws IOException {
     String text = read();
     if (!text.startsWith(HEAD) || text.equals(text(next))) {

@@ -22,7 +22,7 @@ public final class LogicalSlots {
 
   private LogicalSlots() {}
 
-  /** The names of the slots, in order. */
+  /** The names of the slots, sorted. */
   public static List<String> in(Path data) throws IOException {
     List<String> names = new ArrayList<>();
     Path folder = data.resolve("pg_replslot");
@@ -46,7 +46,7 @@ public final class LogicalSlots {
       return bytes.length >= DATABASE + Integer.BYTES
           && ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt(DATABASE) != 0;
     } catch (NoSuchFileException e) {
-      return false; // The slot is just being created or dropped.
+      return false; // The slot is being created or dropped right now.
     }
   }
 }

@@ -23,7 +23,10 @@ public final class OfflineSettings {
   private static final Pattern LOG_LINE =
       Pattern.compile("(LOG|WARNING|NOTICE|HINT|DETAIL|CONTEXT):  ");
 
-  /** A folder without {@code postgresql.auto.conf}, which PostgreSQL would always read. */
+  /**
+   * A directory without a {@code postgresql.auto.conf}, because PostgreSQL always reads that file
+   * if it exists.
+   */
   private static final Path NOWHERE = Path.of("/");
 
   private static final List<String> WITHOUT_FILE = List.of("config_file=/dev/null");
@@ -79,18 +82,20 @@ public final class OfflineSettings {
   /**
    * Checks that PostgreSQL knows the setting and accepts the value.
    *
-   * @throws PostgresException with what is wrong
+   * @throws PostgresException with PostgreSQL's error message
    */
   public void require(String name, String value) throws IOException, InterruptedException {
     written(name, value);
   }
 
-  /** Whether the main file sets it to something else than the built-in default. */
+  /** Whether the configuration files change this setting from its built-in default. */
   boolean isSet(String name) throws IOException, InterruptedException {
     return isMentioned(name) && !value(name).equals(builtIn(name));
   }
 
-  /** Asking PostgreSQL for each of many settings takes seconds. */
+  /**
+   * Whether the main file may set it. This saves a run of {@code postgres -C} for most settings.
+   */
   private boolean isMentioned(String name) throws IOException {
     String text = FormerConfiguration.read(directory.resolve(FormerConfiguration.MAIN));
     return Pattern.compile("(?im)^\\h*(include|%s\\b)".formatted(name)).matcher(text).find();

@@ -4,17 +4,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings that change while the server runs, in the file that is included last.
+ * The settings that change while the server runs. Their file is included last.
  *
- * @param primaryConninfo connection to the upstream; empty to receive no WAL
+ * @param primaryConninfo the connection to the upstream; empty to receive no WAL
  * @param primarySlotName the slot on the upstream; empty to use none
  * @param synchronousStandbyNames the standbys that confirm commits; empty if commits do not wait
- * @param synchronizedStandbySlots the slots of the same standbys. Readers of logical slots that
- *     survive a failover wait for them. Empty if PostgreSQL does not support that
- * @param restoreCommand how to get WAL from the archive; empty to get it from an upstream only
- * @param replayDelay how many milliseconds after each commit it is replayed; empty for at once
- * @param clients the name of the order that wrote {@code pg_hba.conf}. PostgreSQL loads both files
- *     at once, but shows only this setting
+ * @param synchronizedStandbySlots the slots of the same standbys, for which consumers of failover
+ *     slots wait; empty if PostgreSQL does not support that
+ * @param restoreCommand the command that fetches WAL from the archive; empty to stream only
+ * @param replayDelay the value of {@code recovery_min_apply_delay} in milliseconds; empty for no
+ *     delay
+ * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
+ *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
 public record RuntimeSettings(
     String primaryConninfo,
@@ -50,10 +51,11 @@ public record RuntimeSettings(
   }
 
   /**
-   * Renders the file. The timeout for a silent primary is set only while streaming, so that
-   * subscriptions keep the server's default. Copying slots is enabled only with {@code wal_level =
-   * logical}, because PostgreSQL would not run otherwise. A delayed standby copies none: for that
-   * it would have to keep the primary from removing dead rows for as long as it lags.
+   * Renders the file. {@code wal_receiver_timeout} is set only while streaming, so that
+   * subscriptions on a primary keep the server's default. Slot synchronization is enabled only with
+   * {@code wal_level = logical}, because PostgreSQL would not start otherwise. A delayed standby
+   * synchronizes no slots: that needs {@code hot_standby_feedback}, which would hold back vacuum on
+   * the primary for the whole delay.
    */
   String render() {
     return HEADER
@@ -74,7 +76,7 @@ public record RuntimeSettings(
         + line(CLIENTS, clients);
   }
 
-  /** Sets the upstream, from which WAL is replayed at once. */
+  /** Sets the upstream and removes any replay delay. */
   public RuntimeSettings streaming(String conninfo, String slot) {
     return new RuntimeSettings(
         conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", clients);

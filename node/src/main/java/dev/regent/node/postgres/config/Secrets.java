@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the passwords of the roles. They are stored only in a password file for libpq next to the
- * data directory, which only its owner can read. A running cluster can continue with that file if
- * the secrets folder is lost.
+ * Reads the roles' passwords from the secrets directory. The only other copy is a libpq password
+ * file next to the data directory, which only its owner can read. A running cluster continues with
+ * that file if the secrets directory is lost.
  */
 public final class Secrets {
   private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
@@ -42,7 +42,7 @@ public final class Secrets {
         throw e;
       }
       if (missing.add(role)) {
-        LOG.warn("{}: the previous password is used", e.getMessage());
+        LOG.warn("{}. The previous password stays in use: restore that file", e.getMessage());
       }
       return kept.get();
     }

@@ -35,7 +35,7 @@ public final class Calls {
         task -> Thread.ofVirtual().name("postgres: " + what).start(task)::interrupt);
   }
 
-  /** The same for calls that are made again and again. */
+  /** Like {@link #call}, but on a pooled thread, for calls that are made frequently. */
   public static <T> CompletableFuture<T> repeat(String what, Duration deadline, Callable<T> work) {
     return call(
         what,
@@ -50,7 +50,7 @@ public final class Calls {
   /**
    * Runs a call.
    *
-   * @param start starts it, and returns what interrupts it
+   * @param start starts the task and returns an action that interrupts it
    */
   private static <T> CompletableFuture<T> call(
       String what, Duration deadline, Callable<T> work, Function<Runnable, Runnable> start) {
@@ -73,7 +73,7 @@ public final class Calls {
                   if (late instanceof TimeoutException) {
                     result.completeExceptionally(
                         new PostgresException(
-                            what + ": not done within " + deadline.toMillis() + " ms", late));
+                            what + ": timed out after " + deadline.toMillis() + " ms", late));
                     interrupt.run();
                   }
                 });
@@ -97,6 +97,6 @@ public final class Calls {
     }
     String reason = failure.getMessage();
     return new PostgresException(
-        what + ": " + (reason == null ? failure.getClass().getSimpleName() : reason), failure);
+        what + ": " + (reason == null ? "failed without a message" : reason), failure);
   }
 }

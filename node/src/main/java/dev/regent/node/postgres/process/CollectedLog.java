@@ -22,7 +22,7 @@ final class CollectedLog {
   private static final String CURRENT = "current_logfiles";
 
   private static final Logger LOG = LoggerFactory.getLogger(CollectedLog.class);
-  private static final Duration LOOK = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final int CHUNK = 1 << 16;
 
   private final Path data;
@@ -61,7 +61,7 @@ final class CollectedLog {
     try {
       while (wanted.getAsBoolean()) {
         readOn();
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       }
       readOn();
     } catch (InterruptedException e) {
@@ -69,7 +69,7 @@ final class CollectedLog {
     }
   }
 
-  /** Reads the new lines. */
+  /** Reads the lines that were added since the last call. */
   synchronized void readOn() {
     try {
       readAll();
@@ -107,8 +107,8 @@ final class CollectedLog {
   }
 
   /**
-   * The path of a current log file. Each line of the list has a format and a path; any of them will
-   * do.
+   * The path of a current log file. {@code current_logfiles} lists one per format, and the first is
+   * used.
    */
   private Optional<Path> current() throws IOException {
     Path names = data.resolve(CURRENT);

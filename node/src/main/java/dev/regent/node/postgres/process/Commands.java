@@ -24,35 +24,37 @@ import java.util.function.Supplier;
  */
 public final class Commands {
   /**
-   * How long to wait for the rest of the output. A remaining child process could keep the pipe open
-   * for ever.
+   * How long to wait for remaining output after the program has exited. A surviving child process
+   * could keep the pipe open forever.
    */
-  private static final Duration REST = Duration.ofSeconds(1);
+  private static final Duration OUTPUT_GRACE = Duration.ofSeconds(1);
 
   private final Supplier<Path> binaries;
-  private final Optional<Path> workplace;
+  private final Optional<Path> workingDirectory;
   private final Set<Process> running = ConcurrentHashMap.newKeySet();
 
   public Commands(Path binaries) {
     this(() -> binaries);
   }
 
-  /** Looks for the folder of the programs before each run. */
+  /** Resolves the directory of the programs again before each run. */
   Commands(Supplier<Path> binaries) {
     this(binaries, Optional.empty());
   }
 
-  private Commands(Supplier<Path> binaries, Optional<Path> workplace) {
+  private Commands(Supplier<Path> binaries, Optional<Path> workingDirectory) {
     this.binaries = binaries;
-    this.workplace = workplace;
+    this.workingDirectory = workingDirectory;
   }
 
-  /** Runs the same programs in that folder, where some of them leave files. */
+  /**
+   * Returns the same programs with this working directory, because some of them write files there.
+   */
   public Commands in(Path folder) {
     return new Commands(binaries, Optional.of(folder));
   }
 
-  /** Where the programs are. */
+  /** The directory of PostgreSQL's programs. */
   public Path folder() {
     return binaries.get();
   }
@@ -81,9 +83,9 @@ public final class Commands {
       }
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new PostgresException(
-            command.getFirst() + " has not ended within " + limit.toSeconds() + " s");
+            command.getFirst() + " did not finish within " + limit.toSeconds() + " s");
       }
-      reader.join(REST);
+      reader.join(OUTPUT_GRACE);
       String text = output.toString().strip();
       if (process.exitValue() != 0) {
         throw new PostgresException(
@@ -107,7 +109,7 @@ public final class Commands {
     running.forEach(Commands::end);
   }
 
-  /** Kills a process with all its children, because a shell's children would go on without it. */
+  /** Kills a process and all its descendants, because the children of a shell would outlive it. */
   private static void end(Process process) {
     if (process.isAlive()) {
       List<ProcessHandle> children = process.descendants().toList();
@@ -116,12 +118,12 @@ public final class Commands {
     }
   }
 
-  /** A process of one of the programs, with a clean environment. */
+  /** Prepares a process for one of the programs, with a minimal environment. */
   ProcessBuilder builder(List<String> command) {
     List<String> full = new ArrayList<>(command);
     full.set(0, folder().resolve(command.getFirst()).toString());
     ProcessBuilder builder = new ProcessBuilder(Unprivileged.command(full));
-    workplace.map(Path::toFile).ifPresent(builder::directory);
+    workingDirectory.map(Path::toFile).ifPresent(builder::directory);
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(Set.of("LD_LIBRARY_PATH", "PATH"));
     environment.put("LC_ALL", "C"); // The output is parsed: it must not be translated.

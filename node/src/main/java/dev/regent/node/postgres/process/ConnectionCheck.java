@@ -21,7 +21,10 @@ public final class ConnectionCheck {
   /** PostgreSQL's SSLRequest, which a server answers with one byte before any authentication. */
   private static final byte[] SSL_REQUEST = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x2F};
 
-  /** The socket file first: a refusal there is immediate and leaves nothing in the server's log. */
+  /**
+   * The Unix-domain socket is tried first, because it fails immediately and leaves nothing in the
+   * server's log.
+   */
   private final List<SocketAddress> addresses;
 
   /** The result of the attempt. */
@@ -56,8 +59,8 @@ public final class ConnectionCheck {
           return Outcome.ANSWERED;
         }
       } catch (IOException e) {
-        // Either no server runs, or its queue of connections is full. The attempt over TCP shows
-        // which.
+        // Either no server runs, or its listen queue is full. The attempt over TCP tells them
+        // apart.
       }
     }
     return Outcome.REFUSED;

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * An {@code archive_command} or {@code restore_command}, run in the same way as PostgreSQL does.
- */
+/** Runs an {@code archive_command} or {@code restore_command} the way PostgreSQL does. */
 public record FileCommand(Commands commands, Path data, String text) {
   private static final Pattern PLACEHOLDER = Pattern.compile("%[pf%]");
 

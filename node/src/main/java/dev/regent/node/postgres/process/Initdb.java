@@ -11,8 +11,11 @@ import java.util.List;
 public final class Initdb {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** The first version with a built-in locale. Text search uses it only from version 18 on. */
-  private static final int OWN_LOCALE = 17;
+  /**
+   * The first version with the builtin locale provider. Text search uses it only from version 18
+   * on.
+   */
+  private static final int BUILTIN_LOCALE = 17;
 
   /**
    * The size of a WAL segment. Small, because a promotion writes a complete segment while clients
@@ -29,13 +32,13 @@ public final class Initdb {
   }
 
   /**
-   * Creates a database that sorts text by bytes, so that indexes do not depend on the libc of a
-   * standby, and that classifies letters by Unicode. Text search, and versions before 17 in
-   * general, need the locale C.UTF-8 for that on every member.
+   * Creates a database cluster that sorts text in byte order, so that indexes do not depend on a
+   * standby's libc, and that classifies characters by Unicode. For that classification, text search
+   * needs the locale C.UTF-8 on every member, and so does everything else before version 17.
    */
   public void run(Path directory, int majorVersion) throws IOException, InterruptedException {
     List<String> own =
-        majorVersion >= OWN_LOCALE
+        majorVersion >= BUILTIN_LOCALE
             ? List.of("--locale-provider=builtin", "--builtin-locale=C.UTF-8")
             : List.of();
     try {

@@ -19,7 +19,7 @@ public final class InsideClients {
   private static final Logger LOG = LoggerFactory.getLogger(InsideClients.class);
 
   /** How often to look for new processes, because PostgreSQL restarts subscriptions at any time. */
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /**
    * Process titles that are not suspended: PostgreSQL's own processes, which it needs to work;
@@ -74,7 +74,7 @@ public final class InsideClients {
   private void work() {
     try {
       while (suspended && !hasBegun()) {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       }
       watch();
     } catch (IOException e) {
@@ -95,7 +95,7 @@ public final class InsideClients {
           if (hasBegun()) {
             send(signals, "STOP", affected(false));
           }
-          Thread.sleep(LOOK);
+          Thread.sleep(POLL_INTERVAL);
         }
         send(signals, "CONT", affected(true));
       } while (!isOver());

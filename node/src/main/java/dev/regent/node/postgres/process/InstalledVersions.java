@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds PostgreSQL's programs, of which several major versions may be installed side by side. A
- * data directory gets those of its own version, and a new database those that are configured.
+ * Finds PostgreSQL's programs when several major versions are installed side by side. An existing
+ * data directory uses the programs of its own version, and a new one uses the configured programs.
  */
 public final class InstalledVersions {
   private static final Logger LOG = LoggerFactory.getLogger(InstalledVersions.class);
@@ -25,25 +25,28 @@ public final class InstalledVersions {
   /** Matches {@code /usr/lib/postgresql/17/bin}, as well as {@code /usr/pgsql-17/bin}. */
   private static final Pattern NUMBERED = Pattern.compile("(.*\\D)\\d\\d(/bin)");
 
-  /** Where Debian's packages have the folders of all versions. */
+  /** The directory under which Debian installs all major versions. */
   private static final Path USUAL = Path.of("/usr/lib/postgresql");
 
   private final Path configured;
   private final Path data;
 
-  /** The major versions of the folders that were asked for theirs. It stays the same for each. */
+  /** Caches the major version of each directory of programs, which never changes. */
   private final Map<Path, Integer> known = new ConcurrentHashMap<>();
 
-  /** That of the data directory, which is elsewhere for a moment while it is rewound. */
+  /**
+   * The data directory's last known major version. It is remembered because a rewind moves the
+   * directory away for a moment.
+   */
   private volatile int last;
 
   private volatile Path announced;
 
   /**
-   * Looks at nothing yet.
+   * Creates the lookup without reading any file.
    *
-   * @param configured the folder in the configuration
-   * @param data the data directory, which may be absent
+   * @param configured the configured directory of the programs
+   * @param data the data directory, which need not exist
    */
   public InstalledVersions(Path configured, Path data) {
     this.configured = configured;
@@ -51,14 +54,14 @@ public final class InstalledVersions {
     this.announced = configured;
   }
 
-  /** Runs the programs that fit the data directory at that moment. */
+  /** Returns commands that use the programs of the data directory's current major version. */
   public Commands commands() {
     return new Commands(this::folder);
   }
 
   /**
-   * Runs the programs of the major version that is asked for, or those that fit the data directory
-   * if it is not installed.
+   * Returns commands that use the programs of the given major version or, if it is not installed,
+   * those of the data directory's version.
    */
   public Commands commands(IntSupplier major) {
     return new Commands(() -> folder(major.getAsInt()).orElseGet(this::folder));
@@ -69,7 +72,7 @@ public final class InstalledVersions {
     return candidates(major).filter(folder -> majorOf(folder) == major).findFirst();
   }
 
-  /** Where that version is looked for. */
+  /** The directories that are searched for this major version, besides the configured one. */
   public List<Path> places(int major) {
     return candidates(major).skip(1).distinct().toList();
   }
@@ -102,7 +105,10 @@ public final class InstalledVersions {
     }
   }
 
-  /** 0 if no server's program can be run there. */
+  /**
+   * The major version of the programs in this directory; 0 if {@code postgres} cannot be run from
+   * there.
+   */
   private int majorOf(Path folder) {
     Integer before = known.get(folder);
     if (before != null) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Keeps the last lines of a server's log, to explain why the server ended. Thread-safe. */
+/** Keeps the last lines of a server's log, to explain why the server exited. Thread-safe. */
 public final class LastLines {
   private static final int KEPT = 20;
 
@@ -20,11 +20,11 @@ public final class LastLines {
           "(FATAL|PANIC|ERROR): (?!.*is starting up)|LOG: .* in file \"|LOG:  could not bind ");
 
   /** Matches lines that belong to the previous one. */
-  private static final Pattern MORE = Pattern.compile(" (HINT|DETAIL|CONTEXT): ");
+  private static final Pattern CONTINUATION = Pattern.compile(" (HINT|DETAIL|CONTEXT): ");
 
   private final Deque<String> lines = new ArrayDeque<>();
 
-  /** Extracts from a program's output why it ended. */
+  /** Extracts the reason for a program's failure from its output. */
   public static String reason(String log) {
     LastLines all = new LastLines();
     log.lines().forEach(all::add);
@@ -47,7 +47,7 @@ public final class LastLines {
     List<String> reasons = new ArrayList<>();
     boolean isReason = false;
     for (String line : lines) {
-      isReason = MORE.matcher(line).find() ? isReason : REASON.matcher(line).find();
+      isReason = CONTINUATION.matcher(line).find() ? isReason : REASON.matcher(line).find();
       if (isReason) {
         reasons.add(line);
       }

@@ -49,8 +49,8 @@ record LogLine(String writer, String severity, String message) {
   }
 
   /**
-   * Whether the line indicates a change of replication: it comes from a standby's session, or says
-   * that the primary has ended the stream.
+   * Whether the line indicates that the replication state has changed: it comes from a WAL sender,
+   * or it reports that the primary has ended the stream.
    */
   boolean isOfReplication() {
     return WALSENDER.matcher(writer).matches()

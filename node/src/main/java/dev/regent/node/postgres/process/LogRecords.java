@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.function.Consumer;
 
 /**
- * Converts a log file in plain, CSV or JSON format to lines as on PostgreSQL's standard output.
- * Long fields are cut. Text of clients cannot begin a new record.
+ * Converts a log file in plain, CSV or JSON format to lines in the format of PostgreSQL's stderr
+ * log. Long fields are truncated. Text that a client supplies cannot start a new record.
  */
 final class LogRecords {
   private static final int LONGEST = 4096;
@@ -31,9 +31,9 @@ final class LogRecords {
   private boolean quoted;
 
   /**
-   * Begins with an empty record.
+   * Creates a parser for one file.
    *
-   * @param file the name of the file, whose ending shows the format
+   * @param file the file name, whose extension determines the format
    */
   LogRecords(String file, Consumer<String> reader) {
     this.csv = file.endsWith(".csv");

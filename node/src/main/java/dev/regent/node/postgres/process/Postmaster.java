@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 public final class Postmaster {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
 
-  /** How the title of every child process begins, once it has set one. */
+  /** The prefix of every child's process title, once the child has set one. */
   private static final String TITLE = "postgres: ";
 
   /** The exit status after SIGKILL, which this class sends. */
   private static final int KILLED = 137;
 
-  /** The last line on its standard output if it logs to files. */
+  /** The last line that PostgreSQL writes to stderr when {@code logging_collector} is on. */
   private static final String COLLECTED = "redirecting log output to logging collector process";
 
   private static final String HOT = "standby";
@@ -51,7 +51,10 @@ public final class Postmaster {
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable CollectedLog collected;
 
-  /** The process id of a server that has accepted sessions. It does so until it exits. */
+  /**
+   * The process id of the last server that was seen to accept connections. A server that accepts
+   * connections does so until it exits.
+   */
   private volatile long hot;
 
   /** The lock file that the previous server left behind. */
@@ -110,9 +113,9 @@ public final class Postmaster {
   }
 
   /**
-   * Promotes the server like {@code pg_promote}, but without a session. Only the intended server
-   * can be promoted, because no other one can start meanwhile, and each deletes the file at its
-   * start.
+   * Promotes the server like {@code pg_promote}, but without a session. The promote file cannot
+   * affect a later server, because no server can start during this call and PostgreSQL deletes the
+   * file at startup.
    */
   public synchronized void promote(BooleanSupplier ordered)
       throws IOException, InterruptedException {
@@ -125,8 +128,8 @@ public final class Postmaster {
   }
 
   /**
-   * Sends a signal through a running shell. Clients wait for it, and a new process would take tens
-   * of milliseconds.
+   * Sends a signal through a shell that is already running. Starting a new process would take tens
+   * of milliseconds, during which clients wait.
    */
   private void signal(String name, long pid) throws IOException, InterruptedException {
     SignalShell current = signals;
@@ -136,8 +139,8 @@ public final class Postmaster {
   }
 
   /**
-   * Starts a shell for signals while the server starts. Each server gets a new one, because the
-   * last shell may have ended.
+   * Starts the shell that sends signals. Each server gets a new one, because the previous shell may
+   * have exited.
    */
   private void prepareSignals() {
     SignalShell former = signals;
@@ -178,10 +181,10 @@ public final class Postmaster {
   /**
    * Starts the server. It does not accept sessions yet when this returns.
    *
-   * @param ordered whether the start is still wanted; checked in such a way that a later stop
-   *     cannot miss the new server
-   * @param sockets the folder of this node's socket. Set on the command line, which overrides every
-   *     file
+   * @param ordered whether the start is still wanted. It is checked under the lock, so that a later
+   *     stop cannot miss the new server
+   * @param sockets the directory of this node's socket. It is set on the command line, which
+   *     overrides every configuration file
    */
   public synchronized void start(BooleanSupplier ordered, Path sockets, List<Path> othersSockets)
       throws IOException {
@@ -226,8 +229,8 @@ public final class Postmaster {
   }
 
   /**
-   * Reports the exit of a process once. A call that ended it reports it before it returns, so that
-   * an exit is never reported late.
+   * Notifies the exit listeners, once per process. {@link #kill} calls this before it returns, so
+   * that listeners never learn of an exit after the next server has started.
    */
   private void announce(Process ended) {
     synchronized (announced) {
@@ -243,7 +246,7 @@ public final class Postmaster {
     return process;
   }
 
-  /** Sends SIGINT for a fast shutdown. Does not wait for its end. */
+  /** Sends SIGINT for a fast shutdown. Does not wait for the server to exit. */
   public void interrupt() throws IOException, InterruptedException {
     Process current = forked();
     if (current != null && current.isAlive()) {
@@ -258,9 +261,9 @@ public final class Postmaster {
   }
 
   /**
-   * Kills connections that have not authenticated. A shutdown waits for them, and behind a firewall
-   * they may never end. Must be called only after the database was shut down, because before that a
-   * child without a title may be a server process that is just starting.
+   * Terminates connections that have not authenticated. A shutdown waits for them, and behind the
+   * firewall they may never close. Call this only after the shutdown checkpoint: before it, a child
+   * without a title may be a background process that is just starting.
    */
   public void terminateUnauthenticated() {
     children()
@@ -317,7 +320,7 @@ public final class Postmaster {
         LOG.warn("PostgreSQL exited with status {}: {}", status, lastLog());
       }
     } catch (IOException e) {
-      LOG.debug("its log has ended", e);
+      LOG.debug("cannot read PostgreSQL's log any more", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * and whether it makes progress.
  */
 public final class ProcessWatch {
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** A process that sleeps at so many consecutive checks waits for something. */
-  private static final int ASLEEP = 5;
+  /** After sleeping at this many consecutive checks, a process counts as waiting. */
+  private static final int SAMPLES_UNTIL_WAITING = 5;
 
   private final Supplier<Stream<ProcessHandle>> children;
   private final Pattern title;
@@ -43,10 +43,10 @@ public final class ProcessWatch {
   }
 
   /**
-   * One observation.
+   * One observation of the process.
    *
-   * @param at what the process does, according to its title
-   * @param counted the processor time and disk reads so far
+   * @param at its activity, according to its title
+   * @param counted its CPU time and context switches so far
    */
   private record Seen(String state, String at, String counted) {}
 
@@ -65,14 +65,14 @@ public final class ProcessWatch {
 
   /** What the process does, according to its title; empty if there is no such process. */
   public synchronized Optional<String> at() {
-    look();
+    sample();
     return process == null ? Optional.empty() : Optional.of(seen.at());
   }
 
   /** Whether the process has been asleep for a while. */
   public synchronized boolean waits() {
-    look();
-    return sleeping >= ASLEEP;
+    sample();
+    return sleeping >= SAMPLES_UNTIL_WAITING;
   }
 
   /** Starts to measure idle time. */
@@ -83,12 +83,12 @@ public final class ProcessWatch {
 
   /** For how long the process has used neither the processor nor the disk. */
   public synchronized Duration idleFor() {
-    look();
+    sample();
     return Duration.ofNanos(System.nanoTime() - progressAt);
   }
 
-  private void look() {
-    if (System.nanoTime() - polledAt < LOOK.toNanos()) {
+  private void sample() {
+    if (System.nanoTime() - polledAt < POLL_INTERVAL.toNanos()) {
       return;
     }
     polledAt = System.nanoTime();
@@ -102,8 +102,8 @@ public final class ProcessWatch {
     boolean works = !now.state().equals("S");
     sleeping = works ? 0 : sleeping + 1;
     // A waiting process wakes up now and then. That alone does not count as progress.
-    boolean goesOn = works && worked && !now.counted().equals(seen.counted());
-    if (goesOn || !now.at().equals(seen.at())) {
+    boolean progresses = works && worked && !now.counted().equals(seen.counted());
+    if (progresses || !now.at().equals(seen.at())) {
       progressAt = polledAt;
     }
     worked = works;

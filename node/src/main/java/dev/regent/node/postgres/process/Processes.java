@@ -29,7 +29,7 @@ public final class Processes {
           "initdb",
           "pg_basebackup",
           "pg_rewind",
-          "setpriv"); // This program replaces itself by one of the others.
+          "setpriv"); // setpriv execs one of the other programs.
   private static final String[] GONE = {"X"};
 
   /** The kernel's flag {@code PF_EXITING}, in field 9 of {@code stat}. */
@@ -37,13 +37,10 @@ public final class Processes {
 
   private static final String PGDATA = "--pgdata=";
   private static final Duration GRACE = Duration.ofMillis(500);
-  private static final Duration DEATH = Duration.ofSeconds(10);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * How long suspending may take. On a busy machine every process first needs some processor time
-   * to react.
-   */
-  private static final Duration SUSPENSION = Duration.ofSeconds(1);
+  /** How long suspending may take. On a busy machine a process stops only once it is scheduled. */
+  private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(1);
 
   private Processes() {}
 
@@ -90,7 +87,7 @@ public final class Processes {
     List<Seen> all = of(directory);
     boolean gone =
         Polling.until(
-            DEATH,
+            KILL_TIMEOUT,
             Duration.ofMillis(5),
             () -> {
               List<Seen> left = of(directory);
@@ -102,7 +99,7 @@ public final class Processes {
             });
     if (!gone) {
       throw new PostgresException(
-          "processes %s of %s survive SIGKILL: a disk that does not answer?"
+          "processes %s of %s are still running after SIGKILL. They are probably waiting for disk I/O: check dmesg for storage errors"
               .formatted(of(directory).stream().map(Seen::pid).toList(), directory));
     }
     return !all.isEmpty();
@@ -116,15 +113,16 @@ public final class Processes {
    */
   public static Suspension suspend(Path directory, SignalShell signals) throws Exception {
     boolean still =
-        Polling.until(SUSPENSION, Duration.ofMillis(2), () -> areAllSuspended(directory, signals));
+        Polling.until(
+            SUSPEND_TIMEOUT, Duration.ofMillis(2), () -> areAllSuspended(directory, signals));
     if (!still) {
-      throw new PostgresException("some processes of " + directory + " do not stop");
+      throw new PostgresException("some processes of " + directory + " did not stop after SIGSTOP");
     }
     return new Suspension(of(directory));
   }
 
   private static boolean areAllSuspended(Path directory, SignalShell signals) throws IOException {
-    for (int look = 0; look < 2; look++) {
+    for (int round = 0; round < 2; round++) {
       long[] running = pids(directory).filter(pid -> !isStopped(pid)).toArray();
       if (running.length > 0) {
         signals.send("STOP", running);
@@ -171,18 +169,18 @@ public final class Processes {
   }
 
   /**
-   * Loads all classes that {@link #kill(Path)} and {@link #suspend} need, without affecting a
-   * process. So they work even after the code on disk was replaced by another version.
+   * Loads all classes that {@link #kill(Path)} and {@link #suspend} need, without affecting any
+   * process. They then keep working after an update has replaced the JAR files on disk.
    */
   public static void rehearse(Path directory, SignalShell signals) throws Exception {
-    Seen nobody = new Seen(0, "0");
-    kill(nobody);
+    Seen noProcess = new Seen(0, "0");
+    kill(noProcess);
     Path nowhere = directory.resolveSibling(directory.getFileName() + ".nobody");
     Suspension none = suspend(nowhere, signals);
     if (none.isOver() && !none.isBroken()) {
       resume(nowhere, signals);
     }
-    if (!lives(nobody)) {
+    if (!lives(noProcess)) {
       kill(nowhere);
     }
   }
@@ -284,8 +282,8 @@ public final class Processes {
   }
 
   /**
-   * Whether the process still works. A process that exits may remain for a while, until its memory
-   * is freed and its parent has noticed.
+   * Whether the process is running and not exiting. An exiting process remains visible until its
+   * memory is freed and its parent has reaped it.
    */
   public static boolean works(ProcessHandle process) {
     String[] fields = state(PROC.resolve(Long.toString(process.pid())));
@@ -301,8 +299,7 @@ public final class Processes {
   }
 
   /**
-   * Whether the process sleeps and can be woken. False until it has handled a signal that was sent
-   * to it.
+   * Whether the process is in interruptible sleep. This is false while it has a signal to handle.
    */
   public static boolean sleeps(long pid) {
     return state(PROC.resolve(Long.toString(pid)))[0].equals("S");
@@ -325,8 +322,8 @@ public final class Processes {
   }
 
   /**
-   * The fields of {@code stat} from the third on. If the process no longer exists, the values of a
-   * dead one.
+   * The fields of {@code /proc/PID/stat} from the third on. For a process that no longer exists,
+   * only the state {@code X} (dead).
    */
   private static String[] state(Path process) {
     try {

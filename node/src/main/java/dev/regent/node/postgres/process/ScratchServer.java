@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * An empty database system in a temporary folder, made to ask these very binaries what they can do
- * on this machine.
+ * An empty database cluster in a temporary directory, used to find out what the installed
+ * PostgreSQL supports on this machine.
  */
 public final class ScratchServer implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -23,7 +23,7 @@ public final class ScratchServer implements AutoCloseable {
   private final Path folder;
   private final SingleUser server;
 
-  /** Takes a second. */
+  /** Runs {@code initdb}, which takes about a second. */
   public ScratchServer(Commands commands) throws IOException, InterruptedException {
     folder = Files.createTempDirectory("regent-scratch");
     server = new SingleUser(commands);
@@ -40,18 +40,19 @@ public final class ScratchServer implements AutoCloseable {
             "--no-sync"));
   }
 
-  /** Runs one statement; fails with PostgreSQL's words. */
+  /** Runs one statement. A failure carries PostgreSQL's error message. */
   public void run(String statement) throws IOException, InterruptedException {
     server.run(folder, DATABASE, List.of(statement));
   }
 
-  /** The values of a query's one column. */
+  /** Runs a query with one column and returns its values. */
   public List<String> ask(String query) throws IOException, InterruptedException {
     return server.ask(folder, DATABASE, query);
   }
 
   /**
-   * Whether that library can be loaded; some say then that they have to be there from the start.
+   * Whether the library is installed. A library that refuses to load outside {@code
+   * shared_preload_libraries} counts as installed.
    */
   public boolean hasLibrary(String name) throws IOException, InterruptedException {
     try {

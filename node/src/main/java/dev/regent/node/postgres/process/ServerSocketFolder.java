@@ -12,15 +12,18 @@ import java.nio.file.attribute.PosixFilePermissions;
  * have no access.
  */
 public final class ServerSocketFolder {
-  /** The longest path of a socket: the kernel allows 108 bytes with a trailing 0. */
+  /**
+   * The maximum length of a socket path. The kernel allows 108 bytes, including the terminating
+   * zero.
+   */
   private static final int LONGEST = 107;
 
   public final Path folder;
   public final Path socket;
 
   /**
-   * Chooses the folder: next to the data directory, where no job deletes old files, or in the
-   * temporary folder if that path is too long.
+   * Chooses a directory next to the data directory, where no cleanup job deletes old files. Falls
+   * back to the temporary directory if that path is too long.
    */
   public ServerSocketFolder(Path dataDirectory, int port) {
     String name = ".s.PGSQL." + port;

@@ -9,12 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Sends signals through a shell that keeps running, because starting one on a busy machine may take
- * longer than the lease allows. The shell ends with this process.
+ * Sends signals through a long-running shell, because starting a process on a busy machine may take
+ * longer than the lease allows. The shell exits with this process.
  */
 public final class SignalShell implements Closeable {
   /**
-   * The shell's program. It answers an empty line, to show that all earlier orders are complete.
+   * The shell's script. It echoes an empty line, which shows that all earlier signals have been
+   * sent.
    */
   private static final String LOOP =
       "echo; while read -r order; do"
@@ -27,7 +28,7 @@ public final class SignalShell implements Closeable {
     this.shell = shell;
   }
 
-  /** Starts the shell, and returns when it accepts orders. */
+  /** Starts the shell and returns when it is ready. */
   public static SignalShell start() throws IOException {
     Process process =
         new ProcessBuilder("/bin/sh", "-c", LOOP)
@@ -39,7 +40,7 @@ public final class SignalShell implements Closeable {
     return new SignalShell(process);
   }
 
-  /** Sends the signal to these processes in this order. Does not wait for that. */
+  /** Sends the signal to these processes in the given order, without waiting. */
   void send(String name, long... pids) throws IOException {
     String all = LongStream.of(pids).mapToObj(Long::toString).collect(Collectors.joining(" "));
     shell
@@ -49,8 +50,8 @@ public final class SignalShell implements Closeable {
   }
 
   /**
-   * Sends the signal to one process and waits until that is done. Returns false if the shell has
-   * ended.
+   * Sends the signal to one process and waits until it has been sent. Returns false if the shell
+   * has exited.
    */
   boolean sends(String name, long pid) {
     answers.lock();

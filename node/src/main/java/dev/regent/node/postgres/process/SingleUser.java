@@ -19,8 +19,8 @@ public final class SingleUser {
   private static final Duration RECOVERY = Duration.ofDays(7);
 
   /**
-   * Override settings of an adopted directory that could log these statements, interrupt them or
-   * load code.
+   * These options override settings of an adopted directory that could log the statements,
+   * interrupt them or load code.
    */
   private static final List<String> OPTIONS =
       List.of(
@@ -59,7 +59,10 @@ public final class SingleUser {
     return commands.run(TIMEOUT, command, String.join("\n", lines) + "\n");
   }
 
-  /** Recovers a restored backup as its own settings say, to a new timeline, and shuts it down. */
+  /**
+   * Recovers a restored backup to the target in its own settings, starts a new timeline and shuts
+   * down.
+   */
   public void recover(Path directory) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(List.of("postgres", "--single", "-D", directory.toString()));

@@ -11,19 +11,22 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A server in a directory that will be thrown away. It has no port, only a socket in a folder of
- * its own, and ends with this process at the latest.
+ * A server in a disposable data directory. It listens only on a private Unix-domain socket, and
+ * never outlives this process.
  */
 public final class TemporaryServer implements AutoCloseable {
-  /** Ends the server when the other end of the shell's standard input is gone, for any reason. */
+  /**
+   * A shell script that stops the server when its standard input closes, which also happens if this
+   * process dies.
+   */
   private static final String UNTIL_INPUT_ENDS =
       "\"$@\" & server=$!; read -r end; kill -QUIT $server; wait $server";
 
   private static final Duration START = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final String READY = "ready";
 
-  /** The folder of its socket. */
+  /** The directory of the server's socket. */
   public final Path sockets;
 
   private final Process shell;
@@ -34,10 +37,10 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /**
-   * Starts it, and returns when it accepts sessions.
+   * Starts the server and returns when it accepts sessions.
    *
-   * @param directory made by {@code initdb}
-   * @param sockets the folder of its socket, where its log goes, too
+   * @param directory a data directory created by {@code initdb}
+   * @param sockets the directory for the server's socket and log
    */
   public static TemporaryServer start(
       Commands commands, Path directory, Path sockets, Map<String, String> settings)
@@ -67,7 +70,7 @@ public final class TemporaryServer implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start());
     boolean ready =
-        Polling.until(START, LOOK, () -> isReady(directory) || !server.shell.isAlive())
+        Polling.until(START, POLL_INTERVAL, () -> isReady(directory) || !server.shell.isAlive())
             && server.shell.isAlive();
     if (!ready) {
       server.close();

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Finds archiving that cannot work on this member, also while it is a standby, where PostgreSQL
- * does not try it.
+ * Detects archiving that cannot work on this member. It also checks standbys, where PostgreSQL does
+ * not archive yet and so reports no failure.
  */
 public final class ArchiveCheck {
-  private static final String INFORCE =
+  private static final String SETTINGS =
       """
       select current_setting('archive_command'), current_setting('archive_library')
         where current_setting('archive_mode') <> 'off'""";
@@ -25,7 +25,7 @@ public final class ArchiveCheck {
   private final Supplier<String> command;
 
   /**
-   * Does not ask yet.
+   * Creates the check.
    *
    * @param command the operator's {@code archive_command}; empty if an adopted database has its own
    */
@@ -34,9 +34,9 @@ public final class ArchiveCheck {
     this.command = command;
   }
 
-  /** Why WAL would not get into the archive. */
+  /** The problems that would keep WAL from being archived. */
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
-    return session.ask(INFORCE, Session.Reader::texts).stream()
+    return session.ask(SETTINGS, Session.Reader::texts).stream()
         .flatMap(row -> trouble(row.get(0), row.get(1)).stream())
         .toList();
   }

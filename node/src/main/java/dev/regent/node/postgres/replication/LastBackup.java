@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.sql.SQLException;
 
 /**
- * Records when the last backup ended. PostgreSQL only writes a file on the primary, which a clone
- * deletes and a failover leaves behind. So the time is stored in the database, as a setting of
- * Regent's own role.
+ * Records when the last base backup ended. PostgreSQL only writes a backup history file on the
+ * primary, which a clone deletes and a new primary does not have. So the time is stored in the
+ * database, as a setting of Regent's own role.
  */
 public final class LastBackup {
   private static final String SETTING = "regent.last_backup";
@@ -19,8 +19,8 @@ public final class LastBackup {
           + " where starts_with(each, '%s='))".formatted(SETTING);
 
   /**
-   * Selects the newest backup file of this timeline. Files of older timelines were copied by a
-   * rewind, and have its time.
+   * Selects the time of the newest backup history file on this timeline. Files of older timelines
+   * are ignored, because a rewind copies them and resets their modification time.
    */
   private static final String NEWER =
       """

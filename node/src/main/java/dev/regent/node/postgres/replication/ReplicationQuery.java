@@ -33,8 +33,9 @@ public final class ReplicationQuery {
   private static final double NANOS = 1e9;
 
   /**
-   * Selects what a standby has replayed. Without activity the primary's WAL may end within a
-   * record, which a standby cannot replay; then it is sufficient to have it on disk.
+   * Selects the position that a standby has replayed. An idle primary's flushed WAL may end in the
+   * middle of a record, which a standby cannot replay; in that case the standby's flush position
+   * counts.
    */
   private static final String REPLAYED =
       """
@@ -80,8 +81,8 @@ public final class ReplicationQuery {
   private final Supplier<String> synchronousCommit;
 
   /**
-   * The query that is not answered yet. It is not repeated, because another one would only wait for
-   * the same lock.
+   * The query that is still running. No second one is started, because it would only wait for the
+   * same lock.
    */
   private volatile @Nullable CompletableFuture<ReplicationView> unanswered;
 

@@ -15,18 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supports logical replication slots that survive a failover, because PostgreSQL copies them to the
- * standbys (from version 17 on). Removes obstacles that would stop this copying.
+ * Supports failover slots: logical replication slots that PostgreSQL 17 and later synchronizes to
+ * the standbys. Removes obstacles that would stop the synchronization.
  */
 public final class SlotCopies {
   private static final Logger LOG = LoggerFactory.getLogger(SlotCopies.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /**
-   * Selects the slots that must survive. Works in versions before 17 too, which do not have these
-   * columns.
-   */
+  /** Selects the failover slots. It also works before version 17, which lacks the column. */
   private static final String SURVIVING =
       "select coalesce(string_agg(slot_name, ','), '') from pg_replication_slots slot"
           + " where to_jsonb(slot)->>'failover' = 'true' and not temporary";
@@ -38,9 +35,9 @@ public final class SlotCopies {
   }
 
   /**
-   * Drops slots that this standby kept from its time as primary, if the new primary has them too,
-   * because they would stop all copying. Slots that only exist here are kept. A failure is
-   * harmless, because this is repeated.
+   * Drops slots that this standby kept from its time as primary if the new primary has slots of the
+   * same name, because such a conflict stops all slot synchronization. Slots that exist only here
+   * are kept. A failure is harmless, because the call is repeated.
    */
   public void dropObstructing(Upstream primary) {
     try (Session session = sessions.open(TIMEOUT)) {
@@ -61,18 +58,20 @@ public final class SlotCopies {
         session.run(
             "select pg_drop_replication_slot(slot) from unnest('{%s}'::text[]) slot"
                 .formatted(both));
-        session.run("select pg_reload_conf()"); // Restarts the copying, which may have stopped.
+        session.run("select pg_reload_conf()"); // Restarts slot synchronization, if it has stopped.
         LOG.info(
-            "replication slots that {} has too are copied from there: {}", primary.member(), both);
+            "dropped these local replication slots, so that they are synchronized from {}: {}",
+            primary.member(),
+            both);
       }
     } catch (SQLException | IOException e) {
-      LOG.info("replication slots are not compared with {}: {}", primary.member(), e.getMessage());
+      LOG.info("cannot compare replication slots with {}: {}", primary.member(), e.getMessage());
     }
   }
 
   /**
-   * Replaces or changes this member's copy, and logs which clients' slots are lost by that: slots
-   * of a former primary that the new primary does not have.
+   * Runs a clone or rewind, and logs the clients' logical slots that it destroys: those that this
+   * former primary had and the new primary lacks.
    */
   public <T> T reportingLostSlots(Path data, Upstream primary, Callable<T> change)
       throws Exception {
@@ -89,21 +88,20 @@ public final class SlotCopies {
                     .formatted(String.join(",", former)));
         if (!lost.isEmpty()) {
           LOG.warn(
-              "{} has no copy of these replication slots, and they are gone here: {}. Their readers need "
-                  + "new ones, and a new copy of the data",
+              "these logical replication slots are lost, because {} has no copy of them: "
+                  + "{}. Create them again, and resynchronize their consumers",
               primary.member(),
               lost);
         }
       } catch (SQLException | IOException e) {
-        LOG.info(
-            "replication slots are not compared with {}: {}", primary.member(), e.getMessage());
+        LOG.info("cannot compare replication slots with {}: {}", primary.member(), e.getMessage());
       }
     }
     return changed;
   }
 
   /**
-   * Waits until the standby has copies of all slots that must survive.
+   * Waits until the standby has synchronized all failover slots.
    *
    * @throws PostgresException with the names of the missing slots
    */
@@ -128,7 +126,7 @@ public final class SlotCopies {
       if (System.nanoTime() - end >= 0) {
         throw new PostgresException(hindrance);
       }
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
       hindrance = hindrance(standby, missing);
     }
   }
@@ -138,9 +136,9 @@ public final class SlotCopies {
       String names = there.text(missing);
       return names.isEmpty()
           ? ""
-          : ("%s has no copy yet of these replication slots, so their readers could not"
-                  + " continue there: %s. PostgreSQL copies a slot when its reader advances it:"
-                  + " drop slots that are not read any more")
+          : ("%s has no copy yet of these replication slots, so their consumers could not "
+                  + "continue there: %s. PostgreSQL synchronizes a slot when its consumer "
+                  + "advances it: drop slots that are no longer used")
               .formatted(standby.member(), names);
     } catch (SQLException e) {
       return "%s does not report its replication slots: %s"

@@ -26,12 +26,12 @@ public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
   private static final String PREFIX = "regent_";
 
-  /** The slot that keeps WAL until it is archived. Its name cannot be that of a member. */
+  /** The slot that keeps WAL until it is archived. No member's slot can have this name. */
   private static final String ARCHIVE = "regent__archive";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration OPENING = Duration.ofSeconds(1);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration CONNECT_RETRY_TIME = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final String DUPLICATE = "42710";
   private static final String MISSING = "42704";
   private static final String UNREACHABLE = "08001";
@@ -55,10 +55,10 @@ public final class Slots {
       """;
 
   /**
-   * Selects clients' WAL senders in excess of their share, which would block members. The newest
-   * ones are ended.
+   * Terminates the newest WAL senders of clients that exceed the clients' share of {@code
+   * max_wal_senders}, because they would lock out members.
    */
-  private static final String BEYOND_THEIR_SHARE =
+  private static final String END_EXCESS_SENDERS =
       """
       select pg_terminate_backend(pid) from (
           select pid, row_number() over (order by backend_start) as place from pg_stat_replication
@@ -110,7 +110,7 @@ public final class Slots {
               .toList();
       String names = slots.stream().collect(Collectors.joining("','", "'", "'"));
       endStreamsOfFormerMembers(session, members, names);
-      session.run(BEYOND_THEIR_SHARE);
+      session.run(END_EXCESS_SENDERS);
       // A slot that exceeded its limit is unusable, and is created again.
       session.run(
           "select pg_drop_replication_slot(slot_name) from pg_replication_slots where %s"
@@ -126,7 +126,7 @@ public final class Slots {
       if (standby && upstream.isPresent()) {
         advance(session, upstream.get(), slots);
       } else if (!standby && archives) {
-        // Read before the WAL that waits for the archive, because more may be added.
+        // Read the redo position first, because more segments may become ready.
         Lsn redo = redo(session);
         advance(session, ARCHIVE, unarchived(session), redo);
       }
@@ -208,19 +208,19 @@ public final class Slots {
   }
 
   /**
-   * What a primary offers to a standby before it streams.
+   * The result of contacting the upstream before streaming from it.
    *
-   * @param reached whether it answers
+   * @param reached whether the upstream answered
    * @param slot whether this member has a slot there; without one, streaming works as long as the
-   *     primary still has the WAL
-   * @param fromMemory whether commits may be confirmed from the standby's memory; true unless the
-   *     primary says otherwise (S4)
+   *     upstream still has the WAL
+   * @param fromMemory whether commits may be confirmed before the standby has flushed them; true
+   *     unless the upstream says otherwise (S4)
    */
   record Terms(boolean reached, boolean slot, boolean fromMemory) {}
 
   /**
-   * Whether the primary relies on the memory of standbys. An older release does not have that
-   * setting.
+   * Whether the primary uses {@code remote_write}. An older release does not report that, so the
+   * safe answer is yes.
    */
   private static boolean reliesOnMemory(Session primary) {
     try {
@@ -234,7 +234,8 @@ public final class Slots {
    * Creates this member's slot on the primary over the replication protocol, which the role
    * replicator may use.
    *
-   * @param timelines of this member, which learn what that primary's history leaves out
+   * @param timelines this member's timelines, in which the numbers that the primary's history skips
+   *     are reserved
    */
   Terms reserveOn(Upstream primary, Timelines timelines) throws InterruptedException {
     String name = nameOf(me);
@@ -243,7 +244,7 @@ public final class Slots {
     try (Session session = reach(primary)) {
       reached = true;
       fromMemory = reliesOnMemory(session);
-      learn(session, timelines);
+      reserveSkippedTimelines(session, timelines);
       String create = CREATE.formatted(name);
       try {
         session.run(create);
@@ -266,7 +267,7 @@ public final class Slots {
     }
   }
 
-  private static void learn(Session primary, Timelines timelines) {
+  private static void reserveSkippedTimelines(Session primary, Timelines timelines) {
     try {
       int timeline =
           Integer.parseInt(primary.ask("IDENTIFY_SYSTEM", rows -> column(rows, "timeline")));
@@ -275,7 +276,9 @@ public final class Slots {
             timeline, primary.ask("TIMELINE_HISTORY " + timeline, rows -> column(rows, "content")));
       }
     } catch (SQLException | IOException e) {
-      LOG.info("PostgreSQL will ask for each timeline of the primary: {}", e.getMessage());
+      LOG.info(
+          "cannot read the primary's timeline history, so streaming may take longer to start: {}",
+          e.getMessage());
     }
   }
 
@@ -325,7 +328,7 @@ public final class Slots {
    * connection.
    */
   private Session reach(Upstream primary) throws SQLException, IOException, InterruptedException {
-    long end = System.nanoTime() + OPENING.toNanos();
+    long end = System.nanoTime() + CONNECT_RETRY_TIME.toNanos();
     while (true) {
       try {
         return sessions.replicator(primary, TIMEOUT);
@@ -333,7 +336,7 @@ public final class Slots {
         if (!UNREACHABLE.equals(e.getSQLState()) || System.nanoTime() - end >= 0) {
           throw e;
         }
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
   }

@@ -29,7 +29,7 @@ public final class StreamCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The delay before the first request and between two requests. Most standbys stream by then. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
   private final Path data;
   private final Sessions sessions;
@@ -42,13 +42,13 @@ public final class StreamCheck {
     this.sessions = sessions;
   }
 
-  /** Calls the listener whenever the primary refuses. */
+  /** Calls the listener whenever the primary refuses to send WAL. */
   public void onRefusal(Consumer<ProcessFailure> listener) {
     listeners.add(listener);
   }
 
   /**
-   * Takes the standby's state, and asks the primary if the standby has received nothing for a
+   * Records the standby's state, and asks the primary if the standby has received nothing for a
    * while.
    *
    * @param upstream the server from which the standby should stream
@@ -59,7 +59,7 @@ public final class StreamCheck {
     if (!waits || !silent.equals(upstream)) {
       silent = waits ? upstream : Optional.empty();
       since = now;
-    } else if (now - since > PATIENCE.toNanos()) {
+    } else if (now - since > CHECK_INTERVAL.toNanos()) {
       since = now;
       Position end = new Position(view.timeline(), view.lsn());
       Thread.ofVirtual()

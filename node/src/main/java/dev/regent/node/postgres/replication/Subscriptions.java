@@ -13,12 +13,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes subscriptions commit with the same guarantees as clients. PostgreSQL creates them with
- * {@code synchronous_commit = off}: they would confirm changes to the publisher that only this
- * server has, and a failover would lose these for good (S7).
+ * {@code synchronous_commit = off}, so they would confirm changes to the publisher that only this
+ * server has, and a failover would lose those changes permanently (S7).
  */
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
-  private static final String RECOVERS = "select pg_is_in_recovery()";
+  private static final String IN_RECOVERY = "select pg_is_in_recovery()";
 
   private final PersistentSession session;
   private final Supplier<String> synchronousCommit;
@@ -36,7 +36,7 @@ public final class Subscriptions {
     String level = synchronousCommit.get();
     List<String> enough = CommitLevels.notBelow(level);
     if (enough.contains("local") // Then the commits of clients do not wait for standbys either.
-        || session.ask(RECOVERS, Session.Reader::text).equals("t")) {
+        || session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
       return;
     }
     // Changes the catalog directly, because ALTER SUBSCRIPTION works in the subscription's own

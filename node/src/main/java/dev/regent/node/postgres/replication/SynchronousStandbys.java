@@ -25,8 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Puts a list of synchronous standbys in force (S7). A reload alone is not sufficient: commits wait
- * only after the checkpointer has set a flag, and each WAL sender has to read the new list itself.
+ * Puts {@code synchronous_standby_names} into effect (S7). A reload alone is not sufficient:
+ * commits wait only after the checkpointer has set a flag in shared memory, and each WAL sender has
+ * to read the new list itself.
  */
 public final class SynchronousStandbys {
   /** The timeout for a checkpointer that makes no progress. */
@@ -35,7 +36,7 @@ public final class SynchronousStandbys {
   /** The timeout for setting the flag in advance, which runs in the background. */
   private static final Duration AHEAD = Duration.ofHours(1);
 
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration WALSENDERS = Duration.ofMillis(300);
 
   private final DataFolder folder;
@@ -93,8 +94,8 @@ public final class SynchronousStandbys {
     if (list.isEmpty()) {
       unflagged.incrementAndGet();
     }
-    // Readers of logical slots must not receive changes that the next primary may lack, so their
-    // standbys change in the same step.
+    // Consumers of logical slots must not receive changes that the next primary may lack, so
+    // synchronized_standby_slots changes in the same step.
     String slots =
         configuration.copiesSlots()
             ? list.copies().stream()
@@ -145,15 +146,15 @@ public final class SynchronousStandbys {
     Progress progress = new Progress("checkpoint", checkpointer.process(), IDLE);
     while (!isFlagged() && !checkpointer.hasReadConfiguration()) {
       progress.require();
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     }
     flagged = current;
   }
 
   /**
-   * Waits until each WAL sender has read the new list: one that has sent WAL written after the
-   * reload has. Limited in time, because a sender whose standby hangs sends nothing, but receives
-   * no confirmations either.
+   * Waits until each WAL sender has read the new list, which is proven when it has sent WAL written
+   * after the reload. The wait has a time limit, because a sender whose standby hangs sends
+   * nothing. Such a sender is harmless, because it receives no confirmations either.
    */
   private void awaitWalsenders(InSyncSet list) throws Exception {
     orders.use(WalWrite::flush);
@@ -167,6 +168,7 @@ public final class SynchronousStandbys {
                 + " where pg_stat_get_wal_senders.state = 'streaming' and (sent_lsn < '%s'"
                 + " or (sync_priority > 0) <> (application_name in (%s)))")
             .formatted(written, names);
-    Polling.until(WALSENDERS, LOOK, () -> orders.ask(late, Session.Reader::text).equals("0"));
+    Polling.until(
+        WALSENDERS, POLL_INTERVAL, () -> orders.ask(late, Session.Reader::text).equals("0"));
   }
 }

@@ -23,14 +23,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Sets from which server a standby receives WAL, or stops it. */
+/** Sets the source from which a standby receives WAL, or detaches the standby. */
 public final class WalReceiver {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration GRACE = Duration.ofMillis(300);
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /** How long a standby replays at once after {@link #catchUp}. */
+  /** How long a delayed standby replays without delay after {@link #catchUp}. */
   private static final Duration CATCH_UP = Duration.ofMinutes(15);
 
   private static final String RESUME =
@@ -48,7 +48,9 @@ public final class WalReceiver {
   /** Once true, stays true while this node runs. Guarded by the lock of the run-time settings. */
   private volatile boolean confirmsFromMemory;
 
-  /** From where WAL comes, if not from the primary: a member, or the archive. */
+  /**
+   * The name of the cascading upstream member, or the archive; empty if WAL comes from the primary.
+   */
   private volatile String upstream = "";
 
   private volatile Function<String, Optional<Upstream>> members = name -> Optional.empty();
@@ -73,7 +75,7 @@ public final class WalReceiver {
     this.orders = orders;
   }
 
-  /** Sets where other members' servers are, by their names. */
+  /** Sets the function that finds another member's server by the member's name. */
   public void locate(Function<String, Optional<Upstream>> others) {
     members = others;
   }
@@ -119,11 +121,13 @@ public final class WalReceiver {
         newest,
         old -> {
           boolean fromMemory = confirmsFromMemory || terms.fromMemory();
-          new AdoptionMark(folder.data).remove(); // Commits rely on this copy: no undo.
+          // Commits now rely on this copy: adoption is final.
+          new AdoptionMark(folder.data).remove();
           file.follows(copy, fromMemory, CopyFile.boot());
           confirmsFromMemory = fromMemory;
           upstream = source.member().equals(primary.member()) ? "" : source.member().name();
-          // PostgreSQL opens no new stream before it has replayed all WAL that it has.
+          // The old delay is lifted, because PostgreSQL opens no new stream until it has replayed
+          // all the WAL that it has.
           boolean isDue = terms.reached() || !primary.remote();
           return old.streaming(server, slot).delayed(isDue ? "" : old.replayDelay());
         });
@@ -131,8 +135,9 @@ public final class WalReceiver {
   }
 
   /**
-   * Has PostgreSQL get all WAL by the operator's command. Only for a primary in another site: what
-   * it gets so late breaks no promise, because nobody asks this copy how far it reaches (S5).
+   * Makes PostgreSQL fetch all WAL with the operator's {@code restore_command}. This is only for a
+   * primary in another site. WAL may then still arrive after a detach, which does not violate S5,
+   * because no election depends on this copy's position.
    */
   private void readArchive(Upstream primary, BooleanSupplier newest) throws Exception {
     String command = configuration.restoreCommand();
@@ -147,17 +152,17 @@ public final class WalReceiver {
     reload.until("restore_command", command);
   }
 
-  /** How this standby follows that primary now. */
+  /** The current replay delay and upstream of this standby, for the status. */
   public ReplicationView.Remote state(Upstream primary) {
     return new ReplicationView.Remote(delay(primary), primary.remote() ? upstream : "");
   }
 
-  /** Whether WAL comes from the archive, and from no server. */
+  /** Whether WAL comes from the archive rather than from a server. */
   public boolean readsArchive(Upstream primary) {
     return primary.remote() && upstream.equals(PostgresSettings.Remote.ARCHIVE);
   }
 
-  /** Whether another upstream is configured for that primary than the one in use. */
+  /** Whether this remote standby's configured upstream differs from the one in use. */
   public boolean isMisled(Upstream primary) {
     return primary.remote() && !remote(primary).upstream().equals(upstream);
   }
@@ -169,27 +174,30 @@ public final class WalReceiver {
         : PostgresSettings.Remote.NONE;
   }
 
-  /** How long after each commit this server is to replay what it receives from there. */
+  /** The replay delay that applies while this standby follows the given primary. */
   public Duration delay(Upstream primary) {
     return remote(primary).delay();
   }
 
-  /** Replays at once for some minutes, so that this server can become the primary. */
+  /** Suspends the replay delay for some minutes, so that this server can become the primary. */
   public void catchUp() {
     caughtUpAt = System.nanoTime();
   }
 
   /** Whether {@link #holdBack} would change something. */
   public boolean isHoldBackDue(boolean receiving, Upstream primary) throws IOException {
-    if (!primary.remote()) { // Asked several times a second: without a look at the file.
+    if (!primary.remote()) { // Called several times a second, so avoid reading the file.
       return false;
     }
     String now = configuration.runtime(folder.data).replayDelay();
     return !now.equals(millis(delay(primary)))
-        && (receiving || !now.isEmpty()); // A stream that is lost comes back sooner without it.
+        && (receiving || !now.isEmpty()); // A lost stream reconnects sooner without the delay.
   }
 
-  /** Delays replay as configured. Only for a primary in another site: commits wait for others. */
+  /**
+   * Applies the configured replay delay. This is only for a primary in another site, whose commits
+   * never wait for this standby.
+   */
   public void holdBack(Upstream primary, BooleanSupplier newest)
       throws IOException, InterruptedException {
     configuration.changeRuntime(
@@ -202,14 +210,14 @@ public final class WalReceiver {
   }
 
   /**
-   * S4: records that this copy depends on the memory of its machine, before a commit relies on
-   * that. A copy that does not stream yet records it when it begins.
+   * Records that this copy may confirm commits before flushing them, before any commit relies on
+   * that (S4). A copy that is not streaming yet records it when streaming begins.
    */
   public void confirmFromMemory() throws Exception {
     CopyFile file = folder.copyFile();
     Optional<Copy> copy = file.read();
     if (copy.isEmpty() || confirmsFromMemory) {
-      // In the second case this is recorded whenever streaming begins.
+      // If confirmsFromMemory is set, follow() records it whenever streaming begins.
       return;
     }
     configuration.changeRuntime(
@@ -228,7 +236,7 @@ public final class WalReceiver {
     configuration.changeRuntime(folder.data, RuntimeSettings::detached);
     reload.until("primary_conninfo", "");
     watch.endSlotCopying();
-    // Done in the background, for a standby that is not promoted.
+    // Resume replay in the background, in case this standby is not promoted.
     var unused = Calls.run("resuming a paused replay", TIMEOUT, () -> orders.run(RESUME));
     awaitReceiverEnd();
     return watch.end();
@@ -256,7 +264,7 @@ public final class WalReceiver {
         silent++;
       }
       if (silent < 2) {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
   }

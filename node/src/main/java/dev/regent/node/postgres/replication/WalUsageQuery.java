@@ -44,10 +44,9 @@ public final class WalUsageQuery {
   private final BooleanSupplier archivesAgain;
 
   /**
-   * Does not query anything yet.
+   * Creates the query.
    *
-   * @param archivesAgain whether a file that was already archived counts as archived when it is
-   *     archived again
+   * @param archivesAgain whether archiving is idempotent
    */
   public WalUsageQuery(PersistentSession session, BooleanSupplier archivesAgain) {
     this.session = session;

@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the roles that the other data members use. On the primary they keep the password of the
- * secrets folder and the necessary rights, because a changed password or a missing right would
- * disconnect every standby.
+ * Maintains the roles that the other data members log in with. On the primary it restores their
+ * privileges and the passwords from the secrets directory, because a changed password or a missing
+ * privilege would disconnect every standby.
  */
 public final class MemberRoles {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRoles.class);
   private static final List<String> NAMES = List.of("replicator", "rewind");
 
-  private static final String RECOVERS = "select pg_is_in_recovery()";
+  private static final String IN_RECOVERY = "select pg_is_in_recovery()";
   private static final String SOUND =
       """
       select rolname, coalesce(rolpassword, ''),
@@ -67,10 +67,10 @@ public final class MemberRoles {
 
   private record Role(String stored, boolean sound) {}
 
-  /** Checks and repairs the roles; on a standby, checks only its own connection to the primary. */
+  /** Checks and repairs the roles. On a standby it only refreshes the password file. */
   public void keep() throws SQLException, IOException, InterruptedException {
     secrets.passwordFile();
-    if (session.ask(RECOVERS, Session.Reader::text).equals("t")) {
+    if (session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
       return;
     }
     Map<String, Role> roles = session.ask(SOUND, MemberRoles::read);
@@ -79,17 +79,17 @@ public final class MemberRoles {
       if (role == null || !role.sound() || !fits(name, role.stored())) {
         session.run(rolesAndDatabases.role(name, role != null));
         LOG.warn(
-            "the role {} had been changed so that members could not log in: repaired, with the "
-                + "password in the secrets folder",
+            "the role {} had been changed so that members could not log in. Regent "
+                + "restored its attributes and the password from the secrets folder",
             name);
       }
     }
     if (!session.ask(RewindRights.SOUND, Session.Reader::text).equals("t")) {
-      giveRights();
+      grantPrivileges();
     }
   }
 
-  private void giveRights() throws SQLException, IOException {
+  private void grantPrivileges() throws SQLException, IOException {
     boolean missing;
     try (Session local = sessions.open(REPAIR)) {
       missing = !local.yes(HAS_DATABASE);
@@ -107,8 +107,8 @@ public final class MemberRoles {
           MEMBERS_DATABASE);
     } else {
       LOG.warn(
-          "the roles replicator and rewind lacked rights without which members can be neither "
-              + "cloned nor rewound: they have them now");
+          "the roles replicator and rewind lacked privileges that are needed to clone "
+              + "or rewind a member. Regent granted them again");
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The database and the rights that other members need to read this member's data directory. Clients
- * do not use that database. The role replicator has all rights of the role rewind.
+ * The database and the privileges that other members need to read this member's data directory.
+ * Clients do not use that database. The role replicator is a member of the role rewind.
  */
 public final class RewindRights {
   /** The functions that pg_rewind needs. The last two are for a base backup over SQL. */
@@ -30,7 +30,7 @@ public final class RewindRights {
   /** The first version in which connections can be reserved for a role. */
   private static final int WITH_RESERVED_CONNECTIONS = 16;
 
-  /** The first version with a timeout for transactions and triggers for logins. */
+  /** The first version with {@code transaction_timeout}. */
   private static final int WITH_TRANSACTION_TIMEOUT = 17;
 
   /**
@@ -40,7 +40,7 @@ public final class RewindRights {
   static final String CREATE_DATABASE =
       "create database %s template template0 is_template true".formatted(MEMBERS_DATABASE);
 
-  /** Checks that all rights below are still in force. */
+  /** Checks that the privileges that {@link #grants} gives are still in place. */
   static final String SOUND =
       """
       select exists(select from pg_database
@@ -62,7 +62,7 @@ public final class RewindRights {
     List<String> grants =
         new ArrayList<>(Stream.of(FUNCTIONS).map(RewindRights::onFunction).toList());
     grants.add(onCheckpoint());
-    grants.add("grant pg_read_all_stats to rewind"); // The size of each database.
+    grants.add("grant pg_read_all_stats to rewind"); // Needed to read the size of each database.
     if (majorVersion >= WITH_RESERVED_CONNECTIONS) {
       grants.add("grant pg_use_reserved_connections to rewind");
     }
@@ -78,7 +78,10 @@ public final class RewindRights {
     return grants;
   }
 
-  /** Fails with the missing grants. The session must use the role itself. */
+  /**
+   * Checks the privileges of the session's own role, and fails with the GRANT statements that are
+   * missing.
+   */
   public static void check(Session session, Upstream primary) throws SQLException {
     if (session.inRecovery()) {
       throw new PostgresException(primary.member() + " is not a primary: it is in recovery");

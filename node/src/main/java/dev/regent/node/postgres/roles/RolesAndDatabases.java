@@ -13,14 +13,14 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the roles, rights and databases that Regent needs. May be repeated. */
+/** Creates the roles, privileges and databases that Regent needs. Idempotent. */
 public final class RolesAndDatabases {
   private static final Logger LOG = LoggerFactory.getLogger(RolesAndDatabases.class);
 
   private static final String POSTGRES = "postgres";
   private static final String APP = "app";
 
-  /** A database that exists in every system. */
+  /** A database that exists in every database cluster. */
   private static final String TEMPLATE = "template1";
 
   private static final String ROLES =
@@ -35,11 +35,14 @@ public final class RolesAndDatabases {
    * Finds a template with an outdated collation version, from which PostgreSQL does not create
    * databases.
    */
-  private static final String OLD_RULES =
+  private static final String OUTDATED_COLLATION =
       "select datname from pg_catalog.pg_database where datname = 'template1' and datcollversion"
           + " is distinct from pg_catalog.pg_database_collation_actual_version(oid)";
 
-  /** One value for each of these roles that exists. */
+  /**
+   * Selects, for each of these roles that exists, a statement that restores its current attributes
+   * and password.
+   */
   private static final String FORMER_ROLES =
       """
       select format('alter role %I ', rolname)
@@ -60,7 +63,10 @@ public final class RolesAndDatabases {
     this.server = server;
   }
 
-  /** Completes a new system. The superuser and its password already exist. */
+  /**
+   * Completes a new database cluster after initdb, which has created the superuser with its
+   * password.
+   */
   public void fresh(Path directory, int majorVersion) throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>(SupervisorRole.statements(false, POSTGRES, majorVersion));
     for (String name : List.of("replicator", "rewind", APP)) {
@@ -72,7 +78,10 @@ public final class RolesAndDatabases {
     server.run(directory, MEMBERS_DATABASE, RewindRights.grants(majorVersion));
   }
 
-  /** The statements that undo {@link #adopted}, whatever of it was done; ask before that. */
+  /**
+   * Returns the statements that undo {@link #adopted}, even if it was interrupted. Call this before
+   * the adoption.
+   */
   public List<String> undoing(Path directory) throws IOException, InterruptedException {
     List<String> roles = server.ask(directory, TEMPLATE, ROLES);
     List<String> databases = server.ask(directory, TEMPLATE, DATABASES);
@@ -97,21 +106,22 @@ public final class RolesAndDatabases {
     return statements;
   }
 
-  /** Runs them. */
+  /** Runs the statements that {@link #undoing} returned. */
   public void undo(Path directory, List<String> statements)
       throws IOException, InterruptedException {
     server.run(directory, TEMPLATE, statements);
   }
 
   /**
-   * Completes an adopted system. Existing objects stay as they are, except for the passwords of the
-   * four roles. The superuser may have any name; the role {@code postgres} becomes one as well.
+   * Completes an adopted database cluster. Existing objects stay as they are, except for the
+   * passwords of the four roles. The existing superuser may have any name; the role {@code
+   * postgres} becomes a superuser as well.
    */
   public void adopted(Path directory, int majorVersion) throws IOException, InterruptedException {
     Set<String> roles = Set.copyOf(server.ask(directory, TEMPLATE, ROLES));
     Set<String> databases = Set.copyOf(server.ask(directory, TEMPLATE, DATABASES));
     String template =
-        server.ask(directory, TEMPLATE, OLD_RULES).isEmpty() ? "" : " template template0";
+        server.ask(directory, TEMPLATE, OUTDATED_COLLATION).isEmpty() ? "" : " template template0";
     if (!databases.contains(POSTGRES)) {
       server.run(directory, TEMPLATE, List.of("create database " + POSTGRES + template));
     }
@@ -135,10 +145,10 @@ public final class RolesAndDatabases {
   }
 
   /**
-   * The statement that gives one of the four roles its rights, with the password in the secrets'
-   * folder.
+   * Returns the statement that gives one of the four roles its attributes and the password from the
+   * secrets directory.
    *
-   * @param exists whether the role exists; otherwise it is created
+   * @param exists whether the role exists; otherwise the statement creates it
    */
   String role(String name, boolean exists) throws IOException {
     return exists ? knownRole(name) : newRole(name);
@@ -155,7 +165,7 @@ public final class RolesAndDatabases {
     return "alter role %s %s%s".formatted(name, attributes(name), freed);
   }
 
-  /** The file in the secrets' folder that has a role's password. */
+  /** The name of the file in the secrets directory that has a role's password. */
   static String secretOf(String role) {
     return role.equals(POSTGRES) ? "superuser" : role;
   }

@@ -15,8 +15,8 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The SCRAM verifier that PostgreSQL stores for a password. It can check the password, but not
- * replace it.
+ * The SCRAM verifier that PostgreSQL stores for a password. A verifier can check a password, but
+ * cannot be used to log in.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc5802">RFC 5802</a>
  */

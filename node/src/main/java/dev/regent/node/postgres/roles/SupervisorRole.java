@@ -57,8 +57,9 @@ public final class SupervisorRole {
       "select from pg_database where datname = 'postgres' and datallowconn";
 
   /**
-   * Ends this node's idle sessions that use another role or another database. They would lose their
-   * rights if that role were dropped, or prevent that database from being dropped.
+   * Terminates this node's idle sessions that use a fallback role or database. They would lose
+   * their privileges if that role were dropped, and they would prevent that database from being
+   * dropped.
    */
   private static final String MOVE =
       "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '%s'"

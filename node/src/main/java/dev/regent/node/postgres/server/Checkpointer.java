@@ -10,52 +10,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether PostgreSQL's checkpointer has read the configuration, before which commits do
- * not wait for standbys (S7). Uses an open session and functions only, because a locked catalog
- * would block logins and views.
+ * Finds out whether PostgreSQL's checkpointer has reloaded the configuration. Until it has, commits
+ * do not wait for standbys (S7). Uses only an open session and functions, because a lock on a
+ * catalog would block logins and views.
  *
- * @param orders the session that shows the state of the checkpointer
+ * @param orders the session that queries the checkpointer's wait event
  * @param process the checkpointer's process
  */
 public record Checkpointer(PersistentSession orders, ProcessWatch process) {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
   /**
-   * Selects the checkpointer while it waits in one of two places. It reaches both only after it has
-   * read the configuration.
+   * Selects the checkpointer if it has one of two wait events. It reaches either only after it has
+   * reloaded the configuration.
    */
-  private static final String RESTS =
+  private static final String IDLE_CHECKPOINTER =
       "select pid from pg_stat_get_activity(null) where backend_type = 'checkpointer'"
           + " and wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')";
 
   /**
-   * Whether the checkpointer has read the configuration since the last signal. It must be found
-   * asleep and waiting twice: at the first check it may still have the signal ahead of it.
+   * Whether the checkpointer has reloaded the configuration since the last SIGHUP. It must be seen
+   * sleeping in one of these wait events twice, because at the first check it may not have handled
+   * the signal yet.
    */
   public boolean hasReadConfiguration() throws SQLException, IOException, InterruptedException {
-    String process = look();
-    return !process.isEmpty() && sleepsAndRests(process) && sleepsAndRests(process);
+    String process = idlePid();
+    return !process.isEmpty() && isIdle(process) && isIdle(process);
   }
 
-  /** Opens the session that watches it: when it is needed, no login may be possible. */
+  /** Opens the session in advance, because logins may be impossible by the time it is needed. */
   public void prepare() throws InterruptedException {
     try {
-      look();
+      idlePid();
     } catch (SQLException | IOException e) {
       LOG.debug("the checkpointer cannot be watched yet", e);
     }
   }
 
-  private boolean sleepsAndRests(String process)
-      throws SQLException, IOException, InterruptedException {
-    return Processes.sleeps(Long.parseLong(process)) && look().equals(process);
+  private boolean isIdle(String process) throws SQLException, IOException, InterruptedException {
+    return Processes.sleeps(Long.parseLong(process)) && idlePid().equals(process);
   }
 
   /**
-   * The checkpointer's process id while it waits, otherwise an empty text. After the first call
-   * this query needs no catalog.
+   * Returns the checkpointer's process id if it is idle, otherwise an empty string. After the first
+   * call this query reads no catalog.
    */
-  private String look() throws SQLException, IOException, InterruptedException {
-    return orders.ask(RESTS, Session.Reader::text);
+  private String idlePid() throws SQLException, IOException, InterruptedException {
+    return orders.ask(IDLE_CHECKPOINTER, Session.Reader::text);
   }
 }

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and blocks client access with {@code pg_hba.conf}, for a fence without a firewall. Runs one
- * order at a time, and none while the server is starting.
+ * Opens and blocks client access through {@code pg_hba.conf}, for the fence that has no firewall.
+ * Handles one request at a time, and none while the server is starting.
  */
 public final class HbaClientAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HbaClientAccess.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ANSWER = Duration.ofSeconds(1);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private static final Pattern WAITS =
       Pattern.compile("postgres: (.*: )?%s .* waiting".formatted(HostAuthentication.ANY_CLIENT));
@@ -43,7 +43,7 @@ public final class HbaClientAccess {
   private final boolean startsOpen;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The last order, which an earlier, delayed one must not undo. */
+  /** The most recently requested state. A delayed earlier request must not undo it. */
   private volatile boolean wanted;
 
   private ClientAccess access = ClientAccess.UNKNOWN;
@@ -77,12 +77,15 @@ public final class HbaClientAccess {
     UNKNOWN
   }
 
-  /** Records an order when it is given; {@link #bring} carries it out. */
+  /** Records the requested state immediately; {@link #bring} applies it. */
   public void want(boolean clients) {
     wanted = clients;
   }
 
-  /** Starts the postmaster with new configuration files. No order can run in between. */
+  /**
+   * Starts the postmaster with new configuration files. Client access cannot change during the
+   * start.
+   */
   void start(Calls.Action start) throws Exception {
     lock.lockInterruptibly();
     try {
@@ -93,7 +96,7 @@ public final class HbaClientAccess {
     }
   }
 
-  /** Runs work that must not overlap with a start or an order about client access. */
+  /** Runs work that must not overlap with a start or a change of client access. */
   <T> T undisturbed(Callable<T> work) throws Exception {
     lock.lockInterruptibly();
     try {
@@ -217,7 +220,7 @@ public final class HbaClientAccess {
   private void apply(boolean clients) throws Exception {
     access = ClientAccess.UNKNOWN;
     orders++;
-    // Unique, so that a session that shows it has certainly read the files of this order.
+    // The id is unique, so a session that shows it has read the files of this request.
     String order = (clients ? "on " : "off ") + orders;
     configuration.admit(folder.data, clients, order);
     reload.until(RuntimeSettings.CLIENTS, order);
@@ -230,15 +233,15 @@ public final class HbaClientAccess {
   }
 
   /**
-   * Makes sure that clients are refused, by an attempt to log in. The settings alone do not prove
-   * that, because PostgreSQL keeps the old pg_hba.conf if it cannot read the new one. The attempt
-   * is repeated while rejected clients use all connections. If it waits for a lock, clients cannot
-   * log in either, and neither where PostgreSQL has ended meanwhile.
+   * Verifies by a login attempt that clients are rejected. The settings alone do not prove it,
+   * because PostgreSQL keeps the old pg_hba.conf if it cannot read the new one. The attempt is
+   * repeated while rejected clients occupy all connections. It also counts as rejected if it waits
+   * for a lock or PostgreSQL has exited, because then no client can log in.
    */
   private void awaitRefusal() throws Exception {
     if (!Polling.until(
         TIMEOUT,
-        LOOK,
+        POLL_INTERVAL,
         () -> sessions.refuseClients(ANSWER) || waitsForLock() || !Processes.any(folder.data))) {
       throw new PostgresException(
           "clients are still admitted: PostgreSQL did not load the new pg_hba.conf, and"

@@ -43,8 +43,8 @@ public final class OwnCertificate {
   }
 
   /**
-   * The version of the files. If they cannot be read, it stays the same; the node logs a warning
-   * and keeps the old certificate.
+   * Identifies the current version of the files. Unreadable files count as unchanged: the node logs
+   * a warning elsewhere and keeps the old certificate.
    */
   private List<Object> version() {
     try {

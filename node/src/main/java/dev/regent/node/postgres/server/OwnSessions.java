@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  */
 public final class OwnSessions {
   /** If no shutdown follows, sessions may be opened again after this time. */
-  private static final Duration REST = Duration.ofMillis(500);
+  private static final Duration LOGIN_PAUSE = Duration.ofMillis(500);
 
-  private static final Duration LIMIT = REST.dividedBy(2);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration LIMIT = LOGIN_PAUSE.dividedBy(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private static final Pattern TITLE =
       Pattern.compile(
@@ -28,9 +28,9 @@ public final class OwnSessions {
   private final List<Runnable> endings;
 
   /**
-   * Handles the sessions with one server.
+   * Creates the helper for one server.
    *
-   * @param endings actions that each close a session unless it is in use
+   * @param endings one action per session, which closes it unless it is in use
    */
   public OwnSessions(Sessions sessions, Postmaster postmaster, List<Runnable> endings) {
     this.sessions = sessions;
@@ -38,12 +38,12 @@ public final class OwnSessions {
     this.endings = List.copyOf(endings);
   }
 
-  /** Closes unused sessions, and waits a moment for the end of their processes. */
+  /** Closes idle sessions and waits briefly for their backends to exit. */
   public void end() throws Exception {
-    sessions.rest(REST);
+    sessions.rest(LOGIN_PAUSE);
     Polling.until(
         LIMIT,
-        LOOK,
+        POLL_INTERVAL,
         () -> {
           endings.forEach(Runnable::run);
           return postmaster.titles().stream().noneMatch(title -> TITLE.matcher(title).matches());

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the progress of one of the server's processes, because the necessary time depends on the
- * database. Regularly logs how far it is.
+ * Watches the progress of a server process and logs it regularly. It replaces a fixed timeout,
+ * because the time needed depends on the size of the database.
  */
 public final class Progress {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
@@ -21,10 +21,10 @@ public final class Progress {
   private long reportAt = start + REPORT.toNanos();
 
   /**
-   * Begins to watch.
+   * Starts watching.
    *
-   * @param the name of the work, for the log
-   * @param timeout how long the process may use neither the processor nor the disk
+   * @param what the name of the work, for the log
+   * @param timeout how long the process may use neither CPU nor disk
    */
   public Progress(String what, ProcessWatch process, Duration timeout) {
     this.what = what;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Promotion {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
   private static final Duration IDLE = Duration.ofSeconds(30);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final MemberId me;
   private final Path data;
@@ -54,8 +54,8 @@ public final class Promotion {
   }
 
   /**
-   * Promotes the server. Needs no login, because a replayed lock of the old primary could block it
-   * until the promotion.
+   * Promotes the server. This needs no login, because a lock replayed from the old primary could
+   * block logins until the promotion.
    *
    * @param ordered whether the promotion is still wanted; false once the server was stopped
    */
@@ -80,7 +80,7 @@ public final class Promotion {
       throw new PostgresException("timeline %d has no history file in pg_wal".formatted(timeline));
     }
     if (before.streams() && !reached.equals(Position.NONE) && began.isAfter(reached.lsn())) {
-      // More WAL has arrived since the first call.
+      // More WAL arrived after prepare() had marked the segments.
       renewArchiveStatus(new Position(reached.timeline(), began));
     }
     new CopyFile(me, data).recordPrimary(); // Must be on disk before the promotion is reported.
@@ -96,14 +96,14 @@ public final class Promotion {
     int wanted = PromotionRecord.timelineOf(epoch, next - 1);
     timelines.reserve(next, wanted - 1);
     renewArchiveStatus(reached);
-    new AdoptionMark(data).remove(); // From here on clients may write: nothing can be undone.
+    new AdoptionMark(data).remove(); // Clients may write from now on, so adoption is final.
     new PromotionMark(data).set(epoch, timelines.next(reached.timeline()));
     pullTrigger(epoch);
   }
 
   /**
-   * Marks WAL that the old primary may not have archived. Limited in time, because a failover must
-   * not wait for the archive. Not done if the archive refuses files that it already has.
+   * Marks WAL for archiving that the old primary may not have archived. This has a time limit,
+   * because a failover must not wait for the archive. It is skipped unless archiving is idempotent.
    */
   private void renewArchiveStatus(Position reached) throws InterruptedException {
     if (!configuration.archivesAgain()) {
@@ -112,7 +112,10 @@ public final class Promotion {
     try {
       new ArchiveStatus(data).renew(reached, ControlFile.of(data).segmentSize());
     } catch (IOException | PostgresException e) {
-      LOG.warn("the archive may lack what the old primary did not archive: take a full backup", e);
+      LOG.warn(
+          "cannot mark WAL for archiving that the old primary may not have archived, so"
+              + " the archive may have a gap: take a full backup",
+          e);
     }
   }
 
@@ -125,7 +128,7 @@ public final class Promotion {
             "PostgreSQL exited during the promotion: " + postmaster.lastLog());
       }
       progress.require();
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -138,11 +141,10 @@ public final class Promotion {
       trigger.write("epoch " + epoch);
       if (!trigger.consume()) {
         LOG.warn(
-            "another user has replaced the trigger file during the promotion, which"
-                + " continues nevertheless");
+            "another user replaced the trigger file during the promotion; the promotion continues");
       }
     } catch (IOException e) {
-      LOG.warn("the trigger file cannot be written; the promotion goes on without it", e);
+      LOG.warn("cannot write the trigger file; the promotion continues without it", e);
     }
   }
 }

@@ -24,13 +24,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Applies changed settings to a running server, as far as it can change them. */
+/** Applies changed settings to a running server and reports those that need a restart. */
 public final class Reconfiguration {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * Selects settings that PostgreSQL refuses, except those that only need a restart. A removed
-   * setting has no name there.
+   * Selects settings that PostgreSQL rejects, except those that only need a restart. For a removed
+   * setting, {@code pg_file_settings} has the name only in the error message.
    */
   private static final String REFUSED =
       """
@@ -41,8 +41,8 @@ public final class Reconfiguration {
             or file.name is null and file.error like format('parameter "%s" %%', name)))""";
 
   /**
-   * Selects settings that need a restart. PostgreSQL also marks settings that were removed again
-   * although their default is in force; these are excluded.
+   * Selects settings that need a restart. PostgreSQL also flags a setting that was added and
+   * removed again, although its default is still in effect; the query excludes those.
    */
   private static final String PENDING =
       """
@@ -91,9 +91,9 @@ public final class Reconfiguration {
     OfflineSettings offline = new OfflineSettings(commands, folder.data);
     // Settings cannot be tested before the first clone.
     boolean canTest = Files.exists(folder.data.resolve("PG_VERSION"));
-    for (Map.Entry<String, String> wish : next.own().entrySet()) {
-      if (canTest && !wish.getValue().equals(before.own().get(wish.getKey()))) {
-        offline.require(wish.getKey(), wish.getValue());
+    for (Map.Entry<String, String> configured : next.own().entrySet()) {
+      if (canTest && !configured.getValue().equals(before.own().get(configured.getKey()))) {
+        offline.require(configured.getKey(), configured.getValue());
       }
     }
     if (canTest && !next.own().equals(before.own())) {
@@ -122,7 +122,7 @@ public final class Reconfiguration {
     }
   }
 
-  /** S4: puts the commit level {@code remote_write} in force. */
+  /** Puts {@code synchronous_commit = remote_write} into effect (S4). */
   public void relyOnMemory() throws Exception {
     configuration.relyOnMemory(true);
     try {
@@ -203,8 +203,8 @@ public final class Reconfiguration {
     new TreeMap<>(limits)
         .forEach(
             (name, limit) -> {
-              String wish = configuration.settings().own().getOrDefault(name, "").strip();
-              if (wish.matches("\\d{1,9}") && Integer.parseInt(wish) < limit) {
+              String configured = configuration.settings().own().getOrDefault(name, "").strip();
+              if (configured.matches("\\d{1,9}") && Integer.parseInt(configured) < limit) {
                 pending.add(new PendingSetting(name, Integer.toString(limit), false));
               }
             });
@@ -215,8 +215,8 @@ public final class Reconfiguration {
             String name = rows.getString("name");
             String value = rows.getString("value");
             // The operator's sockets are set on the command line, together with the node's own.
-            String wish = configuration.settings().own().getOrDefault(name, "");
-            if (!rows.getBoolean("given") || !value.contains(wish)) {
+            String configured = configuration.settings().own().getOrDefault(name, "");
+            if (!rows.getBoolean("given") || !value.contains(configured)) {
               pending.add(new PendingSetting(name, value, true));
             }
           }

@@ -20,10 +20,10 @@ public final class Reload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * How long to wait for an open session. Without an answer the files are read by a program, which
-   * takes longer.
+   * How long to wait for an open session to show the setting. After that {@code postgres -C} reads
+   * the files, which takes longer.
    */
-  private static final Duration MOMENT = Duration.ofMillis(50);
+  private static final Duration SESSION_WAIT = Duration.ofMillis(50);
 
   private final DataFolder folder;
   private final Postmaster postmaster;
@@ -46,11 +46,12 @@ public final class Reload {
 
   /**
    * Makes the server reload its files, which must contain this value. When this returns, the
-   * postmaster and all new processes use it, and all other processes were signalled.
+   * postmaster and all new processes use the value, and all other processes have been signalled.
    *
    * <p>The postmaster reads the files and signals its children before it accepts the next
-   * connection, so a new connection proves that it has. But it keeps its old settings if it cannot
-   * read the files. So the value is also checked through an open session or by a program.
+   * connection, so a new connection proves that it has reloaded. However, it keeps its old settings
+   * if the files are invalid. So the value is also checked through an open session or with {@code
+   * postgres -C}.
    */
   public void until(String setting, String value) throws Exception {
     postmaster.reload();
@@ -66,7 +67,7 @@ public final class Reload {
     }
   }
 
-  /** Makes the server reload its files soon. */
+  /** Requests a reload without waiting for it. */
   public void request() throws IOException, InterruptedException {
     postmaster.reload();
   }
@@ -80,7 +81,7 @@ public final class Reload {
               "reading " + setting,
               TIMEOUT,
               () -> orders.ask("show " + setting, Session.Reader::text).equals(value))
-          .get(MOMENT.toMillis(), TimeUnit.MILLISECONDS);
+          .get(SESSION_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return false;
     }

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Observes the running server by its files and the titles of its processes. Needs no login, which a
+ * Observes the running server through its files and process titles. This needs no login, which a
  * lock, a missing database or too many connections could prevent.
  */
 public final class ServerWatch {
@@ -91,7 +91,7 @@ public final class ServerWatch {
         known = end;
         return end;
       }
-      if (end.equals(before)) { // Only if no more WAL was received and replayed meanwhile.
+      if (end.equals(before)) { // The WAL did not grow since the last round, so it is missing.
         throw new PostgresException(
             "its WAL ends at %s, but its data files are as of %s: WAL is missing"
                 .formatted(end, needed));
@@ -120,15 +120,15 @@ public final class ServerWatch {
         .forEach(ProcessHandle::destroy);
   }
 
-  /** Records a state of replication, so that less WAL has to be read from disk later. */
+  /** Records the replication state, so that {@link #end} has less WAL to read from disk. */
   public void note(ReplicationView view) {
     Lsn whole = view.inRecovery() ? view.replayed() : view.lsn();
     known = new Position(view.timeline(), Lsn.max(known.lsn(), whole));
   }
 
   /**
-   * Records the positions in the titles of the server's processes, before which all WAL must exist.
-   * Returns whether WAL is being received.
+   * Records the WAL positions shown in process titles; all WAL before them is on disk. Returns
+   * whether WAL is being received.
    */
   private boolean noteTitles() throws InterruptedException {
     int timeline = known.timeline();

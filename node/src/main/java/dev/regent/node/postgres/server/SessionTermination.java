@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 final class SessionTermination {
   private static final Duration LIMIT = Duration.ofSeconds(2);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /**
    * How long a login may take to complete, so that sessions of members are not ended unnecessarily.
@@ -40,10 +40,10 @@ final class SessionTermination {
   private final List<ProcessHandle> processes;
 
   /**
-   * Does not end a session yet.
+   * Prepares the termination; {@link #run} performs it.
    *
-   * @param processes processes from before the reload that may be client sessions; newer ones
-   *     refuse clients by themselves
+   * @param processes the processes from before the reload, which may be client sessions. Newer
+   *     processes reject clients by themselves
    */
   SessionTermination(List<ProcessHandle> processes) {
     this.processes = processes;
@@ -59,7 +59,7 @@ final class SessionTermination {
     boolean gone =
         Polling.until(
             LIMIT,
-            LOOK,
+            POLL_INTERVAL,
             () -> {
               silent[0] = noneIsLeft(System.nanoTime() - spared < 0) ? silent[0] + 1 : 0;
               return silent[0] == 2;

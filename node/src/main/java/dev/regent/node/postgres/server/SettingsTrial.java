@@ -28,14 +28,14 @@ import java.util.regex.Pattern;
 public final class SettingsTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Matches an exit status of PostgreSQL's own, as opposed to that of a killed process. */
+  /** Matches an exit status that PostgreSQL chose itself, as opposed to death by a signal. */
   private static final Pattern REFUSED =
       Pattern.compile("(?s)postgres exited with status \\d\\d?: (.*)");
 
   /** The number of blocks in a megabyte, with the usual block size. */
   private static final int BLOCKS_IN_A_MEGABYTE = 128;
 
-  /** The smallest value that PostgreSQL accepts. */
+  /** The smallest {@code shared_buffers} that PostgreSQL accepts. */
   private static final int FEWEST_BLOCKS = 16;
 
   private final Path data;
@@ -65,7 +65,10 @@ public final class SettingsTrial {
     return objection(settings, data);
   }
 
-  /** The same with the configuration files of another folder. */
+  /**
+   * Like {@link #objection(PostgresSettings)}, but with the configuration files of another
+   * directory.
+   */
   public Optional<String> objection(PostgresSettings settings, Path configured)
       throws IOException, InterruptedException {
     Path scratch = Files.createTempDirectory("regent-trial");
@@ -94,7 +97,7 @@ public final class SettingsTrial {
   }
 
   /**
-   * Adds the names of the settings concerned, which some of PostgreSQL's messages do not contain.
+   * Prefixes the names of the settings involved, because some of PostgreSQL's messages omit them.
    */
   private static String named(String reason) {
     if (reason.contains("could not access file") || reason.contains("could not load library")) {

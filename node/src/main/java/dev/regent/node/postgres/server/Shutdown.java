@@ -15,13 +15,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shuts the server down, and returns the end of its WAL if that was clean. */
+/** Shuts the server down and, after a clean shutdown, returns the end of its WAL. */
 public final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  /** The time between checks after the result was reported, when no caller waits any more. */
-  private static final Duration BACKGROUND_LOOK = Duration.ofMillis(50);
+  /**
+   * The polling interval after the end of the WAL has been reported, when clients no longer wait
+   * for this shutdown.
+   */
+  private static final Duration BACKGROUND_POLL_INTERVAL = Duration.ofMillis(50);
 
   private final DataFolder folder;
   private final Postmaster postmaster;
@@ -69,7 +72,8 @@ public final class Shutdown {
     sessions.serverStops();
     postmaster.interrupt();
     walsenders.endClients();
-    while (!postmaster.endsWithin(tells || end.isEmpty() ? LOOK : BACKGROUND_LOOK)) {
+    while (!postmaster.endsWithin(
+        tells || end.isEmpty() ? POLL_INTERVAL : BACKGROUND_POLL_INTERVAL)) {
       boolean sends = sender.filter(Processes::works).isPresent();
       ControlFile control = ControlFile.of(folder.data);
       end = end(control);

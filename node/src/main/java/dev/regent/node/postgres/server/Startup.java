@@ -35,11 +35,11 @@ import org.slf4j.LoggerFactory;
 /** Starts the server, always in recovery (S8) and without an upstream (S5). */
 public final class Startup {
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration ANSWER = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  private static final String EXITED = "PostgreSQL exited while it started";
+  private static final String EXITED = "PostgreSQL exited during startup";
 
   private static final String WAITS_FOR_WAL =
       "select exists(select from pg_stat_activity where backend_type = 'startup'"
@@ -76,7 +76,7 @@ public final class Startup {
   /**
    * Starts the server, or waits for one that is already starting.
    *
-   * @param ordered whether the start is still wanted; false after a stop was ordered
+   * @param ordered whether the start is still wanted; false once a stop has been requested
    */
   public Position run(BooleanSupplier ordered) throws Exception {
     if (postmaster.runs()) {
@@ -90,7 +90,8 @@ public final class Startup {
     try {
       before.remember(configuration.settings());
     } catch (IOException e) { // Not fatal, because the server runs.
-      LOG.warn("the next start cannot go back to these settings", e);
+      LOG.warn(
+          "cannot record the settings of this start, so a later start cannot fall back to them", e);
     }
     return position;
   }
@@ -119,8 +120,9 @@ public final class Startup {
       Position position = start(ordered);
       configuration.setAside(String.valueOf(failure.getMessage()));
       LOG.warn(
-          "PostgreSQL runs with postgres.settings, clients and hba of its last start, because it does"
-              + " not start with those that the configuration has now: {}",
+          "PostgreSQL does not start with the configured postgres.settings, clients and"
+              + " hba, so it runs with those of its last start. Correct them and run regent "
+              + "reload. The error was: {}",
           failure.getMessage());
       return position;
     } catch (PostgresException e) {
@@ -137,7 +139,7 @@ public final class Startup {
     try {
       return trial.hasAccepted(settings) ? Optional.empty() : trial.objection(settings);
     } catch (IOException | PostgresException e) {
-      LOG.warn("cannot try PostgreSQL's settings before the start: {}", e.getMessage());
+      LOG.warn("cannot validate PostgreSQL's settings before the start: {}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -167,7 +169,7 @@ public final class Startup {
       return position;
     } catch (Exception e) {
       if (!ordered.getAsBoolean()) {
-        // If the order was cancelled, a running server belongs to a later one.
+        // If this start was cancelled, a running server belongs to a later start.
         throw new SupersededException("the start");
       }
       postmaster.kill(); // After a failed start no server must be left running.
@@ -176,8 +178,8 @@ public final class Startup {
   }
 
   /**
-   * Reads the data directory. Fails with a cancelled start, because that also ends the programs
-   * used here.
+   * Inspects the data directory. A stop also kills the programs used here, so their failure is then
+   * reported as a cancelled start.
    */
   private DataDirectory.Present inspect(BooleanSupplier ordered) throws Exception {
     try {
@@ -226,7 +228,7 @@ public final class Startup {
       throw new PostgresException(EXITED + "; its log: " + postmaster.lastLog());
     }
     progress.require();
-    Thread.sleep(LOOK);
+    Thread.sleep(POLL_INTERVAL);
   }
 
   /**
@@ -244,7 +246,10 @@ public final class Startup {
         Files.delete(lock);
       }
       if (Files.exists(lock)) {
-        LOG.warn("no socket for administrators in {}: another server uses it", folder);
+        LOG.warn(
+            "PostgreSQL creates no socket in {}, because another server has one for the "
+                + "same port there",
+            folder);
       } else {
         free.add(folder);
       }

@@ -35,7 +35,10 @@ public final class StartupCleanup {
     folder.copyFile().settle(CopyFile.boot());
   }
 
-  /** Cleans up, and gives a restored copy a new id before that id is used. */
+  /**
+   * Cleans up when the node starts. A data directory that was restored from a backup gets a new
+   * copy id before the old id can be used.
+   */
   public void runAtFirst() throws Exception {
     run();
     if (!postmaster.runs()) {
@@ -47,7 +50,7 @@ public final class StartupCleanup {
   public void runWithoutServer() throws Exception {
     run();
     if (postmaster.runs()) {
-      throw new PostgresException("the local server still runs");
+      throw new PostgresException("this member's PostgreSQL is still running");
     }
   }
 }

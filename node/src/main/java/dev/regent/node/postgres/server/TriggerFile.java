@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The trigger file, with which an operator requests a promotion. Its folder may be writable for all
- * users, so only a regular file of this user counts, and it is checked after it was moved to a
- * unique name.
+ * The trigger file, with which an operator requests a promotion. Its directory may be
+ * world-writable, so only a regular file owned by this user counts. The file is renamed to a unique
+ * name before it is checked, so that it cannot be swapped in between.
  */
 public final class TriggerFile {
   /**

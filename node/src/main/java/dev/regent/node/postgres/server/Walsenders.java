@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The WAL senders, for which a shutdown may have to wait. They are found by process titles and the
- * last state of replication, because new queries would take too long while clients wait.
+ * The WAL senders, for which a shutdown may have to wait. They are identified by process titles and
+ * the last known replication state, because a new query would take too long while clients wait.
  */
 public final class Walsenders {
   private static final Pattern ANY = Pattern.compile("postgres: (.*: )?walsender .*");
@@ -29,13 +29,13 @@ public final class Walsenders {
               .formatted(String.join("|", HostAuthentication.MEMBERS)));
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final Postmaster postmaster;
   private final Function<String, Optional<ProcessHandle>> lastSeen;
 
   /**
-   * Handles the WAL senders of one server.
+   * Creates the helper for one server.
    *
    * @param lastSeen returns the process that last streamed to the standby with this application
    *     name
@@ -62,8 +62,10 @@ public final class Walsenders {
   public void replace() throws Exception {
     List<ProcessHandle> old = postmaster.children().filter(child -> is(child, ANY)).toList();
     old.forEach(ProcessHandle::destroy);
-    if (!Polling.until(TIMEOUT, LOOK, () -> old.stream().noneMatch(ProcessHandle::isAlive))) {
-      throw new PostgresException("walsenders do not end, and have the old list of standbys");
+    if (!Polling.until(
+        TIMEOUT, POLL_INTERVAL, () -> old.stream().noneMatch(ProcessHandle::isAlive))) {
+      throw new PostgresException(
+          "WAL senders with the old synchronous_standby_names did not exit after SIGTERM");
     }
   }
 
