@@ -19,7 +19,7 @@ import java.util.Map;
 
 /** Creates a new database system. */
 final class Bootstrap {
-  /** PostgreSQL's own defaults, which initdb derives from the size of a segment. */
+  /** PostgreSQL's usual defaults. Without them, initdb would scale both with the segment size. */
   private static final String SIZES = "\nmax_wal_size = 1GB\nmin_wal_size = 80MB\n";
 
   private final MemberId me;
@@ -55,7 +55,7 @@ final class Bootstrap {
     configuration.generate(side, majorVersion, Map.of());
     rolesAndDatabases.fresh(side, majorVersion);
     new CopyFile(me, side).write(CopyFile.fresh(me));
-    ControlFile.of(side); // What cannot be read must not be there at the next attempt.
+    ControlFile.of(side); // Validate pg_control before moving the directory into place.
     folder.side.adoptInitdb();
     return new Inspection(folder).present();
   }

@@ -46,10 +46,10 @@ public final class JdbcPostgres implements Postgres {
   private static final Duration SHORT = Duration.ofSeconds(10);
 
   /**
-   * The deadline for each stage of a fast shutdown. Clients wait meanwhile, and for them a crash is
-   * better than a longer shutdown.
+   * The deadline for each stage of a fast shutdown. Clients are blocked during the shutdown, so
+   * killing the server is better than waiting longer.
    */
-  private static final Duration DEMOTE = Duration.ofSeconds(2);
+  private static final Duration DEMOTE_STAGE_DEADLINE = Duration.ofSeconds(2);
 
   private static final Duration INITIALIZE = Duration.ofMinutes(5);
 
@@ -60,27 +60,27 @@ public final class JdbcPostgres implements Postgres {
   private static final Duration CLONE = Duration.ofHours(12);
 
   /**
-   * When background workers of a new primary are suspended. Most new primaries admit clients before
-   * that, which makes it unnecessary.
+   * How long after a promotion the background workers are suspended if clients are still blocked.
+   * Most new primaries admit clients sooner.
    */
-  private static final Duration UNTIL_SERVED = Duration.ofSeconds(1);
+  private static final Duration WORKER_SUSPENSION_DELAY = Duration.ofSeconds(1);
 
   private final PostgresSettings settings;
   private final PostgresComponents components;
   private final Maintenance maintenance;
 
   /**
-   * Increases with each start and stop, so that an order for one run of the server is not carried
-   * out in a later one.
+   * Increases with each start and stop, so that a request for one run of the server is not applied
+   * to a later run.
    */
   private final AtomicLong runNumber = new AtomicLong();
 
   /** The value of {@link #runNumber} at the last promotion. */
-  private volatile long primaryLife = -1;
+  private volatile long promotedRunNumber = -1;
 
   /**
-   * Increase with each order about the upstream or the synchronous standbys, so that only the
-   * newest one counts.
+   * These counters increase with each request to change the upstream or the synchronous standbys,
+   * so that only the newest request takes effect.
    */
   private final AtomicLong upstreamOrders = new AtomicLong();
 
@@ -94,17 +94,19 @@ public final class JdbcPostgres implements Postgres {
   private volatile Optional<Upstream> upstream = Optional.empty();
 
   /**
-   * The upstream that has removed WAL that this server needs next. The archive may still have it.
+   * The upstream that no longer has the WAL that this standby needs next. Set only if a WAL archive
+   * is configured, which may still have it.
    */
-  private Optional<Upstream> remover = Optional.empty();
+  private Optional<Upstream> upstreamLackingWal = Optional.empty();
 
   /**
-   * The value of {@link #remover} when the server was killed. The next start then asks the archive.
+   * The value of {@link #upstreamLackingWal} when the server was killed. If it is present, the next
+   * start fetches the missing WAL from the archive.
    */
-  private Optional<Upstream> removerAtKill = Optional.empty();
+  private Optional<Upstream> upstreamLackingWalAtKill = Optional.empty();
 
   /**
-   * Does not touch the data directory yet.
+   * Creates the adapter without touching the data directory.
    *
    * @param peers the other data members. Only these may replicate from here and have slots. Host
    *     names are resolved at each start
@@ -207,7 +209,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<DataDirectory.Present> useUpgraded() {
     return Calls.call(
-        "replacing the data directory by the upgraded one",
+        "switching to the upgraded data directory",
         INITIALIZE,
         () -> {
           components.folder.side.adoptUpgrade();
@@ -218,7 +220,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<DataDirectory.Present> useFormer() {
     return Calls.call(
-        "using the data from before the upgrade",
+        "switching to the data from before the upgrade",
         INITIALIZE,
         () -> {
           components.startupCleanup.runWithoutServer();
@@ -274,7 +276,7 @@ public final class JdbcPostgres implements Postgres {
         });
   }
 
-  /** Fails if the WAL for recovery is missing. Only a new copy helps then. */
+  /** Fails if the WAL that recovery needs is missing, in which case the member must be cloned. */
   private void requireWal() throws IOException, InterruptedException {
     Optional<String> missing = WalBeginning.missing(components.folder.data);
     if (missing.isPresent()) {
@@ -305,9 +307,9 @@ public final class JdbcPostgres implements Postgres {
 
   private synchronized ProcessFailure classified(ProcessFailure said) {
     boolean archived = said.isWalRemoved() && components.archivedWal.isThere();
-    remover = archived ? upstream : Optional.empty();
+    upstreamLackingWal = archived ? upstream : Optional.empty();
     ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
-    return remover.isPresent() ? told.withRestart() : told;
+    return upstreamLackingWal.isPresent() ? told.withRestart() : told;
   }
 
   @Override
@@ -326,19 +328,17 @@ public final class JdbcPostgres implements Postgres {
     return followed;
   }
 
-  /**
-   * Sets the upstream. Returns the one that had removed necessary WAL when the server was killed.
-   */
+  /** Sets the upstream, and returns and clears {@link #upstreamLackingWalAtKill}. */
   private synchronized Optional<Upstream> changeUpstream(Optional<Upstream> next) {
-    Optional<Upstream> lacked = removerAtKill;
+    Optional<Upstream> lacked = upstreamLackingWalAtKill;
     upstream = next;
-    remover = Optional.empty();
-    removerAtKill = Optional.empty();
+    upstreamLackingWal = Optional.empty();
+    upstreamLackingWalAtKill = Optional.empty();
     return lacked;
   }
 
   private synchronized void killed() {
-    removerAtKill = remover;
+    upstreamLackingWalAtKill = upstreamLackingWal;
   }
 
   @Override
@@ -368,8 +368,8 @@ public final class JdbcPostgres implements Postgres {
         () -> {
           PromotionRecord promotion =
               components.promotion.under(epoch, () -> runNumber.get() == mine);
-          primaryLife = mine;
-          suspendInside(UNTIL_SERVED);
+          promotedRunNumber = mine;
+          suspendInside(WORKER_SUSPENSION_DELAY);
           return promotion;
         });
   }
@@ -383,12 +383,15 @@ public final class JdbcPostgres implements Postgres {
     }
   }
 
-  /** Suspends background workers. Not used before a shutdown, which would wait for them. */
+  /**
+   * Suspends the background workers of a primary, but not during a shutdown, which would wait for
+   * them.
+   */
   private void suspendInside(Duration delay) {
-    if (runNumber.get() == primaryLife) {
+    if (runNumber.get() == promotedRunNumber) {
       components.insideClients.suspend(delay);
     }
-    if (runNumber.get() != primaryLife) {
+    if (runNumber.get() != promotedRunNumber) {
       components.insideClients.resume();
     }
   }
@@ -418,14 +421,14 @@ public final class JdbcPostgres implements Postgres {
   }
 
   /**
-   * If commits wait for standbys, the shutdown may end in a crash without losing commits, so it has
-   * short deadlines.
+   * Uses short deadlines if commits are synchronous, because killing the server then loses no
+   * commit.
    */
   @Override
   public CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
     Duration whole = settings.stopDeadline();
     boolean mayLose = PostgresSettings.isAsynchronous(synchronousCommit());
-    Duration usual = DEMOTE.plus(components.folder.fillingOfSegment());
+    Duration usual = DEMOTE_STAGE_DEADLINE.plus(components.folder.fillingOfSegment());
     Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
     return stop(
         () -> components.shutdown.demote(successor, new Shutdown.Limits(timeout, whole), shutDown));
@@ -516,7 +519,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<List<List<String>>> ask(String query) {
     return Calls.call(
-        "asking PostgreSQL about itself",
+        "running a diagnostic query",
         SHORT,
         () ->
             components.postmaster.runs()
@@ -527,7 +530,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<WalUsage> walUsage() {
     return Calls.call(
-        "looking at replication slots and the archive",
+        "reading the state of replication slots and archiving",
         SHORT,
         () -> components.postmaster.runs() ? components.walUsage.ask() : WalUsage.NONE);
   }
@@ -547,7 +550,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<Void> confirmFromMemory() {
     return Calls.run(
-        "recording that this copy confirms from memory",
+        "preparing this standby for remote_write",
         SHORT,
         components.walReceiver::confirmFromMemory);
   }
@@ -579,7 +582,7 @@ public final class JdbcPostgres implements Postgres {
         settings.probeDeadline().multipliedBy(2),
         () -> {
           Optional<Upstream> from = upstream;
-          ReplicationView found = lookAtReplication();
+          ReplicationView found = readReplication();
           boolean fed =
               found.inRecovery() && from.filter(components.walReceiver::readsArchive).isPresent();
           ReplicationView seen = fed ? found.fed() : found;
@@ -617,7 +620,7 @@ public final class JdbcPostgres implements Postgres {
     components.walReceiver.locate(others);
   }
 
-  /** Receives WAL from where the settings say now, unless another order comes. */
+  /** Reconnects to the upstream that the settings now require, unless a newer request arrives. */
   private void correctUpstream() {
     Optional<Upstream> from = upstream;
     long order = upstreamOrders.get();
@@ -636,7 +639,7 @@ public final class JdbcPostgres implements Postgres {
    * Reads the state of replication. A new subscription is checked at once, because it must not
    * confirm changes that no standby has.
    */
-  private ReplicationView lookAtReplication() throws Exception {
+  private ReplicationView readReplication() throws Exception {
     ReplicationView view = components.replication.look();
     if (components.replication.takeNewSubscriptions()) {
       var unused = Calls.run("checking subscriptions", SHORT, components.subscriptions::keep);

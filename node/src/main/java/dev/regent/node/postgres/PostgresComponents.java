@@ -183,7 +183,7 @@ final class PostgresComponents {
     lastArchiving = new LastArchiving(data, commands);
     archivedWal = new ArchivedWal(data, configuration, commands, sessions, slots::renewOn);
     rewinding = new Rewinding(me, folder, adaptation, versions.commands(), conninfo, sessions);
-    // Kept open, because clients may be waiting for an order.
+    // This session stays open, because clients may be blocked while a command runs in it.
     PersistentSession orders = new PersistentSession(sessions, COMMAND_TIMEOUT);
     ConnectionCheck connection = new ConnectionCheck(sockets.socket, settings.port());
     Reload reload = new Reload(folder, postmaster, connection, orders, commands);
@@ -191,7 +191,7 @@ final class PostgresComponents {
         new HbaClientAccess(
             folder, configuration, postmaster, sessions, reload, settings.startsOpen());
     watch = new ServerWatch(folder, postmaster);
-    // These programs are not killed by a stop of the server.
+    // Stopping the server does not kill the programs that these commands run.
     Commands untilDone = versions.commands();
     SettingsTrial trial = new SettingsTrial(data, configuration, untilDone);
     startup =
@@ -246,7 +246,7 @@ final class PostgresComponents {
     return configuration.synchronousCommit();
   }
 
-  /** Called at each start to forget the state of the previous server. */
+  /** Discards the state of the previous server. Called at each start. */
   void forgetServer() {
     sessions.serverStarts();
     if (!postmaster.runs()) {

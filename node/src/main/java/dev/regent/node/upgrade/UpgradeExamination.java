@@ -16,20 +16,19 @@ public final class UpgradeExamination {
   private final Check check;
   private volatile UpgradeReport report;
 
-  /** The check itself, as {@link UpgradeCheck#run}. */
+  /** Performs the check; see {@link UpgradeCheck#run}. */
   @FunctionalInterface
   public interface Check {
     UpgradeCheck.Result run(int major, boolean rehearse, Consumer<String> progress);
   }
 
-  /** Runs nothing yet. */
   public UpgradeExamination(String member, Check check) {
     this.member = member;
     this.check = check;
     this.report = UpgradeReport.none(member);
   }
 
-  /** Begins it, and does not wait for it. Declined while another one runs. */
+  /** Starts a check without waiting for it. The request is rejected while another check runs. */
   public synchronized Answer begin(int major, boolean rehearse) {
     if (!report.done()) {
       return new Answer.Declined(
@@ -37,10 +36,11 @@ public final class UpgradeExamination {
     }
     report = UpgradeReport.begun(member, major);
     Thread.ofPlatform().daemon().name("upgrade check").start(() -> run(major, rehearse));
-    return new Answer.Accepted("%s checks an upgrade to PostgreSQL %d".formatted(member, major));
+    return new Answer.Accepted(
+        "%s is checking an upgrade to PostgreSQL %d".formatted(member, major));
   }
 
-  /** How far it has come. */
+  /** Returns the progress or the result of the latest check. */
   public UpgradeReport now() {
     return report;
   }
@@ -56,7 +56,7 @@ public final class UpgradeExamination {
               Tone.BAD,
               "the check failed: " + e.getMessage(),
               "",
-              "mend that, then check again");
+              "fix the reported error, then run regent upgrade with --check again");
       result = new UpgradeCheck.Result("", List.of(failed), Optional.empty());
     }
     report =

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one member says of the upgrade that it was last asked to check.
+ * The progress or the result of a member's latest upgrade check.
  *
- * @param to the major version; 0 before it was asked
+ * @param to the target major version; 0 before the first check
  * @param done whether the check is complete
- * @param step what it is doing, or has done last
- * @param postgres the full version of the new programs; empty if they are missing
- * @param outageMillis how long clients would wait, on the member that has tried the schema
+ * @param step the current step, or the last step of a complete check
+ * @param postgres the full version of the new binaries; empty if they are missing
+ * @param outageMillis the estimated downtime; present only on the member that rehearsed the upgrade
  */
 public record UpgradeReport(
     String member,
@@ -27,7 +27,7 @@ public record UpgradeReport(
     findings = List.copyOf(findings);
   }
 
-  /** Before it was asked. */
+  /** Returns the report of a member that has not run a check yet. */
   public static UpgradeReport none(String member) {
     return new UpgradeReport(member, 0, true, "", "", List.of(), Optional.empty());
   }

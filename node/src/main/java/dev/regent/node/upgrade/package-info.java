@@ -1,4 +1,4 @@
-/** What a member says of an upgrade to the next major version, while somebody waits for it. */
+/** Runs a member's upgrade check in the background, and reports its progress and its result. */
 @NullMarked
 package dev.regent.node.upgrade;
 

@@ -255,7 +255,7 @@ class RegentTest {
     String refusal =
         """
         regent: the directory cannot be adopted as it is, and nothing was changed:
-          it is empty: move the database's data directory there
+          the directory is empty: move the database's data directory there
         """;
     for (String option : List.of("--dry-run", "--stop")) {
       assertThat(run("adopt", option))
@@ -297,7 +297,7 @@ class RegentTest {
     TypedCommand refused = run("adopt", "--dry-run", "--json");
     assertThat(refused.status()).isEqualTo(1);
     assertThat(new ObjectMapper().readTree(refused.out()).at("/obstacles/0").asText())
-        .startsWith("it is empty");
+        .startsWith("the directory is empty");
   }
 
   @Test

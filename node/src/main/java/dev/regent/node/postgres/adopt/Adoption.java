@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a marked directory the first data of a cluster, without moving it. Its configuration is
- * kept aside first and the copy id is written last: until then an interrupted adoption is repeated.
- * The mark stays until the first promotion, and tells how all of this is undone.
+ * Adopts a marked data directory in place as the first database of a cluster. The original
+ * configuration is saved first and the copy id is written last, so an interrupted adoption is
+ * simply repeated. The adoption mark records how to undo these steps, and stays until the first
+ * promotion.
  */
 public final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
@@ -51,15 +52,16 @@ public final class Adoption {
       throw new PostgresException("%s cannot be adopted as it is: %s".formatted(data, found));
     }
     inheritedSettings.take();
-    // A stale lock file: no server runs, and its process id may be that of a thread of this
-    // process.
+    // No server is running, so the lock file is stale. Its PID could now belong to a thread of this
+    // process, which would prevent PostgreSQL from starting.
     Durable.delete(data.resolve("postmaster.pid"));
-    // Before the server's first start here, so that pg_control takes the limits from there.
+    // The configuration is written before the first start, so that pg_control records its limits.
     configuration.changeRuntime(data, old -> RuntimeSettings.EMPTY);
     int majorVersion = folder.binariesMajorVersion();
     configuration.generate(data, majorVersion, ControlFile.of(data).limits());
     AdoptionMark mark = new AdoptionMark(data);
-    if (mark.undo().isEmpty()) { // Otherwise an interrupted adoption has changed them already.
+    // If undo statements exist, an interrupted adoption has already changed the roles.
+    if (mark.undo().isEmpty()) {
       mark.undoBy(rolesAndDatabases.undoing(data));
     }
     rolesAndDatabases.adopted(data, majorVersion);

@@ -10,11 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * What keeps a database from being adopted that is not in its data: owner, place, configuration.
- */
+/** Checks the ownership, location and layout of a data directory before it is adopted. */
 final class AdoptionChecks {
-  /** How far below a volume its database may be, with the path of its control file. */
+  /** How many directory levels to search for {@code global/pg_control}. */
   private static final int DEPTH = 5;
 
   private final Path data;
@@ -23,21 +21,25 @@ final class AdoptionChecks {
     this.data = data;
   }
 
-  /** PostgreSQL starts only as the owner of its directory. */
+  /** Checks the owner, because PostgreSQL starts only as the owner of its data directory. */
   List<String> ofOwner() throws IOException {
     Object me = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     Object owner = Files.getAttribute(data, "unix:uid");
     if (me.equals(0)) {
-      return List.of("PostgreSQL refuses to run as root: run this as the user that runs the node");
+      return List.of(
+          "PostgreSQL refuses to run as root: run this command as the user that runs the node");
     }
     return owner.equals(me)
         ? List.of()
         : List.of(
-            "it belongs to user %s, and the node runs as user %s: chown -R %s %s"
+            "the directory belongs to user %s, but the node runs as user %s: run chown -R %s %s"
                 .formatted(owner, me, me, data));
   }
 
-  /** The official images of PostgreSQL 18 and later have it in a folder of their volume. */
+  /**
+   * Finds a database in a subdirectory. The official images of PostgreSQL 18 and later put it
+   * there, and not at the root of their volume.
+   */
   List<String> ofDepth() throws IOException {
     if (Files.exists(data.resolve("PG_VERSION"))) {
       return List.of();
@@ -46,36 +48,43 @@ final class AdoptionChecks {
         Files.find(data, DEPTH, (file, kind) -> file.endsWith("global/pg_control"))) {
       return below
           .map(control -> control.resolveSibling("").resolveSibling(""))
-          .map(found -> "the database is in %s: make that folder %s itself".formatted(found, data))
+          .map(
+              found ->
+                  "the database is in the subdirectory %s: move or mount that directory to %s"
+                      .formatted(found, data))
           .toList();
     } catch (UncheckedIOException e) {
-      return List.of(); // A folder of somebody else's.
+      return List.of(); // A subdirectory belongs to another user.
     }
   }
 
-  /** A clone replaces the data directory by a rename, so its parent must allow that. */
+  /** Checks that the data directory can be renamed, because a clone replaces it that way. */
   List<String> ofPlace() throws IOException {
     Path parent = data.resolveSibling("");
     boolean apart =
         !Files.getAttribute(data, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
     if (apart || Files.isSymbolicLink(data)) {
       return List.of(
-          "it is a mount point or a link, and cannot be renamed: mount %s instead, with the directory in it"
+          ("the directory is a mount point or a symbolic link, so a clone could not"
+                  + " replace it: mount %s instead, with the data directory inside it")
               .formatted(parent));
     }
     return Files.isWritable(parent)
         ? List.of()
         : List.of(
-            "this user cannot write to %s, where clones are made beside it".formatted(parent));
+            ("this user cannot write to %s, where Regent creates clones: make the node's"
+                    + " user its owner")
+                .formatted(parent));
   }
 
-  /** What the operator should know beforehand. */
+  /** Returns notes about replication slots, a linked {@code pg_wal} and tablespaces. */
   List<String> remarks() throws IOException {
     List<String> remarks = new ArrayList<>();
     try (DirectoryStream<Path> slots = Files.newDirectoryStream(data.resolve("pg_replslot"))) {
       for (Path slot : slots) {
         remarks.add(
-            "the replication slot %s stays, and holds WAL up to max_slot_wal_keep_size: drop it if nobody uses it"
+            ("the replication slot %s is kept, and retains WAL up to"
+                    + " max_slot_wal_keep_size: drop it if it is unused")
                 .formatted(slot.getFileName()));
       }
     }
@@ -87,7 +96,8 @@ final class AdoptionChecks {
       for (Path space : spaces) {
         if (Files.isSymbolicLink(space)) {
           remarks.add(
-              "the tablespace at %s stays: the node's user has to be able to make that folder on every data member"
+              ("the tablespace at %s is kept: the node's user must be able to create that"
+                      + " directory on every data member")
                   .formatted(Files.readSymbolicLink(space)));
         }
       }

@@ -34,11 +34,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Checks a database that is to be adopted, while no node runs, and marks its directory. The node
- * does the rest when the cluster is founded.
+ * Implements {@code regent adopt}: checks an existing database while no node runs, and marks its
+ * data directory. The node completes the adoption when it starts.
  */
 public final class AdoptionRequest {
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final MemberId me;
   private final PostgresSettings settings;
@@ -52,10 +52,10 @@ public final class AdoptionRequest {
   private final RolesAndDatabases rolesAndDatabases;
 
   /**
-   * Touches nothing yet.
+   * Creates a request without touching the data directory.
    *
-   * @param founder whether a new cluster's first data is this member's
-   * @throws IllegalArgumentException when a setting cannot be taken; the message names it
+   * @param founder whether this member creates the cluster
+   * @throws IllegalArgumentException if a setting is invalid; the message names it
    */
   public AdoptionRequest(MemberId me, PostgresSettings settings, boolean founder) {
     this.me = me;
@@ -75,13 +75,14 @@ public final class AdoptionRequest {
   }
 
   /**
-   * What is there.
+   * The result of examining the data directory.
    *
-   * @param title a description
-   * @param obstacles why it cannot be adopted; each says what to do
-   * @param remarks what will change
-   * @param unlogged tables that will be empty: PostgreSQL empties them at a start in recovery (S8)
-   * @param server process id of a server that runs in it and has to be stopped first
+   * @param title a one-line description of the database
+   * @param obstacles the reasons why it cannot be adopted, each with its remedy
+   * @param remarks notes about what the adoption will change
+   * @param unlogged the tables that will lose their rows, because Regent starts PostgreSQL in
+   *     recovery (S8)
+   * @param server the PID of a server that runs in the directory and must be stopped first
    */
   public record Assessment(
       String title,
@@ -105,21 +106,23 @@ public final class AdoptionRequest {
     }
   }
 
-  /** Whether it can be adopted, and as what. Blocks for a second or two; changes nothing. */
+  /**
+   * Checks whether the directory can be adopted. Blocks for a second or two, and changes nothing.
+   */
   public Assessment look() throws IOException, InterruptedException {
     if (folder.isAbsent()) {
       return Assessment.refused(
-          folder.data, "it is empty: move the database's data directory there");
+          folder.data, "the directory is empty: move the database's data directory there");
     }
     boolean ofMember = Configuration.isIn(folder.data);
     if (!BackupLabel.isIn(folder.data) && folder.copyFile().read().isPresent()) {
       return Assessment.refused(
-          folder.data, "it belongs to this cluster already: there is nothing to adopt");
+          folder.data, "the database already belongs to this cluster: there is nothing to adopt");
     }
     if (inspection.isBegun() && inspection.isToBeAdopted()) {
       return Assessment.refused(
           folder.data,
-          "its adoption has begun: start the node to finish it, or run regent adopt --undo");
+          "the adoption has begun: start the node to finish it, or run regent adopt --undo");
     }
     List<String> obstacles = new ArrayList<>(checks.ofOwner());
     obstacles.addAll(checks.ofDepth());
@@ -142,11 +145,12 @@ public final class AdoptionRequest {
                 ? AdoptionObstacles.ofFiles(folder.data)
                 : AdoptionObstacles.obstacles(folder.data, control));
     if (runs && Processes.server(folder.data).isEmpty()) {
-      obstacles.add("a PostgreSQL program is still working in it: wait until it has finished");
+      obstacles.add(
+          "a PostgreSQL program is still using the directory: wait until it has finished");
     }
     obstacles.addAll(checks.ofPlace());
     obstacles.addAll(ofMember());
-    if (ofMember) { // Its configuration is Regent's, and is generated anew.
+    if (ofMember) { // A member's backup has Regent's own configuration, which is regenerated.
       return new Assessment(
           title(control), obstacles, List.of(), Names.NONE, Processes.server(folder.data));
     }
@@ -164,7 +168,8 @@ public final class AdoptionRequest {
     List<String> remarks = findings.remarks;
     remarks.addAll(checks.remarks());
     Names unlogged = Names.NONE;
-    if (!AdoptionObstacles.isForAStandby(folder.data)) { // A standby's are empty already.
+    // A standby's unlogged tables are already empty.
+    if (!AdoptionObstacles.isForAStandby(folder.data)) {
       CommitLevels.warning(CommitLevels.in(folder.data), settings.synchronousCommit())
           .ifPresent(remarks::add);
       unlogged = UnloggedTables.in(folder.data);
@@ -174,8 +179,8 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Whether it is a backup that a new cluster can begin with once it has recovered. PostgreSQL
-   * removes the backup's label when recovery begins.
+   * Whether the directory is a restored backup that must finish recovery before it can start a new
+   * cluster. The label may be missing, because PostgreSQL removes it when recovery begins.
    */
   public boolean isToRecover() throws IOException {
     return founder
@@ -184,16 +189,17 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Has it recover by its own settings, which say to what time. May take hours; repeated after a
-   * failure it goes on.
+   * Runs recovery up to the target in the backup's own settings. This may take hours. After a
+   * failure, another call resumes it.
    */
   public void recover() throws IOException, InterruptedException {
     List<String> obstacles = look().obstacles();
     if (!obstacles.isEmpty()) {
       throw new PostgresException(
-          "it could not be adopted after its recovery:\n  " + String.join("\n  ", obstacles));
+          "recovery was not started, because the database could not be adopted afterwards:\n  "
+              + String.join("\n  ", obstacles));
     }
-    folder.copyFile().forget(); // It does not belong to any member yet (S4).
+    folder.copyFile().forget(); // The backup does not belong to any member yet (S4).
     new PromotionMark(folder.data).remove();
     singleUser.recover(folder.data);
   }
@@ -205,7 +211,7 @@ public final class AdoptionRequest {
 
   private String kind() throws IOException {
     if (isToRecover()) {
-      return "a backup, which first recovers as its settings say";
+      return "a backup, which will first be recovered to its recovery target";
     }
     if (BackupLabel.isIn(folder.data)) {
       return "a base backup";
@@ -218,23 +224,24 @@ public final class AdoptionRequest {
     List<String> obstacles = new ArrayList<>();
     boolean standbys = AdoptionObstacles.isForAStandby(folder.data);
     if (isToRecover()) {
-      standbys = false; // It will be a primary's.
+      standbys = false; // After recovery it is the data directory of a primary.
     } else if (founder && BackupLabel.isIn(folder.data)) {
       obstacles.add(
-          ("it is a base backup, and %s creates the cluster: use the primary's data directory here. "
-                  + "If the backup is all there is, first start PostgreSQL in it once without Regent, and "
-                  + "stop it with pg_ctl stop -m fast")
+          ("the directory is a base backup, but %s creates the cluster and needs the"
+                  + " primary's data directory. If you have only the backup, start PostgreSQL in"
+                  + " it once without Regent, and stop it with pg_ctl stop -m fast")
               .formatted(me));
     } else if (founder && standbys) {
       obstacles.add(
-          ("it is a standby's, and %s is the first data member in application.conf, which creates "
-                  + "the cluster: put the member with the primary's directory first")
+          ("the directory belongs to a standby, but %s is the first data member in"
+                  + " application.conf and creates the cluster: list the member with the"
+                  + " primary's directory first")
               .formatted(me));
     }
     if (!founder && !standbys) {
       obstacles.add(
-          ("it is a primary's, and only the first data member in application.conf creates the "
-                  + "cluster: put %s first there, or give it an empty directory")
+          ("the directory belongs to a primary, but only the first data member in"
+                  + " application.conf creates the cluster: list %s first, or give it an empty directory")
               .formatted(me));
     }
     Secrets secrets = new Secrets(settings.secrets(), folder.data);
@@ -249,24 +256,26 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Stops the server that runs in it by a fast shutdown: its clients are disconnected, and its
-   * standbys receive all of its WAL. Blocks.
+   * Stops the server with a fast shutdown, which disconnects its clients and sends all WAL to its
+   * standbys. Blocks until the server has exited.
    *
-   * @throws PostgresException when it has not stopped in time; it is still shutting down
+   * @throws PostgresException if the server is still shutting down at the deadline
    */
   public void stop() throws Exception {
     Processes.signal("INT", Processes.server(folder.data).orElseThrow());
-    boolean ended = Polling.until(settings.stopDeadline(), LOOK, () -> !Processes.any(folder.data));
+    boolean ended =
+        Polling.until(settings.stopDeadline(), POLL_INTERVAL, () -> !Processes.any(folder.data));
     if (!ended) {
       throw new PostgresException(
-          "PostgreSQL in %s has not stopped within %d ms of a fast shutdown: its log says why"
+          ("PostgreSQL in %s has not stopped within %d ms of a fast shutdown: check its"
+                  + " log, and run regent adopt again when it has stopped")
               .formatted(folder.data, settings.stopDeadline().toMillis()));
     }
   }
 
   /**
-   * Marks the directory, so that the node adopts it. On disk when this returns. A copy id that a
-   * backup brought along from its source (S4) is deleted first: beside one, the mark means nothing.
+   * Durably marks the directory for adoption. A backup contains the copy id of its source (S4),
+   * which is deleted first, because the node ignores the mark if a copy id exists.
    */
   public void mark() throws IOException {
     if (BackupLabel.isIn(folder.data)) {
@@ -276,16 +285,17 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Removes the mark, and undoes what the node has done since.
+   * Removes the mark, and undoes the changes that the node has made since it was set.
    *
-   * @return why it could not be done, if so
+   * @return the reason if the adoption cannot be undone
    */
   public Optional<String> unmark() throws IOException, InterruptedException {
     boolean kept = new FormerConfiguration(folder.data).isKept();
     if (!new AdoptionMark(folder.data).isSet()) {
       return Optional.of(
           kept
-              ? "clients may have written to %s since its adoption, which cannot be undone any more. Its former configuration is in %s"
+              ? ("clients may have written to %s since its adoption, so the adoption cannot"
+                      + " be undone. The original configuration is in %s")
                   .formatted(folder.data, FormerConfiguration.FOLDER)
               : folder.data + " is not marked for adoption");
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Makes a directory what it was before its adoption began, as long as no client can have written to
- * it. The mark is removed last: an interrupted undo is repeated.
+ * Reverts an adoption, which is possible until clients may have written. The mark is removed last,
+ * so an interrupted undo can be repeated.
  */
 final class AdoptionUndo {
   private final Path data;
@@ -28,10 +28,11 @@ final class AdoptionUndo {
   void run() throws IOException, InterruptedException {
     AdoptionMark mark = new AdoptionMark(data);
     List<String> statements = mark.undo();
-    Durable.delete(data.resolve("postmaster.pid")); // Of a server that was killed.
+    Durable.delete(data.resolve("postmaster.pid")); // A killed server leaves this file behind.
     if (!statements.isEmpty() || !AdoptionObstacles.isForAStandby(data)) {
       Durable.delete(data.resolve("standby.signal")); // Regent starts every server as a standby.
-      rolesAndDatabases.undo(data, statements); // Also shuts down cleanly what was killed.
+      // This also recovers a killed server and shuts it down cleanly.
+      rolesAndDatabases.undo(data, statements);
     }
     new FormerConfiguration(data).putBack();
     removeOwn(Set.of(AdoptionMark.NAME, FormerConfiguration.FOLDER));

@@ -16,14 +16,17 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What becomes of the configuration files of a directory that is adopted. */
+/** Checks the configuration files of a database that is to be adopted, and reports what changes. */
 final class ConfigurationChecks {
   private static final Pattern INCLUDE =
       Pattern.compile("(?mi)^\\s*include(?:_dir|_if_exists)?[\\s=]+'?([^'\\n#]+)");
   private static final Pattern LOCALE =
       Pattern.compile("invalid value for parameter \"(lc_\\w+)\": \"(.*)\"");
 
-  /** Whom a standby followed is over, and may have a password in it. */
+  /**
+   * Matches the settings made by ALTER SYSTEM, except {@code primary_*}: those are obsolete after
+   * the adoption, and may contain a password.
+   */
   private static final Pattern ALTERED = Pattern.compile("(?m)^(?!primary_)(\\w[\\w.]*) = .*");
 
   private static final List<String> CERTIFICATE = List.of("ssl_cert_file", "ssl_key_file");
@@ -36,9 +39,9 @@ final class ConfigurationChecks {
   private final Findings findings;
 
   /**
-   * Touches nothing yet.
+   * Creates the checks without reading any file.
    *
-   * @param encrypted whether PostgreSQL will have the member's certificate
+   * @param encrypted whether PostgreSQL will use the member's TLS certificate
    */
   ConfigurationChecks(
       Path data, boolean encrypted, InheritedSettings inherited, Findings findings) {
@@ -48,7 +51,7 @@ final class ConfigurationChecks {
     this.findings = findings;
   }
 
-  /** Nothing where the files are missing: that is an obstacle already. */
+  /** Runs all checks. Does nothing if the files are missing, which is reported elsewhere. */
   void look(SystemChecks system) throws IOException, InterruptedException {
     if (!Files.isRegularFile(data.resolve(FormerConfiguration.MAIN))
         || !Files.isRegularFile(data.resolve(FormerConfiguration.HOSTS))) {
@@ -61,30 +64,31 @@ final class ConfigurationChecks {
       Map<String, String> staying = new HashMap<>(FormerSettings.staying(files));
       List<String> overridden = inherited.overridden(files);
       ofAlterSystem(overridden);
-      overridden.forEach(each -> findings.remarks.add("from now on " + each));
+      overridden.forEach(each -> findings.remarks.add("Regent overrides a setting: " + each));
       ofCertificates(files);
       ofLibraries(files, staying, system);
       if (!files.value("archive_mode").equals("off")) {
         String command = files.value("archive_command");
         findings.remarks.add(
-            "archive_command stays, and has to work on every data member: " + command);
+            "archive_command is kept, and must work on every data member: " + command);
         ArchiveCommand.missingProgram(command)
             .ifPresent(
                 program ->
                     findings.remarks.add(
-                        "%s is not installed here: until it is, WAL stays on the disk, and fills it up"
+                        "%s is not installed here: install it, or unarchived WAL will fill the disk"
                             .formatted(program)));
       }
       inherited
           .objection(copy, staying)
           .ifPresent(
               reason ->
-                  findings.obstacles.add("PostgreSQL does not start with its settings: " + reason));
+                  findings.obstacles.add(
+                      "PostgreSQL does not start with the database's settings: " + reason));
     }
     ofHosts();
   }
 
-  /** A clone has only the files of the data directory, and is made in another place. */
+  /** Rejects includes from outside the data directory, because a clone would not have them. */
   private void ofIncludes() throws IOException {
     for (String name : List.of(FormerConfiguration.MAIN, FormerConfiguration.AUTO)) {
       Path file = data.resolve(name);
@@ -93,7 +97,7 @@ final class ConfigurationChecks {
         Path included = data.resolve(include.group(1).strip()).normalize();
         if (!included.startsWith(data)) {
           findings.obstacles.add(
-              "%s includes %s, which a clone would not have: bring it into the directory"
+              "%s includes %s, which a clone would not have: move the file into the data directory"
                   .formatted(name, included));
         }
       }
@@ -121,7 +125,7 @@ final class ConfigurationChecks {
       }
     }
     if (!kept.isEmpty()) {
-      findings.remarks.add("what ALTER SYSTEM has set stays: " + Names.of(kept));
+      findings.remarks.add("these ALTER SYSTEM settings are kept: " + Names.of(kept));
     }
   }
 
@@ -136,13 +140,15 @@ final class ConfigurationChecks {
     for (String name : needed) {
       String file = files.value(name);
       if (!file.isEmpty() && !data.resolve(file).normalize().startsWith(data)) {
-        findings.remarks.add(
-            "%s = '%s' has to be there on every data member".formatted(name, file));
+        findings.remarks.add("%s = '%s' must exist on every data member".formatted(name, file));
       }
     }
   }
 
-  /** Takes those that are missing out of what stays, so that the rest can be tried. */
+  /**
+   * Reports missing libraries, and removes them from {@code staying} so that the remaining settings
+   * can still be tested.
+   */
   private void ofLibraries(OfflineSettings files, Map<String, String> staying, SystemChecks system)
       throws IOException, InterruptedException {
     for (String name : List.of(FormerSettings.PRELOADED, "session_preload_libraries")) {
@@ -154,7 +160,8 @@ final class ConfigurationChecks {
           there.add(library);
         } else {
           findings.obstacles.add(
-              "%s names %s, which is not installed here: install its package on every data member, or take the name out"
+              ("%s names %s, which is not installed here: install its package on every data"
+                      + " member, or remove it from the setting")
                   .formatted(name, library));
         }
       }
@@ -163,7 +170,7 @@ final class ConfigurationChecks {
       }
       if (!libraries.equals(FormerSettings.libraries(value))) {
         findings.remarks.add(
-            "from now on %s = '%s', not '%s': Regent does the rest"
+            "Regent sets %s = '%s' instead of '%s', because it replaces the omitted libraries"
                 .formatted(name, String.join(",", libraries), value));
       }
     }
@@ -174,15 +181,16 @@ final class ConfigurationChecks {
     String former = FormerConfiguration.read(file);
     Names without = Names.of(HostAuthentication.withoutEffect(former));
     findings.remarks.add(
-        "pg_hba.conf: its lines for clients stay, behind Regent's own"
+        "pg_hba.conf: the rules for clients are kept, after Regent's own rules"
             + (without.isEmpty()
                 ? ""
-                : ". Without effect, because clients come by TCP and only members replicate: "
+                : ". These rules will have no effect, because clients connect over TCP and"
+                    + " only members replicate: "
                     + without));
     if (!HostAuthentication.admitsOtherMachines(former)) {
       findings.remarks.add(
-          "pg_hba.conf lets in no client of another machine: regent.postgres.hba can, with lines such as"
-              + " host all all all scram-sha-256");
+          "pg_hba.conf allows no remote clients: to allow them, add a rule such as"
+              + " host all all all scram-sha-256 to regent.postgres.hba");
     }
   }
 }

@@ -15,14 +15,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a directory as they will be taken over, in a temporary folder, where PostgreSQL
- * reads them. What it refuses is noted and left out there, so that the rest can be read.
+ * A temporary copy of a data directory's settings, which PostgreSQL parses. Lines that PostgreSQL
+ * rejects are recorded and removed from the copy, so that the other lines can still be read.
  */
 final class ConfigurationCopy implements AutoCloseable {
-  /** In place of one that may be missing: messages are in English with Regent. */
+  /** Overrides a message locale that may not be installed. Regent always uses English messages. */
   private static final String MESSAGES = "\nlc_messages = 'C'\n";
 
-  /** What PostgreSQL says of a line that it cannot read, or of a value. */
+  /** Matches PostgreSQL's error for a syntax error or an invalid value. */
   private static final Pattern REFUSED =
       Pattern.compile(
           "(?m)^.*?(?:LOG|FATAL):  (?:(.*) in file \"(.*)\" line (\\d+)(.*)|(.*parameter \"([\\w.]+)\".*))");
@@ -30,15 +30,15 @@ final class ConfigurationCopy implements AutoCloseable {
   final Path folder;
   final OfflineSettings settings;
 
-  /** What PostgreSQL said of each line that was left out. */
+  /** PostgreSQL's error for each line that was removed. */
   final List<String> refused = new ArrayList<>();
 
   private final Path file;
 
   /**
-   * Reads the files of that directory.
+   * Copies and parses the configuration files of the directory.
    *
-   * @throws PostgresException when they cannot be read, and PostgreSQL names no line in them
+   * @throws PostgresException if PostgreSQL rejects the files without naming a line or a setting
    */
   ConfigurationCopy(Path directory, Commands commands) throws IOException, InterruptedException {
     folder = Files.createTempDirectory("regent-settings");
@@ -46,8 +46,10 @@ final class ConfigurationCopy implements AutoCloseable {
     settings = new OfflineSettings(commands, folder);
     try {
       String text = FormerConfiguration.merged(directory) + MESSAGES;
-      for (String rest = legible(text); !rest.equals(text); rest = legible(text)) {
-        text = rest; // Now it may find others.
+      for (String rest = withoutRejectedLines(text);
+          !rest.equals(text);
+          rest = withoutRejectedLines(text)) {
+        text = rest; // PostgreSQL may report more errors once the first ones are gone.
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
       close();
@@ -55,8 +57,8 @@ final class ConfigurationCopy implements AutoCloseable {
     }
   }
 
-  /** Without what PostgreSQL refuses first. */
-  private String legible(String text) throws IOException, InterruptedException {
+  /** Returns the text without the lines that PostgreSQL rejected in one attempt to parse it. */
+  private String withoutRejectedLines(String text) throws IOException, InterruptedException {
     Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
     try {
       settings.value("port");

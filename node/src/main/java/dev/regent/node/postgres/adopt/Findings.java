@@ -7,24 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects what is found in a directory that is to be adopted, each with what to do about it. */
+/** Collects the obstacles to an adoption, and the notes about it. */
 final class Findings {
   final List<String> obstacles = new ArrayList<>();
   final List<String> remarks = new ArrayList<>();
   private final Map<String, List<String>> missingLocales = new TreeMap<>();
 
-  /** Notes what needs a locale that the system lacks. */
+  /** Records that a database or a setting needs a locale that is not installed. */
   void missingLocale(String locale, String user) {
     missingLocales.computeIfAbsent(locale, ignored -> new ArrayList<>()).add(user);
   }
 
-  /** With one sentence for each locale, whoever needs it. */
+  /** Returns the obstacles, including one for each missing locale. */
   List<String> allObstacles() {
     List<String> all = new ArrayList<>(obstacles);
     missingLocales.forEach(
         (locale, users) ->
             all.add(
-                "this system lacks the locale %s (%s). As root on every data member, or in the image: %s"
+                ("this system lacks the locale %s (%s). Run this as root on every data"
+                        + " member, or in the image: %s")
                     .formatted(locale, Names.of(users), DatabaseLocale.definition(locale))));
     return all;
   }

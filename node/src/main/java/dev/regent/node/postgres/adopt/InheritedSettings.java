@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the configuration of an adopted directory: keeps what may stay, and replaces the rest.
+ * Takes over the configuration of an adopted database. Settings that Regent manages are overridden,
+ * and all others are kept.
  */
 public final class InheritedSettings {
   private static final Logger LOG = LoggerFactory.getLogger(InheritedSettings.class);
@@ -32,19 +33,21 @@ public final class InheritedSettings {
     this.commands = commands;
   }
 
-  /** Its files as they will be taken over. */
+  /** Returns a temporary copy of the database's configuration files. */
   ConfigurationCopy files() throws IOException, InterruptedException {
     return new ConfigurationCopy(folder.data, commands);
   }
 
-  /** Describes what its files say and Regent overrides. */
+  /** Describes the settings in these files that Regent overrides. */
   List<String> overridden(OfflineSettings files) throws IOException, InterruptedException {
     Map<String, String> staying = FormerSettings.staying(files);
     return FormerSettings.overridden(
         files, configuration.inForce(folder.data, folder.binariesMajorVersion(), staying));
   }
 
-  /** Why no server would start with them and Regent's own, if so. */
+  /**
+   * Returns why PostgreSQL would not start with these settings plus Regent's; empty if it would.
+   */
   Optional<String> objection(ConfigurationCopy copy, Map<String, String> staying)
       throws IOException, InterruptedException {
     new FormerConfiguration(copy.folder).keep(staying);
@@ -52,19 +55,20 @@ public final class InheritedSettings {
         .objection(configuration.settings(), copy.folder);
   }
 
-  /** Keeps the files aside, once, and writes the main file from them. May be repeated. */
+  /** Saves the original files, and writes {@code postgresql.conf} from them. Is idempotent. */
   void take() throws IOException, InterruptedException {
     FormerConfiguration former = new FormerConfiguration(folder.data);
     if (!former.isKept() && Configuration.isIn(folder.data)) {
-      return; // A member's backup: Regent's own files are generated anew.
+      return; // A member's backup has Regent's own files, which are regenerated.
     }
     if (!former.isKept()) {
       new Inspection(folder)
-          .refuseForeignServer(); // A server may have been started there since this node started.
+          .refuseForeignServer(); // A server may have been started there after this node started.
       try (ConfigurationCopy files = files()) {
         if (!files.refused.isEmpty()) {
           throw new PostgresException(
-              "its configuration cannot be read: " + String.join("; ", files.refused));
+              "the configuration of the adopted database cannot be read: "
+                  + String.join("; ", files.refused));
         }
         overridden(files.settings)
             .forEach(each -> LOG.warn("a setting of the adopted database is overridden: {}", each));

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets a standby its first data: adopts an existing standby's directory, if one is marked here, and
- * clones another member's otherwise.
+ * Provides the data for a new standby. Adopts the local data directory if it is marked for
+ * adoption, and otherwise clones another member.
  */
 public final class NewStandby {
   private static final Logger LOG = LoggerFactory.getLogger(NewStandby.class);
@@ -28,9 +28,10 @@ public final class NewStandby {
   }
 
   /**
-   * Adopts or clones.
+   * Adopts the local directory or clones the source.
    *
-   * @param wanted false once that is cancelled, which may be before a process has started
+   * @param wanted returns false once the call is cancelled, which may happen before any process has
+   *     started
    */
   public DataDirectory.Present from(Upstream source, BooleanSupplier wanted) throws Exception {
     Inspection inspection = new Inspection(folder);
@@ -47,12 +48,12 @@ public final class NewStandby {
     return cloning.from(source, wanted);
   }
 
-  /** How far a clone has come; empty without one. */
+  /** Describes the progress of the current clone; empty if there is none. */
   public String progress() {
     return cloning.progress();
   }
 
-  /** Cancels what is under way, from any thread. */
+  /** Cancels the running adoption or clone. May be called from any thread. */
   public void cancel() {
     adoption.cancel();
     cloning.cancel();

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adopts a marked standby's directory, or a marked base backup, as this member's copy, in place.
- * WAL that it lacks is fetched and replayed first: a server starts without an upstream (S5), and
- * Regent's roles were created after it was stopped.
+ * Adopts a marked standby directory or base backup in place as this member's copy. Missing WAL is
+ * fetched and replayed first, because the server starts without an upstream (S5) and needs Regent's
+ * roles, which were created after the standby was stopped.
  */
 public final class StandbyAdoption {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyAdoption.class);
@@ -65,25 +65,27 @@ public final class StandbyAdoption {
   }
 
   /**
-   * Adopts the copy where it is part of the primary's history.
+   * Adopts the directory if its history is part of the primary's history.
    *
-   * @param wanted false once the adoption is cancelled, which may be before a process has started
-   * @return why it could not be done: it is replaced by a clone then
-   * @throws PostgresException when it is another database's, which is not replaced either (S13)
+   * @param wanted returns false once the adoption is cancelled, which may happen before any process
+   *     has started
+   * @return the reason if the directory cannot be adopted and must be replaced by a clone
+   * @throws PostgresException if the directory belongs to another database system, which is never
+   *     replaced (S13)
    */
   Optional<String> to(Upstream primary, BooleanSupplier wanted) throws Exception {
     Copy copy = CopyFile.fresh(me);
     String name = Sessions.APPLICATION_NAME + "_adopt_" + copy.id();
-    // The slot lasts as long as its session: needed WAL is kept meanwhile.
+    // The temporary slot retains the required WAL for as long as its session is open.
     try (Session reservation = open.opened(sessions.replicator(primary, TIMEOUT), wanted);
         Session session = open.opened(sessions.rewind(primary, name, TIMEOUT), wanted)) {
       RewindRights.check(session, primary);
       reservation.run(
           "CREATE_REPLICATION_SLOT \"%s\" TEMPORARY PHYSICAL RESERVE_WAL".formatted(name));
       new Inspection(folder)
-          .refuseForeignServer(); // A server may have been started there since this node started.
+          .refuseForeignServer(); // A server may have been started there after this node started.
       ControlFile control = ControlFile.of(folder.data);
-      refuseStranger(control, session);
+      requireSameSystem(control, session);
       Optional<String> mismatch = catchUp(session, control);
       if (mismatch.isPresent()) {
         return mismatch;
@@ -99,7 +101,7 @@ public final class StandbyAdoption {
     return Optional.empty();
   }
 
-  /** Returns why it could not. */
+  /** Fetches and replays the missing WAL. Returns the reason if that is not possible. */
   private Optional<String> catchUp(Session session, ControlFile control)
       throws SQLException, IOException, InterruptedException {
     Optional<BackupLabel> label =
@@ -124,14 +126,17 @@ public final class StandbyAdoption {
       return Optional.of(String.valueOf(e.getMessage()));
     }
     if (label.isPresent() && !wal.holds(label.get())) {
-      return Optional.of("the primary's WAL has no checkpoint where its backup began");
+      return Optional.of(
+          "the primary's WAL does not contain the checkpoint at which the backup began");
     }
     return replay.until(flushed);
   }
 
   /**
-   * A standby's pages are no newer than the end of its WAL. How far a primary's backup reaches is
-   * in a WAL record; a standby's backup has none, so its history must be known.
+   * Returns why the directory's history diverges from the primary's; empty if it does not. A
+   * standby's pages are never newer than its minimum recovery point. A backup of a primary ends
+   * with a WAL record that proves its history. A backup of a standby has no such record, so its
+   * timeline history file is required.
    */
   private Optional<String> mismatch(
       PrimaryTimelines primaryTimelines,
@@ -143,7 +148,7 @@ public final class StandbyAdoption {
     Position end = control.minimumRecoveryEnd();
     Map<Integer, Lsn> past = timelines.past(end.timeline());
     if (label.filter(BackupLabel::ofStandby).isPresent() && end.timeline() > 1 && past.isEmpty()) {
-      return Optional.of("it is a standby's backup without the history of its timeline");
+      return Optional.of("the backup was taken from a standby and lacks its timeline history file");
     }
     Optional<String> atStart = primaryTimelines.mismatch(start, timelines.past(start.timeline()));
     return atStart.isPresent() || end.equals(Position.NONE)
@@ -151,17 +156,18 @@ public final class StandbyAdoption {
         : primaryTimelines.mismatch(end, past);
   }
 
-  /** Cancels an adoption that is under way, from any thread. */
+  /** Cancels the running adoption. May be called from any thread. */
   void cancel() {
     open.breakOff();
   }
 
-  private void refuseStranger(ControlFile control, Session session) throws SQLException {
+  private void requireSameSystem(ControlFile control, Session session) throws SQLException {
     String system = session.text("select system_identifier from pg_control_system()");
     if (!system.equals(control.systemId())) {
       throw new PostgresException(
-          ("%s is of another database: its system identifier is %s, the primary's is %s. Nothing was"
-                  + " touched")
+          ("%s belongs to another database system: its system identifier is %s, but the"
+                  + " primary's is %s. Nothing was changed: give this member a copy of the"
+                  + " primary or an empty directory")
               .formatted(folder.data, control.systemId(), system));
     }
   }

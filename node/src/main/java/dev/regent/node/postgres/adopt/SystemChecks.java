@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether these binaries, on this system, have what the databases need: their locales, the same
- * rules to sort by, the files of their extensions and libraries.
+ * Checks that this machine has everything that the databases need: their locales, the same
+ * collation versions, and their extensions and libraries.
  */
 final class SystemChecks {
-  /** PostgreSQL notes no version for it, since it has no texts of anybody's. */
+  /** PostgreSQL records no collation version for {@code template0}, which has no user data. */
   private static final List<String> UNVERSIONED = List.of("template0");
 
   private final ScratchServer here;
@@ -48,7 +48,9 @@ final class SystemChecks {
         names.forEach(name -> findings.missingLocale(locale.collate(), "database " + name));
       } else {
         findings.obstacles.add(
-            "this PostgreSQL cannot have the databases %s: %s".formatted(databases, reason));
+            ("this PostgreSQL installation does not support the locale or encoding of the"
+                    + " databases %s: %s")
+                .formatted(databases, reason));
       }
       return;
     }
@@ -59,12 +61,12 @@ final class SystemChecks {
                 "select datcollversion from pg_database where datname = '%s'".formatted(trial)));
     if (!version.equals(locale.version()) && !names.equals(UNVERSIONED)) {
       findings.remarks.add(
-          ("texts are sorted by other rules here (version %s) than before (%s) in the databases %s."
-                  + " The new primary rebuilds their text indexes while clients work, and its log says"
-                  + " when that is done. Until then a query may miss rows")
+          ("the collation version is %s here, but was %s in the databases %s. The new"
+                  + " primary rebuilds their text indexes online, and logs when it has finished."
+                  + " Until then, queries may miss rows")
               .formatted(
                   version.isEmpty() ? "unknown" : version,
-                  locale.version().isEmpty() ? "none, as on Alpine" : locale.version(),
+                  locale.version().isEmpty() ? "not recorded (as on Alpine)" : locale.version(),
                   databases));
     }
   }
@@ -76,14 +78,16 @@ final class SystemChecks {
     extensions.forEach(
         (name, databases) -> {
           String missing =
-              "the extension %s of %s has no files here: ".formatted(name, Names.of(databases));
+              "the extension %s, used in %s, is not installed here: "
+                  .formatted(name, Names.of(databases));
           if (FormerSettings.SUPERFLUOUS.contains(name)) {
-            findings.remarks.add(missing + "Regent does its work, so run DROP EXTENSION some time");
+            findings.remarks.add(
+                missing + "Regent replaces it, so you can run DROP EXTENSION after the adoption");
           } else {
             findings.obstacles.add(
                 missing
-                    + "install its package on every data member, or run DROP EXTENSION while the"
-                    + " database is where it was");
+                    + "install its package on every data member, or run DROP EXTENSION on the"
+                    + " original server");
           }
         });
   }

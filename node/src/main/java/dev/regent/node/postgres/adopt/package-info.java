@@ -1,6 +1,4 @@
-/**
- * Adoption of databases that Regent did not make, as the first data of a cluster or as a standby.
- */
+/** Adopts existing databases, either as the first primary of a cluster or as a standby. */
 @NullMarked
 package dev.regent.node.postgres.adopt;
 

@@ -15,11 +15,11 @@ public sealed interface DataDirectory {
   /**
    * A database system.
    *
-   * @param majorVersion as in {@code PG_VERSION}
+   * @param majorVersion the content of {@code PG_VERSION}
    * @param copy empty if Regent did not create the directory
    * @param timeline the timeline of the latest checkpoint
    * @param promotion the last promotion that was begun in this directory (S8, S13)
-   * @param past where its timelines began, by number, without the first
+   * @param past the LSN at which each timeline after the first began
    */
   record Present(
       String systemId,
@@ -33,12 +33,15 @@ public sealed interface DataDirectory {
   /**
    * A database that Regent did not create, marked for adoption.
    *
-   * @param standbys whether it was a standby or is a base backup; otherwise it was a primary
-   * @param past where its timelines began, by number, without the first
+   * @param standbys whether it is a standby or a base backup, as opposed to a primary
+   * @param past the LSN at which each timeline after the first began
    */
   record Adoptable(String systemId, boolean standbys, Map<Integer, Lsn> past)
       implements DataDirectory {}
 
-  /** Something else, or a database of another major version. It is never changed (S13). */
+  /**
+   * A directory that Regent cannot use, such as a database of a major version that is not
+   * installed. Regent never changes it (S13).
+   */
   record Alien(String reason) implements DataDirectory {}
 }

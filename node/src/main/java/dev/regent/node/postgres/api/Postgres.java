@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The PostgreSQL server of this member. Executes orders and reports results.
+ * The PostgreSQL server of this member. Executes requests and reports their results.
  *
  * <p>No method blocks. Each call runs on a virtual thread with its own deadline, and fails with a
- * {@link PostgresException} whose message helps an operator. All methods are idempotent. Callers
- * must not run two of them at the same time, except {@link #probe}, {@link #replication}, {@link
- * #admit}, {@link #peers} and {@link #runMaintenance}.
+ * {@link PostgresException} whose message is meant for an operator. All methods are idempotent.
+ * Callers must not run two of them at the same time, except {@link #probe}, {@link #replication},
+ * {@link #admit}, {@link #peers} and {@link #runMaintenance}.
  */
 public interface Postgres {
 
@@ -68,15 +68,15 @@ public interface Postgres {
   CompletionStage<DataDirectory.Present> cloneFrom(Upstream source);
 
   /**
-   * Prepares an upgrade to this major version while the server runs: creates the empty database
-   * into which {@code pg_upgrade} puts the present one.
+   * Prepares an upgrade to this major version while the server is running, by creating the empty
+   * target system for {@code pg_upgrade}.
    */
   CompletionStage<Void> prepareUpgrade(int version);
 
   /**
-   * Upgrades the stopped server's data by {@code pg_upgrade}, into the directory that {@link
-   * #prepareUpgrade} has made. The data directory itself stays in its place, and is usable until
-   * the upgraded one is started.
+   * Runs {@code pg_upgrade} from the stopped server's data into the directory that {@link
+   * #prepareUpgrade} created. The old data directory stays in place, and remains usable until the
+   * upgraded one is started.
    */
   CompletionStage<DataDirectory.Present> upgrade(int version);
 
@@ -90,8 +90,8 @@ public interface Postgres {
   CompletionStage<DataDirectory.Present> useFormer();
 
   /**
-   * Whether it is certain that no client has written since the last upgrade. The server runs, or
-   * was shut down cleanly.
+   * Whether it is certain that no client has written since the last upgrade. The server must be
+   * running or cleanly shut down.
    */
   CompletionStage<Boolean> isUnwritten();
 
@@ -110,8 +110,8 @@ public interface Postgres {
   CompletionStage<Position> start();
 
   /**
-   * Why the disk has no space for more WAL; empty if it has. Checks the file system, not the
-   * server.
+   * Describes the shortage if the disk has no space for more WAL; empty otherwise. Checks the file
+   * system, not the server.
    */
   CompletionStage<Optional<String>> shortage();
 
@@ -126,16 +126,16 @@ public interface Postgres {
 
   /**
    * Streams from this primary with this copy's application name. If the primary is in another site,
-   * replay is held back as configured while WAL arrives.
+   * the configured replay delay applies.
    */
   CompletionStage<Void> follow(Upstream primary);
 
-  /** Sets where other members' servers are, for a standby that streams from one of them. */
+  /** Sets the lookup for other members' addresses, which cascading replication needs. */
   void locate(Function<String, Optional<Upstream>> others);
 
   /**
-   * Ends the configured delay of replay for some minutes, and streams from the primary itself. Does
-   * not block.
+   * Suspends the configured replay delay for a few minutes, and streams directly from the primary.
+   * Does not block.
    */
   void catchUp();
 
@@ -146,8 +146,8 @@ public interface Postgres {
   CompletionStage<Position> detach();
 
   /**
-   * Sets {@code synchronous_standby_names}. The result is complete when commits wait for this list
-   * (S7). It is an LSN that was read after that; on a standby {@link Lsn#ZERO}. Needs a login only
+   * Sets {@code synchronous_standby_names}. The result completes once commits wait for this list
+   * (S7), with an LSN read after that moment, or {@link Lsn#ZERO} on a standby. Needs a login only
    * on a primary whose list was empty.
    */
   CompletionStage<Lsn> setSyncStandbys(InSyncSet list);
@@ -162,9 +162,9 @@ public interface Postgres {
   CompletionStage<PromotionRecord> promote(Epoch epoch);
 
   /**
-   * Prepares a short shutdown: makes checkpoints until little is left to write, and closes this
-   * node's own sessions for a moment. Clients can go on working meanwhile, so there is no deadline.
-   * A failure is harmless.
+   * Prepares a quick shutdown: runs checkpoints until little is left to write, and briefly closes
+   * this node's own sessions. Clients can continue to work, so there is no deadline. A failure is
+   * harmless.
    */
   CompletionStage<Void> checkpoint();
 
@@ -181,12 +181,12 @@ public interface Postgres {
   void admitInside(boolean clients);
 
   /**
-   * Shuts the server down in the mode fast: sessions end, and a primary sends its remaining WAL to
-   * the standbys. After a deadline it is killed. When the result is complete, all processes of the
-   * data directory have ended.
+   * Performs a fast shutdown: sessions end, and a primary sends its remaining WAL to the standbys.
+   * The server is killed after a deadline. When the result completes, all its processes have
+   * exited.
    *
-   * @return the end of the WAL after a clean shutdown. For a primary it is exactly the LSN that a
-   *     standby reports once it has received everything, for a standby a lower bound
+   * @return the end of the WAL after a clean shutdown. For a primary, this is exactly the LSN that
+   *     a standby reports once it has received everything. For a standby, it is a lower bound
    */
   CompletionStage<Optional<Position>> stop();
 
@@ -206,9 +206,9 @@ public interface Postgres {
 
   /**
    * Opens or blocks client access. Blocking also ends the clients' sessions, including those that
-   * have not authenticated yet. The superuser on this machine and the other members always have
-   * access. The result is complete when the change is in force. Does nothing if access is already
-   * as requested. A later order replaces an earlier one.
+   * have not authenticated yet. The local superuser and the other members always have access. The
+   * result completes when the change has taken effect. Does nothing if access is already as
+   * requested. A later request replaces an earlier one.
    *
    * @return whether access is open; false if no server runs
    */
@@ -230,44 +230,43 @@ public interface Postgres {
   CompletionStage<List<List<String>>> ask(String query);
 
   /**
-   * Why this node cannot log in to its running server, and how to repair that; empty if it can.
-   * Does not query anything.
+   * Returns why this node cannot log in to its running server, and the remedy; empty if it can.
+   * Does not run a query.
    */
   Optional<Finding> loginTrouble();
 
-  /** Whether, by the same reason, no client can log in either. */
+  /** Whether the cause of {@link #loginTrouble} also keeps clients from logging in. */
   boolean refusesLogins();
 
   /**
-   * Why the server runs with older settings, because it does not start with the current ones, and
-   * how to repair that; empty if it uses the current ones. Does not query anything.
+   * Returns the reason and the remedy if the server runs with its previous settings because it
+   * failed to start with the current ones; empty otherwise. Does not run a query.
    */
   Optional<Finding> settingsTrouble();
 
-  /** What keeps WAL on the server's disk. Used for reports only. */
+  /** Reads the state of the replication slots and the archiver. Used for reports only. */
   CompletionStage<WalUsage> walUsage();
 
   /**
-   * Changes the commit level, the clients that may connect, and the operator's own settings. When
-   * the result is complete, they are in force in a running server, except for those that it
-   * contains. If PostgreSQL does not accept a setting, this fails with its name and changes
-   * nothing.
+   * Changes {@code synchronous_commit}, the client authentication rules and the operator's own
+   * settings. The result lists the settings that the running server could not apply yet. If
+   * PostgreSQL rejects a setting, the call fails with its name and changes nothing.
    */
   CompletionStage<List<PendingSetting>> configure(PostgresSettings settings);
 
   /**
-   * Records on a standby that its confirmations may concern WAL that is in memory only, now and
-   * whenever it begins to stream (S4).
+   * Prepares a standby for {@code remote_write}: records, now and whenever it begins to stream,
+   * that it may acknowledge WAL that it has not flushed (S4).
    */
   CompletionStage<Void> confirmFromMemory();
 
   /**
-   * Puts the configured level {@code remote_write} in force, because every standby has recorded
-   * that. Until then the level is {@code on}.
+   * Activates the configured level {@code remote_write} after every standby has completed {@link
+   * #confirmFromMemory}. Until then, the level is {@code on}.
    */
   CompletionStage<Void> relyOnMemory();
 
-  /** The value of {@code synchronous_commit} in force. Does not query anything. */
+  /** Returns the active value of {@code synchronous_commit}. Does not run a query. */
   String synchronousCommit();
 
   /** The server that was started last. Does not query anything. */
@@ -283,16 +282,15 @@ public interface Postgres {
   Map<String, Duration> confirmationDelays();
 
   /**
-   * Sets the other data members, which alone may replicate from here and have slots. Fails if the
-   * host name of one of them cannot be resolved; the others may replicate nevertheless.
+   * Sets the other data members. Only they may replicate from this server and have slots on it.
+   * Fails if a host name cannot be resolved, but still admits the other members.
    */
   CompletionStage<Void> peers(List<Upstream> others);
 
   /**
-   * Maintenance that has to be repeated regularly. Creates and advances a replication slot for
-   * every other data member, and ends the streams of former members. A primary also repairs the
-   * roles of members, and records when a backup ended; a standby prepares for its promotion. Loads
-   * a new certificate. Does nothing if no server runs.
+   * Runs one round of the periodic jobs, such as updating replication slots, repairing Regent's
+   * roles and reloading a renewed certificate. A failed job does not prevent independent jobs from
+   * running, and the result names each job that failed. Does nothing if no server is running.
    */
   CompletionStage<Void> runMaintenance();
 }

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.api;
 
-/** PostgreSQL could not carry out an order. The message says what failed and why. */
+/** An operation on PostgreSQL failed. The message tells an operator what failed and why. */
 public final class PostgresException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

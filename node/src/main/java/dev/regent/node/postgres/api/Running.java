@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.api;
 
 /**
- * The server that was started last.
+ * The most recently started server.
  *
- * @param version the version as PostgreSQL writes it; empty before the first start
- * @param starts how often it was started
+ * @param version the version in PostgreSQL's notation; empty before the first start
+ * @param starts how many times this node has started PostgreSQL
  */
 public record Running(String version, long starts) {}

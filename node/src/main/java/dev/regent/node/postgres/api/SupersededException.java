@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.api;
 
-/** The order was cancelled, because a later one has replaced it. */
+/** A request was cancelled because a later request replaced it. */
 public final class SupersededException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public SupersededException(String order) {
-    super(order + " was cancelled by a later order");
+    super(order + " was cancelled by a later request");
   }
 }

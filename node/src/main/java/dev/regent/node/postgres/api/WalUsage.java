@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What keeps WAL on a server's disk, and the state of its archiving.
+ * The replication slots and the archiver, which both retain WAL on a server's disk.
  *
  * @param archive empty if this server does not archive WAL
  */

@@ -25,13 +25,13 @@ final class CatalogFile {
   private static final int PAGE_HEADER = 24;
   private static final int NORMAL = 1;
 
-  /** How much is read at once. */
+  /** The size of the read buffer in bytes. */
   private static final int PIECE = 32 * PAGE;
 
-  /** The catalog {@code pg_class}. */
+  /** The OID of {@code pg_class}. */
   static final int RELATIONS = 1259;
 
-  /** Offset in its rows: the name of the table's file. */
+  /** The offset of {@code relfilenode} in a row of {@code pg_class}. */
   private static final int FILE = 88;
 
   /** Length in bytes of PostgreSQL's type {@code name}. */
@@ -50,18 +50,18 @@ final class CatalogFile {
     readWhole(folder, fileOf(folder, catalog), (header, row) -> rows.accept(row));
   }
 
-  /** A row, and the texts that follow its first columns, which have a fixed length. */
+  /** Receives a row and the text columns that follow its fixed-length columns. */
   interface WithTexts {
-    /** A text that is null is empty. */
+    /** A null column is passed as an empty string. */
     void accept(ByteBuffer row, List<String> texts);
   }
 
   /**
-   * The same with the texts at the end of each row.
+   * Passes each live row to the consumer, together with its trailing text columns.
    *
-   * @param column how many columns are before them
-   * @param offset where they begin
-   * @param count how many there are at most
+   * @param column the number of columns before the first text column
+   * @param offset the offset of the first text column in the row
+   * @param count the maximum number of text columns to read
    */
   static void read(Path folder, int catalog, int column, int offset, int count, WithTexts rows)
       throws IOException {
@@ -95,7 +95,10 @@ final class CatalogFile {
     }
   }
 
-  /** Short ones have a length of one byte; that of the others is aligned, after zeros. */
+  /**
+   * Decodes varlena text columns. A short value has a one-byte header. A longer value has a
+   * four-byte header, which is aligned with zero padding.
+   */
   private static List<String> texts(
       ByteBuffer header, ByteBuffer row, int column, int offset, int count) {
     int columns = header.getShort(18) & 0x7ff;
@@ -121,8 +124,8 @@ final class CatalogFile {
   }
 
   /**
-   * A rewrite of a table renames its file; {@code pg_filenode.map} has the current names of those
-   * catalogs that are needed to read any other, and {@code pg_class} has the rest.
+   * Returns the current file name of a catalog, which changes when the catalog is rewritten. {@code
+   * pg_filenode.map} has the names of the bootstrap catalogs, and {@code pg_class} has the others.
    */
   private static String fileOf(Path folder, int catalog) throws IOException {
     ByteBuffer map =
@@ -135,7 +138,7 @@ final class CatalogFile {
       }
     }
     if (catalog == RELATIONS) {
-      throw new PostgresException(folder + " does not know its catalogs");
+      throw new PostgresException(folder + " has no entry for pg_class in pg_filenode.map");
     }
     String wanted = Integer.toUnsignedString(catalog);
     List<String> files = new ArrayList<>();
@@ -148,7 +151,8 @@ final class CatalogFile {
           }
         });
     if (files.isEmpty()) {
-      throw new PostgresException("%s does not know the catalog %d".formatted(folder, catalog));
+      throw new PostgresException(
+          "%s has no entry in pg_class for the catalog with OID %d".formatted(folder, catalog));
     }
     return files.getFirst();
   }
@@ -180,7 +184,7 @@ final class CatalogFile {
     return inserted && !deleted;
   }
 
-  /** The names in a catalog of databases or roles, by their object identifiers. */
+  /** Maps each OID in a catalog to its name. The name must be the second column. */
   static Map<String, String> names(Path folder, int catalog) throws IOException {
     Map<String, String> names = new LinkedHashMap<>();
     read(folder, catalog, row -> names.put(number(row, 0), name(row, 4)));

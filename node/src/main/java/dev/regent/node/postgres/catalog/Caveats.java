@@ -37,7 +37,7 @@ public final class Caveats {
     this.session = session;
   }
 
-  /** What the catalogs of a running primary contain. */
+  /** The results of the catalog queries on a running primary. */
   private record Catalog(
       List<CommitLevels.Setting> levels, String unreadableLines, String closedDatabases) {}
 

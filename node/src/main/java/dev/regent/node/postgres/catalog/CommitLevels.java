@@ -33,7 +33,10 @@ public final class CommitLevels {
   private static final int ROLES = 1260;
   private static final int SETTINGS = 2964;
 
-  /** Finds the setting in the bytes of a row, where the next byte may look like a letter. */
+  /**
+   * Finds the setting in the raw bytes of a row. The levels are listed because the byte after the
+   * value may look like a letter.
+   */
   private static final Pattern WRITTEN =
       Pattern.compile(
           "synchronous_commit=(%s)"
@@ -102,7 +105,9 @@ public final class CommitLevels {
     return all;
   }
 
-  /** A warning with the settings that are weaker than the configured level. */
+  /**
+   * Returns a warning that lists the settings that are weaker than the configured level, if any.
+   */
   public static Optional<String> warning(List<Setting> all, String configured) {
     Names weaker =
         Names.of(
@@ -117,7 +122,7 @@ public final class CommitLevels {
                 .formatted(weaker, configured));
   }
 
-  /** This level and all stronger ones, in every spelling. */
+  /** Returns this level and all stronger ones, in every spelling. */
   public static List<String> notBelow(String level) {
     return LEVELS.subList(rank(level), LEVELS.size()).stream().flatMap(List::stream).toList();
   }

@@ -16,20 +16,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lists files that had pages with wrong checksums when this copy was made. The list is kept in the
- * data directory, because an operator has to decide what to do. A file drops out when its table is
- * rewritten.
+ * Lists the files that had checksum failures when this copy was cloned. The list is stored in the
+ * data directory until an operator has repaired them. A file is no longer reported once its table
+ * has been rewritten.
  */
 public final class DamagedFiles {
   private static final String LIST = "regent.damaged";
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** A checksum warning of the server that is copied. */
+  /** Matches a checksum warning from the source server. */
   private static final Pattern WARNING =
       Pattern.compile("checksum verification failed in file \"(?:\\./)?([^\"]+)\"");
 
   /**
-   * The path of a table's file: the tablespace if it has one, the database, and the file's number.
+   * Matches the path of a relation file: the tablespace (optional), the database and the filenode.
    */
   private static final Pattern FILE =
       Pattern.compile("(?:base|global|pg_tblspc/(\\d+)/[^/]+)/(?:(\\d+)/)?(\\d+)(?:[_.]\\w+)?");
@@ -53,7 +53,7 @@ public final class DamagedFiles {
     Durable.write(list, String.join("\n", files));
   }
 
-  /** Describes the damaged tables. A table that has a new file since is no longer damaged. */
+  /** Describes the damaged relations, except those that have been rewritten since the clone. */
   public List<Finding> caveats(Sessions sessions) throws SQLException, IOException {
     if (!Files.exists(list)) {
       return List.of();
@@ -81,7 +81,7 @@ public final class DamagedFiles {
     if (!path.matches()) {
       return file;
     }
-    String database = "postgres"; // Every database shows the shared tables.
+    String database = "postgres"; // Shared catalogs are visible in every database.
     if (path.group(2) != null) {
       try (Session session = sessions.open(TIMEOUT)) {
         database = session.text("select datname from pg_database where oid = " + path.group(2));

@@ -12,12 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * By which rules a database sorts its texts, as its catalog has it.
+ * The encoding and collation of a database, as recorded in {@code pg_database}.
  *
- * @param provider {@code c} is the system's library, {@code i} is ICU, {@code b} PostgreSQL itself
- * @param encoding PostgreSQL's number of it
- * @param locale of ICU or PostgreSQL; empty with the system's library
- * @param version of the rules; empty where the provider had none
+ * @param provider {@code c} for libc, {@code i} for ICU, {@code b} for the builtin provider
+ * @param encoding PostgreSQL's number for the encoding
+ * @param locale the ICU or builtin locale; empty for libc
+ * @param version the collation version; empty if the provider reported none
  */
 public record DatabaseLocale(
     char provider, int encoding, String collate, String type, String locale, String version) {
@@ -25,15 +25,15 @@ public record DatabaseLocale(
   private static final int ENCODING = 72;
   private static final int PROVIDER = 76;
 
-  /** Where the texts begin in a row of {@code pg_database}, from PostgreSQL 15 to 19. */
+  /** The offset of the first text column of {@code pg_database} in PostgreSQL 15 to 19. */
   private static final int TEXTS = 96;
 
-  /** Language and country, then perhaps an encoding, then perhaps a variant. */
+  /** Matches a locale name: language and country, an optional encoding, an optional modifier. */
   private static final Pattern LOCALE = Pattern.compile("([\\w-]+)(?:\\.([\\w-]+))?(@\\w+)?");
 
   private static final Pattern ISO = Pattern.compile("ISO-?8859-?(\\d+)");
 
-  /** The statement that creates an empty database with it. */
+  /** Returns the statement that creates an empty database with this locale. */
   public String creation(String name) {
     String rules =
         switch (provider) {
@@ -49,11 +49,11 @@ public record DatabaseLocale(
     return "'" + text.replace("'", "''") + "'";
   }
 
-  /** All in a directory, with the names of the databases that have them. */
+  /** Returns the locales in a data directory, each with the names of the databases that use it. */
   public static Map<DatabaseLocale, List<String>> in(Path data) throws IOException {
     int version = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
-    int column = version >= 17 ? 12 : 11; // 17 knows whether there are triggers at a login.
-    int rules = version >= 16 ? 1 : 0; // 16 has rules of ICU's before the version.
+    int column = version >= 17 ? 12 : 11; // PostgreSQL 17 added dathasloginevt.
+    int rules = version >= 16 ? 1 : 0; // PostgreSQL 16 added daticurules.
     Map<DatabaseLocale, List<String>> all = new LinkedHashMap<>();
     CatalogFile.read(
         data.resolve("global"),
@@ -75,7 +75,7 @@ public record DatabaseLocale(
     return all;
   }
 
-  /** The line that adds a locale to a system with the GNU library. */
+  /** Returns the command that installs a locale on a system with glibc. */
   public static String definition(String locale) {
     Matcher name = LOCALE.matcher(locale);
     if (!name.matches()) {

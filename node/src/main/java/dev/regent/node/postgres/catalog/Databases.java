@@ -13,15 +13,15 @@ import java.util.Map;
 public final class Databases {
   private static final int CATALOG = 1262;
 
-  /** Offset in a row of {@code pg_database}, from PostgreSQL 15 to 19. */
+  /** The offset of {@code datistemplate} in a row of {@code pg_database} in PostgreSQL 15 to 19. */
   private static final int IS_TEMPLATE = 77;
 
-  /** In the folder of each database, and nowhere else below a tablespace. */
+  /** This file identifies the directory that holds a database's catalogs. */
   private static final String MAP = "pg_filenode.map";
 
   private Databases() {}
 
-  /** The folders with the databases' catalogs, by the databases' names, in any tablespace. */
+  /** Maps each database name to the directory with its catalogs, which may be in any tablespace. */
   static Map<String, Path> folders(Path data) throws IOException {
     List<Path> places = new ArrayList<>(List.of(data.resolve("base")));
     String version = Files.readString(data.resolve("PG_VERSION")).strip();
@@ -42,10 +42,10 @@ public final class Databases {
     return folders;
   }
 
-  /** Servers of several versions may share a tablespace; each has its own folder there. */
+  /** Returns this version's subdirectories of a tablespace, which several versions may share. */
   private static List<Path> ofVersion(Path space, String version) throws IOException {
     if (!Files.isDirectory(space)) {
-      return List.of(); // The link leads nowhere.
+      return List.of(); // The symbolic link is broken.
     }
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> own =
@@ -55,7 +55,7 @@ public final class Databases {
     return found;
   }
 
-  /** Lists templates last, because a session in a template prevents others from copying it. */
+  /** Lists templates last, because a session in a template blocks {@code CREATE DATABASE}. */
   public static List<String> in(Path data) throws IOException {
     List<String> databases = new ArrayList<>();
     List<String> templates = new ArrayList<>();

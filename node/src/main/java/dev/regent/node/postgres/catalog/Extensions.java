@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Which extensions the databases of a directory have, by its files. */
+/** Reads the installed extensions from the catalog files of a data directory. */
 public final class Extensions {
   private static final int EXTENSIONS = 3079;
 
   private Extensions() {}
 
-  /** Their names, each with those of its databases. */
+  /** Maps each extension name to the databases in which it is installed. */
   public static Map<String, List<String>> in(Path data) throws IOException {
     Map<String, List<String>> found = new TreeMap<>();
     for (Map.Entry<String, Path> database : Databases.folders(data).entrySet()) {

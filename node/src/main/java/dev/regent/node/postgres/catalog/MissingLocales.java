@@ -12,13 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds databases that nobody can enter on this member, because its system lacks their locale. A
- * standby replicates them all the same.
+ * Finds databases that reject all connections on this member because their locale is not installed.
+ * Replication still works, so the problem would otherwise appear only after a failover.
  */
 public final class MissingLocales {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** One database for each locale other than that of the session. */
+  /** Selects one database for each locale, except the locale of the current database. */
   private static final String ONE_OF_EACH =
       """
       select min(datname), datcollate from pg_database

@@ -12,7 +12,7 @@ import java.util.Map;
  * recovery (S8).
  */
 public final class UnloggedTables {
-  /** Offset in a row of {@code pg_class}. */
+  /** The offset of {@code relpersistence} in a row of {@code pg_class}. */
   private final int persistence;
 
   private Names found = Names.NONE;
@@ -24,18 +24,18 @@ public final class UnloggedTables {
   /** The names of the tables, each prefixed with its database's name. */
   public static Names in(Path data) throws IOException {
     int version = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
-    // PostgreSQL 18 has added another column before it.
+    // PostgreSQL 18 added relallfrozen before relpersistence.
     UnloggedTables tables = new UnloggedTables(version >= 18 ? 118 : 114);
     for (Map.Entry<String, Path> database : Databases.folders(data).entrySet()) {
       CatalogFile.read(
           database.getValue(),
           CatalogFile.RELATIONS,
-          relation -> tables.look(database.getKey(), relation));
+          relation -> tables.collect(database.getKey(), relation));
     }
     return tables.found;
   }
 
-  private void look(String database, ByteBuffer relation) {
+  private void collect(String database, ByteBuffer relation) {
     if (relation.get(persistence) == 'u' && relation.get(persistence + 1) == 'r') {
       found = found.and(database + "." + CatalogFile.name(relation, 4));
     }

@@ -1,5 +1,6 @@
 /**
- * Reads a database's catalogs to find commits that may be lost, even while the server does not run.
+ * Reads system catalogs, through a session or directly from their files, to find locales,
+ * extensions, and data that a failover may lose.
  */
 @NullMarked
 package dev.regent.node.postgres.catalog;

@@ -17,16 +17,16 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads {@code global/pg_control} without {@code pg_controldata}, which not every installation has.
- * The layout is that of {@code ControlFileData} in PostgreSQL's own {@code
- * src/include/catalog/pg_control.h}, REL_13_STABLE to REL_19_STABLE, where 8 bytes are aligned to 8
- * bytes. What 17 added (wal_level in the checkpoint) filled a gap; 18 put one more field before the
- * checksum; 19 made the checkpoint longer, and put one more field before the sizes of WAL.
+ * The layout is that of {@code ControlFileData} in PostgreSQL's {@code
+ * src/include/catalog/pg_control.h}, REL_13_STABLE to REL_19_STABLE, with 8-byte alignment.
+ * PostgreSQL 17 added a field in former padding, 18 added one before the checksum, and 19 extended
+ * the checkpoint and added a field before the WAL sizes.
  *
  * @param checkpoint the position of the latest checkpoint record
  * @param minimumRecoveryEnd the position that a standby has certainly replayed; {@link
  *     Position#NONE} on a primary
- * @param blockSize of WAL, in bytes
- * @param segmentSize of WAL, in bytes
+ * @param blockSize the WAL block size in bytes
+ * @param segmentSize the WAL segment size in bytes
  * @param limits the minimum values of settings for a start in recovery
  */
 public record ControlFile(
@@ -39,7 +39,7 @@ public record ControlFile(
     Map<String, Integer> limits) {
   public static final String PATH = "global/pg_control";
 
-  /** How often to read the file, because a server may be writing it. */
+  /** The number of attempts to read the file, because a read during a write may be torn. */
   public static final int ATTEMPTS = 10;
 
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -47,11 +47,12 @@ public record ControlFile(
   private static final int VERSION = 8;
 
   /**
-   * Offsets that differ between versions.
+   * The offsets that differ between versions.
    *
-   * @param minimum of the minimum recovery end, with which the limits move
-   * @param sizes of WAL's block size, which the segment size follows
-   * @param checksum over all before it
+   * @param minimum the offset of the minimum recovery point; the limits are at fixed distances from
+   *     it
+   * @param sizes the offset of the WAL block size, which is followed by the segment size
+   * @param checksum the offset of the checksum, which covers all preceding bytes
    */
   private record Layout(int minimum, int sizes, int checksum) {
     static Layout of(int version) {
@@ -61,7 +62,7 @@ public record ControlFile(
         case 1905 -> new Layout(144, 236, 308);
         default ->
             throw new PostgresException(
-                "pg_control is of version %d, which is none of PostgreSQL %s"
+                "pg_control has format version %d, but Regent supports only PostgreSQL %s"
                     .formatted(version, KnownVersions.RANGE));
       };
     }
@@ -88,11 +89,11 @@ public record ControlFile(
     return parse(bytes(directory)).orElseThrow();
   }
 
-  /** Reads the whole file. Repeats that if a server was just writing it. */
+  /** Reads the whole file, and retries if a concurrent write made the checksum invalid. */
   public static byte[] bytes(Path directory) throws InterruptedException {
     Path file = directory.resolve(PATH);
     try {
-      for (int look = 0; look < ATTEMPTS; look++) {
+      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         byte[] read = Files.readAllBytes(file);
         if (parse(read).isPresent()) {
           return read;
@@ -138,17 +139,17 @@ public record ControlFile(
             "max_locks_per_transaction", bytes.getInt(minimum + 60)));
   }
 
-  /** The newest timeline in this file. */
+  /** Returns the newest timeline in this file. */
   public int timeline() {
     return Math.max(checkpoint.timeline(), minimumRecoveryEnd.timeline());
   }
 
-  /** Whether it was a primary that stopped cleanly. */
+  /** Whether the server was a primary and shut down cleanly. */
   public boolean shutDown() {
     return state == State.SHUT_DOWN;
   }
 
-  /** Whether it was a standby that stopped cleanly. */
+  /** Whether the server was a standby and shut down cleanly. */
   public boolean shutDownInRecovery() {
     return state == State.SHUT_DOWN_IN_RECOVERY;
   }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with a data directory's copy id (S4) and, if the standby confirms commits from memory,
- * the id of the machine's boot.
+ * The file that stores a data directory's copy id (S4). If the standby acknowledges WAL before
+ * flushing it ({@code remote_write}), the file also stores the machine's boot id.
  */
 public final class CopyFile {
   public static final String NAME = "regent.copy";
@@ -24,7 +24,7 @@ public final class CopyFile {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /** Replaces the boot id if everything that was confirmed is on disk. */
+  /** Stored instead of the boot id if all acknowledged WAL is on disk. */
   private static final String ANY_BOOT = "-";
 
   private final MemberId me;
@@ -60,14 +60,14 @@ public final class CopyFile {
     write(copy, ANY_BOOT);
   }
 
-  /** Deletes the id, because a clone still has the one of its source. */
+  /** Deletes the copy id. A new clone or backup still has the id of its source. */
   public void forget() throws IOException {
     Durable.delete(file);
   }
 
   /**
-   * Gives the copy a new id if the machine has restarted since it confirmed commits from memory,
-   * because WAL that it confirmed may be lost (S4). Must be called before each start of PostgreSQL.
+   * Gives the copy a new id if the machine has rebooted since the standby acknowledged unflushed
+   * WAL, because that WAL may be lost (S4). Must be called before each start of PostgreSQL.
    */
   public void settle(String boot) throws IOException {
     Optional<Copy> copy = read();
@@ -78,27 +78,27 @@ public final class CopyFile {
     String before = lines.get(1);
     if (!before.equals(ANY_BOOT) && !before.equals(boot)) {
       LOG.info(
-          "the machine has rebooted, and this copy may have confirmed WAL that was only in memory "
-              + "(synchronous_commit = remote_write): it counts as a new copy, and has to get in sync "
-              + "again");
+          "the machine has rebooted, and this standby may have lost WAL that it"
+              + " acknowledged but had not flushed (synchronous_commit = remote_write): it"
+              + " cannot be promoted until it is in sync again");
       write(fresh(me));
     }
   }
 
   /**
-   * Records the current boot if the standby confirms commits from memory. Must be called each time
-   * before the standby begins to stream, and after the start of PostgreSQL, which has written all
-   * earlier WAL to disk.
+   * Records the boot id if the standby acknowledges unflushed WAL. Must be called each time before
+   * the standby begins to stream, but after PostgreSQL has started, because startup flushes all
+   * earlier WAL.
    *
-   * @param fromMemory whether it confirms WAL that is not on disk yet
+   * @param fromMemory whether the standby acknowledges WAL that is not on disk yet
    */
   public void follows(Copy copy, boolean fromMemory, String boot) throws IOException {
     note(copy, fromMemory ? boot : ANY_BOOT);
   }
 
   /**
-   * Records that this copy no longer depends on memory: a promotion writes all received WAL to
-   * disk, and commits on a primary wait for its own disk.
+   * Records that this copy survives a reboot: a promotion flushes all received WAL, and a primary
+   * flushes each commit.
    */
   public void recordPrimary() throws IOException {
     Optional<Copy> copy = read();

@@ -16,7 +16,6 @@ public final class DataFolder {
   /** How many bytes of WAL a slow disk can write in a second. */
   private static final int FILLED_IN_A_SECOND = 64 << 20;
 
-  /** The data directory. */
   public final Path data;
 
   /** The folder in which copies are made and kept. */
@@ -42,12 +41,14 @@ public final class DataFolder {
     return checkVersion(data);
   }
 
-  /** The same for a copy that is not in its place yet. */
+  /** Like {@link #checkVersion()}, for a new copy that is not the data directory yet. */
   public int checkVersion(Path directory) throws IOException, InterruptedException {
     Path file = directory.resolve("PG_VERSION");
     if (!Files.isRegularFile(file)) {
       throw new PostgresException(
-          directory + " is not empty and has no file PG_VERSION: not a database system");
+          directory
+              + " is not empty and has no file PG_VERSION, so it is not a PostgreSQL data"
+              + " directory: empty it, or correct regent.postgres.data-directory");
     }
     String version = Files.readString(file).strip();
     String installed = binariesVersion();
@@ -60,7 +61,7 @@ public final class DataFolder {
     return major;
   }
 
-  /** Fails as {@link #binariesVersion} does. */
+  /** Returns the major version of {@link #binariesVersion}. */
   public int binariesMajorVersion() throws IOException, InterruptedException {
     return majorOf(binariesVersion());
   }
@@ -70,22 +71,22 @@ public final class DataFolder {
   }
 
   /**
-   * The version of the programs that run this directory. Fails when it is a major version that
-   * Regent does not know.
+   * Returns the version of the binaries that run this directory. Fails if Regent does not support
+   * that major version.
    */
   public String binariesVersion() throws IOException, InterruptedException {
     ServerVersion found = ServerVersion.of(commands);
     if (!KnownVersions.include(found.major())) {
       throw new PostgresException(
-          "PostgreSQL %s in %s cannot be used: this release of Regent knows PostgreSQL %s"
+          "PostgreSQL %s in %s cannot be used: this release of Regent supports PostgreSQL %s"
               .formatted(found, commands.folder(), KnownVersions.RANGE));
     }
     return found.text();
   }
 
   /**
-   * The additional time for the shutdown of a primary that archives WAL, because it fills up its
-   * last segment and sends it to the standbys.
+   * Returns the extra time that a primary needs to shut down if it archives WAL, because it pads
+   * its last segment and sends it to the standbys.
    */
   public Duration fillingOfSegment() {
     try {
@@ -98,7 +99,6 @@ public final class DataFolder {
     }
   }
 
-  /** The file with the copy id. */
   public CopyFile copyFile() {
     return new CopyFile(me, data);
   }

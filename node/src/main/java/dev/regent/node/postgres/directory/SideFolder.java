@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The folder {@code <data>.regent} next to the data directory, in which new copies are made and old
- * ones are kept, and {@code <data>.former} with the copy from before an upgrade. It belongs to
- * Regent, which may delete everything in it. Every replacement is a rename, so that a crash leaves
- * either the old directory or the new one, and {@link #restore} finds it.
+ * Manages two directories next to the data directory: {@code <data>.regent}, the workspace for new
+ * and replaced copies, and {@code <data>.former}, the copy from before a major upgrade. Regent may
+ * delete anything in them. Every replacement is a rename, so a crash leaves either the old
+ * directory or the new one, and {@link #restore} finds it.
  */
 public final class SideFolder {
   private final Path data;
@@ -31,12 +31,12 @@ public final class SideFolder {
   private final Path old;
 
   /**
-   * The folder for a directory that was replaced while clients wait, and is never used again. Only
-   * they have to be served before it is deleted.
+   * The folder for a directory that was replaced while clients were waiting. It is never used
+   * again, but its deletion is postponed to keep the outage short.
    */
   private final Path replaced;
 
-  /** Whether the next start leaves {@link #replaced} alone. */
+  /** Whether the next cleanup skips {@link #replaced}. */
   private volatile boolean postponed;
 
   /** Held while the data directory is moved, or another copy is compared with it and deleted. */
@@ -51,16 +51,16 @@ public final class SideFolder {
    */
   private final Path cloneComplete;
 
-  /** The folder for a copy that {@code pg_upgrade} makes, with files of the present one. */
+  /** The folder for the output of {@code pg_upgrade}, which hard-links the current data files. */
   public final Path upgrade;
 
-  /** The copy of the version before an upgrade, which is kept until an operator gives it up. */
+  /** The copy from before a major upgrade, which is kept until {@code regent upgrade --finish}. */
   private final Path former;
 
   /** The tablespaces of clones. */
   public final Tablespaces tablespaces;
 
-  /** That of a data directory. Does nothing yet. */
+  /** Computes the paths for a data directory, without creating anything. */
   public SideFolder(Path data) {
     this.data = data;
     this.own = data.resolveSibling(data.getFileName() + ".regent");
@@ -110,7 +110,7 @@ public final class SideFolder {
     Durable.deleteTree(clone.resolve("pg_wal"));
   }
 
-  /** The copy that a clone will replace, or the remains of it after an interrupted rewind. */
+  /** Returns the copy that a clone will replace, or its remains after an interrupted rewind. */
   public Path older() {
     return Files.exists(data.resolve("PG_VERSION")) ? data : rewind;
   }
@@ -126,21 +126,22 @@ public final class SideFolder {
     Tablespaces.deleteWithCopy(upgrade, data);
   }
 
-  /** A new folder for the files and sockets of {@code pg_upgrade}. */
+  /** Creates an empty folder for the files and sockets of {@code pg_upgrade}. */
   public Path workOfUpgrade() throws IOException {
-    return anew("pg_upgrade");
+    return emptyFolder("pg_upgrade");
   }
 
   /**
-   * A new folder in which an upgrade is tried. It is on the disk that the upgrade will use, and
-   * programs run from there, which containers forbid in {@code /tmp}.
+   * Creates an empty folder for rehearsing an upgrade. It is not in {@code /tmp}, because the
+   * rehearsal should use the same disk as the upgrade and runs scripts from this folder, which
+   * containers forbid there.
    */
   public Path rehearsal() throws IOException {
     makeOwn();
-    return anew("rehearsal");
+    return emptyFolder("rehearsal");
   }
 
-  private Path anew(String name) throws IOException {
+  private Path emptyFolder(String name) throws IOException {
     Path work = own.resolve(name);
     Durable.deleteTree(work);
     OwnerOnly.makeFolder(work);
@@ -148,8 +149,8 @@ public final class SideFolder {
   }
 
   /**
-   * Replaces the data directory by the upgraded copy. The old one, whose files it shares, is left
-   * to {@link #deleteReplaced}.
+   * Replaces the data directory with the upgraded copy. {@link #deleteReplaced} deletes the old
+   * directory later.
    */
   public void adoptUpgrade() throws IOException {
     clearClone();
@@ -159,12 +160,12 @@ public final class SideFolder {
   }
 
   /**
-   * Replaces the data directory by the copy from before an upgrade. The other one is left to {@link
-   * #deleteReplaced}.
+   * Replaces the data directory with the copy from before an upgrade. {@link #deleteReplaced}
+   * deletes the upgraded directory later.
    */
   public void adoptFormer() throws IOException {
     if (!Files.exists(former)) {
-      throw new IOException("there is no " + former);
+      throw new IOException("the data from before the upgrade is missing: there is no " + former);
     }
     makeOwn();
     Tablespaces.deleteWithCopy(old, data);
@@ -189,8 +190,8 @@ public final class SideFolder {
   }
 
   /**
-   * Deletes what was replaced while clients had to wait, unless that is being done. The local
-   * server runs.
+   * Deletes the directory whose deletion was postponed, unless another thread is already deleting
+   * or moving directories. Call this only while the local server is running.
    */
   public void deleteReplaced() throws IOException {
     if (Files.exists(replaced) && moving.tryLock()) {
@@ -247,15 +248,15 @@ public final class SideFolder {
   }
 
   /**
-   * Replaces the data directory by the finished clone, then deletes the old one. If that is of an
-   * older major version, it is kept as the way back from an upgrade.
+   * Replaces the data directory with the finished clone, then deletes the old directory. A
+   * directory of an older major version is kept instead, so that the upgrade can be rolled back.
    */
   public void adoptClone() throws IOException {
     replaceBy(version(data) > 0 && version(data) < version(clone) ? former : old);
     clearOwn();
   }
 
-  /** Moves the data directory there, and the complete clone into its place. */
+  /** Moves the data directory to {@code place}, and the complete clone to the data directory. */
   private void replaceBy(Path place) throws IOException {
     Durable.write(cloneComplete, "");
     if (Files.exists(data)) {
@@ -265,7 +266,7 @@ public final class SideFolder {
     Durable.rename(clone, data);
   }
 
-  /** The major version of a copy; 0 if there is none. */
+  /** Returns the major version of a copy, or 0 if the copy does not exist. */
   private static int version(Path copy) throws IOException {
     Path file = copy.resolve("PG_VERSION");
     return Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;
@@ -282,7 +283,9 @@ public final class SideFolder {
     clearOwn();
   }
 
-  /** {@code pg_upgrade --link} renames the control file, so that nobody starts the old server. */
+  /**
+   * Restores {@code pg_control}, which {@code pg_upgrade --link} renames to disable the old server.
+   */
   private void undoUpgrade() throws IOException {
     Path control = data.resolve(ControlFile.PATH);
     Path renamed = control.resolveSibling(control.getFileName() + ".old");
@@ -292,9 +295,9 @@ public final class SideFolder {
   }
 
   /**
-   * Deletes unfinished work, except for the remains of an interrupted rewind if there is no other
-   * copy: they may be the only data (S13). What was replaced while clients wait is deleted only if
-   * the start has failed before, perhaps for want of room.
+   * Deletes unfinished work. Nothing is deleted while the data directory is missing, because the
+   * remains of an interrupted rewind may be the only data (S13). A postponed deletion is skipped
+   * once; a second call means that the start failed, possibly for lack of disk space.
    */
   private void clearOwn() throws IOException {
     if (Files.exists(own) && !isDataAbsent()) {

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ public final class Tablespaces {
 
   private static final String VERSION = "PG_VERSION";
 
-  /** The prefix of a clone's folder. */
+  /** The name prefix of the folder that a clone gets in each tablespace. */
   private static final String OWN = "regent.";
 
   /** PostgreSQL's prefix for its folder in a tablespace; the major version follows. */
@@ -40,8 +41,8 @@ public final class Tablespaces {
           + " where pg_tablespace_location(oid) like '/%'";
 
   /**
-   * A list of the folders that a clone may have created. The clone links to them only when it is
-   * complete.
+   * The file that lists the folders that a clone may have created. They cannot be found otherwise,
+   * because the clone links to them only when it is complete.
    */
   private final Path list;
 
@@ -52,7 +53,7 @@ public final class Tablespaces {
   /**
    * The tablespaces of a clone.
    *
-   * @param folders the folders by their paths on the source
+   * @param folders maps each tablespace path on the source to the local folder
    * @param bytes the space needed on each file system
    */
   public record Places(Map<Path, Path> folders, Map<FileStore, Long> bytes) {
@@ -66,7 +67,7 @@ public final class Tablespaces {
     return !sourceTablespaces(source).isEmpty();
   }
 
-  /** Creates the folders before the copy begins, so that it fails early. */
+  /** Creates the folders before the copy begins, so that a permission problem is found early. */
   public Places make(Session source, Copy clone) throws SQLException, IOException {
     Map<String, Path> sourceTablespaces = sourceTablespaces(source);
     Map<Path, Path> folders = new LinkedHashMap<>();
@@ -82,9 +83,9 @@ public final class Tablespaces {
         Files.createDirectories(folder);
       } catch (IOException e) {
         throw new PostgresException(
-            ("there is a tablespace at %s, and this node's user cannot make a folder there (%s):"
-                    + " make that user the owner of the folder")
-                .formatted(place(each.getValue()), e),
+            ("the node's user cannot create a directory in the tablespace at %s (%s):"
+                    + " make that user the owner of the tablespace directory")
+                .formatted(place(each.getValue()), reason(e)),
             e);
       }
       bytes.merge(Files.getFileStore(folder), size(source, each.getKey()), Long::sum);
@@ -138,12 +139,18 @@ public final class Tablespaces {
             .formatted(space));
   }
 
+  private static String reason(IOException failure) {
+    return failure instanceof AccessDeniedException
+        ? "permission denied"
+        : String.valueOf(failure.getMessage());
+  }
+
   private static void refuse(String unknownContents) {
     if (!unknownContents.isEmpty()) {
       throw new PostgresException(
           unknownContents
-              + " is in the way of a tablespace and does not belong to it:"
-              + " move it away");
+              + " is inside a tablespace directory but does not belong to the tablespace, so"
+              + " pg_rewind could damage it: move it elsewhere");
     }
   }
 
@@ -161,8 +168,8 @@ public final class Tablespaces {
   }
 
   /**
-   * Deletes a copy with its tablespaces, except what the other copy uses as well. After an upgrade
-   * both have a folder of their version in the same tablespace.
+   * Deletes a copy and its tablespaces, except for files that {@code other} also uses. After an
+   * upgrade, both copies have a version-specific folder in the same tablespace.
    */
   static void deleteWithCopy(Path copy, Path other) throws IOException {
     Path version = copy.resolve(VERSION);
@@ -186,7 +193,7 @@ public final class Tablespaces {
   /**
    * Deletes only the folder of this major version. Other folders may belong to other servers.
    *
-   * @param version the copy's file with its major version. If it is missing, an earlier attempt has
+   * @param version the copy's {@code PG_VERSION} file. If it is missing, an earlier attempt has
    *     already deleted the contents
    */
   private static void deleteContents(Path location, Path version) throws IOException {
@@ -198,7 +205,7 @@ public final class Tablespaces {
     }
   }
 
-  /** The path that the operator gave the tablespace, independent of the copy. */
+  /** Returns the tablespace location that the operator chose, without a clone's subfolder. */
   private static Path place(Path location) {
     return isOwn(location) ? location.resolveSibling("") : location;
   }

@@ -18,18 +18,18 @@ import java.util.stream.Stream;
 public final class WalFolder {
   private static final String LINK = "pg_wal";
 
-  /** The prefix of a clone's folder. */
+  /** The name prefix of the WAL folder of a clone. */
   private static final String OWN = "regent.";
 
-  /** The names of PostgreSQL's own files in the operator's folder, which may contain others. */
+  /** Matches PostgreSQL's own files. A WAL folder that the operator made may contain others. */
   private static final Pattern CONTENTS =
       Pattern.compile("[0-9A-F]{24}.*|[0-9A-F]{8}[.]history|archive_status|summaries");
 
   private WalFolder() {}
 
   /**
-   * The folder for a clone's WAL, next to the one of an existing copy; empty if no copy has its WAL
-   * elsewhere.
+   * Returns the folder for a clone's WAL, next to the WAL folder of an existing copy; empty if no
+   * copy has a linked {@code pg_wal}.
    */
   static Optional<Path> of(Copy clone, List<Path> copies) throws IOException {
     for (Path copy : copies) {

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Checks whether the disk with the WAL accepts writes, while no session can be used for that. */
+/** Checks whether the WAL disk accepts writes. Used when no session is available to test that. */
 final class DiskCheck {
   /** After this time a write is abandoned. */
   private static final Duration LIMIT = Duration.ofDays(1);
@@ -27,7 +27,7 @@ final class DiskCheck {
    */
   boolean acceptsWrites(Duration deadline) throws InterruptedException {
     if (write.isDone()) {
-      write = Calls.run("writing beside the WAL", LIMIT, () -> Durable.write(file, ""));
+      write = Calls.run("testing writes to the WAL disk", LIMIT, () -> Durable.write(file, ""));
     }
     try {
       write.get(deadline.toMillis(), TimeUnit.MILLISECONDS);

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * sufficient to call the server unresponsive; a second session is tried first.
  */
 public final class Probes {
-  /** A little less than a second: the timer between two probes is not exact. */
+  /** Slightly less than a second, because the timer that triggers probes is not exact. */
   private static final Duration SESSION_INTERVAL = Duration.ofMillis(900);
 
   private static final Duration CONNECTION_INTERVAL = Duration.ofSeconds(10);
@@ -43,7 +43,7 @@ public final class Probes {
   private final ReentrantLock lock = new ReentrantLock();
   private SessionCheck current;
   private SessionCheck secondSession;
-  private boolean sound;
+  private boolean healthy;
   private long askedAt;
   private long connectedAt;
 
@@ -62,16 +62,16 @@ public final class Probes {
     this.secondSession = new SessionCheck(sessions);
   }
 
-  /** Probes the server. Takes three deadlines at most. Not for concurrent calls. */
+  /** Probes the server. Takes at most three times the deadline. Concurrent calls wait in turn. */
   public Health probe() throws InterruptedException {
     lock.lockInterruptibly();
     try {
       boolean stopped = postmaster.isStopped();
-      if (sound && !stopped && !isDue(askedAt, SESSION_INTERVAL)) {
+      if (healthy && !stopped && !isDue(askedAt, SESSION_INTERVAL)) {
         return new Health.Well();
       }
       Health health = ask(stopped);
-      sound = health instanceof Health.Well;
+      healthy = health instanceof Health.Well;
       return health;
     } finally {
       lock.unlock();
@@ -96,7 +96,7 @@ public final class Probes {
 
   private Health ask(boolean stopped) throws InterruptedException {
     askedAt = System.nanoTime();
-    if (stopped || !sound || isDue(connectedAt, CONNECTION_INTERVAL)) {
+    if (stopped || !healthy || isDue(connectedAt, CONNECTION_INTERVAL)) {
       if (connection.begin(deadline) == Outcome.UNANSWERED) {
         return stopped && postmaster.isStopped()
             ? new Health.Stopped("its postmaster is suspended (SIGSTOP) and accepts no connections")
@@ -128,7 +128,7 @@ public final class Probes {
             ? new Health.Busy("its sessions wait for a lock on a system catalog")
             : new Health.Unresponsive(silence + ", on two sessions");
       }
-    } catch (PostgresException e) { // If the disk hangs, clients soon use all connections.
+    } catch (PostgresException e) { // A hung disk soon makes clients use up all connections.
       return new Health.Unresponsive(silence + "; another session: " + e.getMessage());
     }
     current.close();
@@ -138,16 +138,16 @@ public final class Probes {
   }
 
   /**
-   * Whether sessions wait for a lock, which only happens if the server itself works. On a standby a
-   * lock of a failed primary can last until the promotion.
+   * Whether one of this node's sessions waits for a lock, which shows that the server itself works.
+   * On a standby, a lock replayed from a failed primary can last until the promotion.
    */
   private boolean waitsForLock() {
     return postmaster.titles().stream().anyMatch(title -> WAITS.matcher(title).matches());
   }
 
   /**
-   * Judges a refused session. Any answer proves that the server is alive, unless it reports a disk
-   * error.
+   * Classifies a rejected login. Any response proves that the server is alive, unless it reports an
+   * I/O error.
    */
   private Health refused(PostgresException failure) {
     String reason = String.valueOf(failure.getMessage());

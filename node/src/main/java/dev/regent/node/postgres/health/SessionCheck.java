@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * same disk.
  */
 final class SessionCheck {
-  /** How often WAL is written for this check, if no other WAL reaches the disk. */
+  /** How often this check writes WAL itself if the server is idle. */
   private static final Duration WRITE_INTERVAL = Duration.ofSeconds(5);
 
   /** After this time an unanswered query is abandoned, and its session closed. */
@@ -69,9 +69,7 @@ final class SessionCheck {
   boolean answers(Duration deadline) throws InterruptedException {
     boolean old = unanswered != null;
     CompletableFuture<Boolean> question =
-        unanswered == null
-            ? Calls.repeat("a question on an open session", LIMIT, this::ask)
-            : unanswered;
+        unanswered == null ? Calls.repeat("health check query", LIMIT, this::ask) : unanswered;
     unanswered = question;
     try {
       boolean answered = question.get(old ? 0 : deadline.toMillis(), TimeUnit.MILLISECONDS);
@@ -86,7 +84,7 @@ final class SessionCheck {
       }
       throw e.getCause() instanceof PostgresException known
           ? known
-          : new PostgresException("no question can be asked", e);
+          : new PostgresException("the health check query could not be run", e);
     }
   }
 
@@ -104,10 +102,10 @@ final class SessionCheck {
     Lsn before = flushed;
     boolean known = !before.equals(Lsn.ZERO);
     boolean due = !known || System.nanoTime() - provenAt >= WRITE_INTERVAL.toNanos();
-    boolean somebodyWaits = wal.inserted().isAfter(wal.flushed());
+    boolean hasUnflushedWal = wal.inserted().isAfter(wal.flushed());
     if (known && wal.flushed().isAfter(before)) {
       provenAt = System.nanoTime();
-    } else if (!wal.inserted().equals(Lsn.ZERO) && (due || somebodyWaits)) {
+    } else if (!wal.inserted().equals(Lsn.ZERO) && (due || hasUnflushedWal)) {
       session.use(WalWrite::flush);
       provenAt = System.nanoTime();
     }

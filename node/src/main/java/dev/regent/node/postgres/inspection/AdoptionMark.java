@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file that marks a directory for adoption. It stays until a first promotion begins: before
- * that no client can have written anything, and all that was done can be undone. Once the directory
- * has a copy id, it only says how.
+ * The file that marks a data directory for adoption. It stays until the first promotion begins,
+ * because until then no client can have written and the adoption can be undone. Once the directory
+ * has a copy id, the file only holds the undo statements.
  */
 public final class AdoptionMark {
   public static final String NAME = "regent.adopt";
@@ -34,12 +34,12 @@ public final class AdoptionMark {
     Durable.write(file, TEXT);
   }
 
-  /** Notes the statements that undo what is going to be done to roles and databases. */
+  /** Records the SQL statements that undo the coming changes to roles and databases. */
   public void undoBy(List<String> statements) throws IOException {
     Durable.write(file, TEXT + String.join("\n", statements) + "\n");
   }
 
-  /** What was noted; nothing where no role was touched. */
+  /** Returns the recorded undo statements; empty if no role has been changed. */
   public List<String> undo() throws IOException {
     return Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
   }

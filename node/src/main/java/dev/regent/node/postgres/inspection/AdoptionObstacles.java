@@ -13,36 +13,37 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Finds out why a data directory cannot be adopted as it is. */
+/** Finds the reasons why a data directory cannot be adopted in its current state. */
 public final class AdoptionObstacles {
-  /** Timelines above 1000 belong to forced promotions. */
+  /** Leaves enough timelines below 1000, because higher numbers belong to forced promotions. */
   private static final int LAST_TIMELINE = 500;
 
   private AdoptionObstacles() {}
 
-  /** Whether it is a standby's directory or a base backup; otherwise it is a primary's. */
+  /** Whether the directory is a standby's or a base backup, as opposed to a primary's. */
   public static boolean isForAStandby(Path data) {
     return BackupLabel.isIn(data) || Files.exists(data.resolve("standby.signal"));
   }
 
-  /** All obstacles, each with what to do about it; no server may run in the directory. */
+  /** Returns all obstacles, each with its remedy. The server must be stopped. */
   public static List<String> obstacles(Path data, ControlFile control) throws IOException {
     List<String> obstacles = new ArrayList<>();
     boolean backup = BackupLabel.isIn(data);
     boolean fits = backup ? isBackup(data, control) : isShutDown(data, control);
     if (fits && Files.exists(data.resolve("postmaster.pid"))) {
       obstacles.add(
-          "it has a postmaster.pid: a server runs in it, maybe in another container%s"
-              .formatted(backup ? "; if the backup brought it along, delete it" : ""));
+          ("the directory has a postmaster.pid, so a server may be running in it,"
+                  + " possibly in another container: stop that server%s")
+              .formatted(backup ? ", or delete the file if it came from the backup" : ""));
     }
     if (!fits) {
       String state = control.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
       obstacles.add(
           backup
-              ? "its backup_label does not match its pg_control (%s): restore the backup again"
+              ? "backup_label does not match pg_control (%s): restore the backup again"
                   .formatted(state)
-              : ("it was not shut down cleanly (pg_control: %s): start its PostgreSQL as"
-                      + " before, and stop it with pg_ctl stop -m fast")
+              : ("the database was not shut down cleanly (pg_control: %s): start it on its"
+                      + " original server, and stop it with pg_ctl stop -m fast")
                   .formatted(state));
     }
     obstacles.addAll(ofTimeline(control));
@@ -64,8 +65,8 @@ public final class AdoptionObstacles {
     List<String> obstacles = new ArrayList<>();
     if (control.timeline() > LAST_TIMELINE) {
       obstacles.add(
-          ("it is on timeline %d, and only databases up to timeline %d can be adopted: dump and "
-                  + "restore it instead")
+          ("the database is on timeline %d, and only databases up to timeline %d can be"
+                  + " adopted: dump and restore it instead")
               .formatted(control.timeline(), LAST_TIMELINE));
     }
     return obstacles;
@@ -84,13 +85,13 @@ public final class AdoptionObstacles {
     };
   }
 
-  /** The obstacles that can also be found while a server runs. */
+  /** Returns the obstacles that can be detected while the server is still running. */
   public static List<String> ofFiles(Path data) throws IOException {
     List<String> obstacles = new ArrayList<>();
     if (Files.exists(data.resolve("recovery.signal")) && !BackupLabel.isIn(data)) {
       obstacles.add(
-          "its point-in-time recovery has not finished (there is a recovery.signal): let "
-              + "PostgreSQL finish it first");
+          "point-in-time recovery has not finished (there is a recovery.signal): let"
+              + " PostgreSQL finish it first");
     }
     obstacles.addAll(ofContents(data));
     return obstacles;
@@ -100,8 +101,9 @@ public final class AdoptionObstacles {
     List<String> obstacles = new ArrayList<>();
     if (Files.exists(data.resolve("tablespace_map"))) {
       obstacles.add(
-          "it is a backup with tablespaces (there is a tablespace_map), which no standby could "
-              + "have at the same place");
+          "the directory is a backup with tablespaces (there is a tablespace_map),"
+              + " which cannot be adopted: give a standby an empty directory instead, so"
+              + " that it is cloned");
     }
     List<String> missing =
         Stream.of(FormerConfiguration.MAIN, FormerConfiguration.HOSTS)
@@ -109,7 +111,8 @@ public final class AdoptionObstacles {
             .toList();
     if (!missing.isEmpty()) {
       obstacles.add(
-          "it has no %s: bring its configuration files into it. Debian keeps them elsewhere: cp -r /etc/postgresql/%s/main/. %s"
+          ("the directory has no %s: copy the configuration files into it. On Debian,"
+                  + " run cp -r /etc/postgresql/%s/main/. %s")
               .formatted(
                   String.join(" and no ", missing),
                   Files.readString(data.resolve("PG_VERSION")).strip(),
@@ -118,9 +121,10 @@ public final class AdoptionObstacles {
     try (DirectoryStream<Path> spaces =
         Files.newDirectoryStream(data.resolve(Tablespaces.FOLDER))) {
       for (Path space : spaces) {
-        if (!Files.isDirectory(space)) { // Where the link leads.
+        if (!Files.isDirectory(space)) { // This follows the symbolic link.
           obstacles.add(
-              "its tablespace at %s is missing: bring that folder here, or drop the tablespace where it is"
+              ("the tablespace at %s is missing: copy that directory to this machine, or"
+                      + " drop the tablespace on the original server")
                   .formatted(Files.isSymbolicLink(space) ? Files.readSymbolicLink(space) : space));
         }
       }

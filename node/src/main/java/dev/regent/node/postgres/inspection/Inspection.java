@@ -18,8 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Determines the content of the data directory from its files and from the marks of unfinished
- * work.
+ * Determines what the data directory contains, from PostgreSQL's files and Regent's marker files.
  */
 public final class Inspection {
   /** Names of the files that Regent keeps in a data directory. */
@@ -62,7 +61,7 @@ public final class Inspection {
 
   private DataDirectory adoptable(ControlFile control) throws IOException {
     List<String> obstacles =
-        isBegun() // This node has begun the adoption, so its state is expected.
+        isBegun() // An adoption in progress has already passed these checks.
             ? List.of()
             : AdoptionObstacles.obstacles(data, control);
     return obstacles.isEmpty()
@@ -119,7 +118,7 @@ public final class Inspection {
     return own.stream().filter(Files::isRegularFile).toList();
   }
 
-  /** The database in the directory. Fails if there is none that this node may use. */
+  /** Returns the database in the directory. Fails if there is none that this node may use. */
   public DataDirectory.Present present() throws IOException, InterruptedException {
     return switch (inspect()) {
       case DataDirectory.Present present -> present;

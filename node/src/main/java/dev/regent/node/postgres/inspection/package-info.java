@@ -1,6 +1,6 @@
 /**
- * Determines the content of the data directory: a copy of the cluster, a database to adopt, or
- * something else.
+ * Determines what the data directory contains: a member's copy, a database to adopt, or something
+ * else.
  */
 @NullMarked
 package dev.regent.node.postgres.inspection;

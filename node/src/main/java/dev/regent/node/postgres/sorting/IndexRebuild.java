@@ -15,26 +15,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds those indexes of one database whose order depends on sorting rules that have changed,
- * then records the rules' present versions. Clients read and write meanwhile.
+ * Rebuilds the indexes of one database that depend on a collation whose version has changed, then
+ * records the current collation versions. Clients can read and write during the rebuild.
  */
 final class IndexRebuild {
   private static final Logger LOG = LoggerFactory.getLogger(IndexRebuild.class);
 
-  /** The first object identifier of what users make. */
-  private static final int FIRST = 16384;
+  /** The first OID of user-defined objects. */
+  private static final int FIRST_USER_OID = 16384;
 
-  /** The rules of the database itself; others belong to a column or an expression. */
-  private static final int DEFAULT = 100;
+  /** The OID of the database's default collation. */
+  private static final int DEFAULT_COLLATION = 100;
 
-  /** Other work of the database must not run short of memory or processors. */
+  /**
+   * Disables parallel workers to leave resources for clients, and makes the server cancel the
+   * rebuild when the session is closed.
+   */
   private static final String PREPARE =
       """
       select set_config('max_parallel_maintenance_workers', '0', false),
           case when version() like '%linux%' then
             set_config('client_connection_check_interval', '100ms', false) end""";
 
-  /** The changed rules on which an index or the range of a partition depends. */
+  /** Selects the changed collations that an index or a partition key uses. */
   private static final String CHANGED =
       """
       select rules from (
@@ -48,17 +51,20 @@ final class IndexRebuild {
           then (select datcollversion is distinct from pg_database_collation_actual_version(oid)
             from pg_database where datname = current_database())
           else collversion is distinct from pg_collation_actual_version(rules) end"""
-          .formatted(FIRST, DEFAULT);
+          .formatted(FIRST_USER_OID, DEFAULT_COLLATION);
 
-  /** What an interrupted rebuild leaves behind. PostgreSQL does not use it. */
-  private static final String LEFT =
+  /** Selects the invalid indexes that an interrupted {@code REINDEX CONCURRENTLY} left behind. */
+  private static final String LEFTOVERS =
       """
       select indexrelid::regclass from pg_index join pg_class on pg_class.oid = indexrelid
         where indrelid >= %d and not indisvalid and relkind = 'i' and relname ~ '_cc(new|old)[0-9]*$'
           and indrelid not in (select relid from pg_stat_progress_create_index)"""
-          .formatted(FIRST);
+          .formatted(FIRST_USER_OID);
 
-  /** {@code REFRESH VERSION} fails where the former system had no version, as Alpine Linux. */
+  /**
+   * Updates the catalogs directly, because {@code REFRESH VERSION} fails if the previous system
+   * recorded no collation version, as on Alpine Linux.
+   */
   private static final String REFRESH =
       """
       update pg_collation set collversion = pg_collation_actual_version(oid)
@@ -78,19 +84,20 @@ final class IndexRebuild {
     this.data = data;
   }
 
-  /** Takes as long as the indexes are large. Fails when the session ends. */
+  /** Rebuilds the indexes without a timeout. Fails if the session ends. */
   void run() throws SQLException, IOException {
     session.timeout(Duration.ZERO);
     session.run(PREPARE);
     List<String> changed = column(CHANGED);
     List<String> obstacles = new ArrayList<>();
     if (!changed.isEmpty()) {
-      removeLeft();
+      dropLeftovers();
       obstacles.addAll(rebuild(changed));
       Names ranges = Names.of(ranges(changed));
       if (!ranges.isEmpty()) {
         obstacles.add(
-            "rows of these tables may be in the wrong partition, since their ranges are of texts: "
+            "rows of these tables may be in the wrong partition, because the partition"
+                + " key is text: "
                 + ranges);
       }
     }
@@ -98,22 +105,22 @@ final class IndexRebuild {
       session.run(REFRESH);
     } else {
       LOG.error(
-          "another system has sorted the texts of the database {}, and queries may miss rows: {}."
-              + " Correct that, then run there: reindex database; alter database … refresh collation"
-              + " version",
+          "the collation version of the database {} has changed, and queries may miss"
+              + " rows: {}. Fix this, then run in that database: REINDEX DATABASE; ALTER"
+              + " DATABASE … REFRESH COLLATION VERSION",
           database,
           String.join("; ", obstacles));
     }
   }
 
-  /** Returns what could not be rebuilt, and why. */
+  /** Rebuilds the affected indexes, and returns a message for each one that failed. */
   private List<String> rebuild(List<String> changed) throws SQLException, IOException {
     long begin = System.nanoTime();
     List<List<String>> indexes = dependent(changed);
     List<String> obstacles = new ArrayList<>();
     for (List<String> index : indexes) {
-      if (!hasRoom(Long.parseLong(index.get(2)))) {
-        obstacles.add("there is no room on the disk to rebuild " + index.getFirst());
+      if (!hasDiskSpace(Long.parseLong(index.get(2)))) {
+        obstacles.add("there is not enough disk space to rebuild " + index.getFirst());
         continue;
       }
       try {
@@ -123,11 +130,11 @@ final class IndexRebuild {
           throw e;
         }
         obstacles.add("%s cannot be rebuilt: %s".formatted(index.getFirst(), Session.reason(e)));
-        removeLeft();
+        dropLeftovers();
       }
     }
     LOG.info(
-        "rebuilt {} of {} text indexes in the database {}, which another system had sorted, in {} s",
+        "rebuilt {} of {} text indexes in the database {} after a collation change, in {} s",
         indexes.size() - obstacles.size(),
         indexes.size(),
         database,
@@ -135,7 +142,10 @@ final class IndexRebuild {
     return obstacles;
   }
 
-  /** Each with how it is rebuilt: that of an exclusion constraint only under a lock. */
+  /**
+   * Returns the name, the REINDEX option and the size of each affected index. The index of an
+   * exclusion constraint cannot be rebuilt concurrently.
+   */
   private List<List<String>> dependent(List<String> rules) throws SQLException {
     return session.ask(
         """
@@ -146,11 +156,11 @@ final class IndexRebuild {
             and (indcollation::oid[] && array[%2$s]::oid[]
               or concat(indexprs, indpred) ~ 'collid (%3$s)[^0-9]')
           order by 3"""
-            .formatted(FIRST, String.join(",", rules), String.join("|", rules)),
+            .formatted(FIRST_USER_OID, String.join(",", rules), String.join("|", rules)),
         Session.Reader::texts);
   }
 
-  /** The tables whose partitions are ranges of texts. */
+  /** Returns the tables that are range-partitioned with one of these collations. */
   private List<String> ranges(List<String> rules) throws SQLException {
     return column(
         """
@@ -159,13 +169,13 @@ final class IndexRebuild {
             .formatted(String.join(",", rules)));
   }
 
-  /** For the new index, its WAL, and as much again for clients. */
-  private boolean hasRoom(long size) throws IOException {
+  /** Requires three times the index size: for the new index, for its WAL, and as a reserve. */
+  private boolean hasDiskSpace(long size) throws IOException {
     return Files.getFileStore(data).getUsableSpace() > 3 * size;
   }
 
-  private void removeLeft() throws SQLException {
-    for (String index : column(LEFT)) {
+  private void dropLeftovers() throws SQLException {
+    for (String index : column(LEFTOVERS)) {
       session.run("drop index concurrently " + index);
     }
   }

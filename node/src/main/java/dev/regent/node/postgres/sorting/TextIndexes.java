@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the text indexes of an adopted database rebuilt where they were made by other sorting rules
- * than this system has, while clients work. That this is to be done is recorded in the database, so
- * that a new primary goes on with it.
+ * Rebuilds the text indexes of an adopted database in the background if this machine has other
+ * collation versions than the previous one. The pending work is recorded in the database, so that a
+ * new primary resumes it after a failover.
  */
 public final class TextIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(TextIndexes.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** The time before the next attempt. A failover may have interrupted the last one. */
-  private static final Duration REST = Duration.ofMinutes(1);
+  /** The delay before a failed or interrupted rebuild is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
   private static final String SETTING = "regent.text_indexes";
 
@@ -34,7 +34,7 @@ public final class TextIndexes {
       "alter database %s set %s = 'to check'"
           .formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
 
-  /** Takes the record back. */
+  /** Records that no check is pending any more. */
   public static final String DONE =
       "alter database %s reset %s".formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
 
@@ -49,41 +49,41 @@ public final class TextIndexes {
 
   private final Path data;
   private final Sessions sessions;
-  private final PersistentSession keeping;
+  private final PersistentSession maintenanceSession;
   private final BooleanSupplier adopted;
   private final AtomicBoolean working = new AtomicBoolean();
   private volatile @Nullable Session open;
-  private volatile long restsUntil = System.nanoTime();
+  private volatile long retryAt = System.nanoTime();
 
   /**
-   * Does nothing yet.
+   * Creates the job without starting it.
    *
-   * @param adopted whether the data directory was adopted once, by a member or by its source
+   * @param adopted whether this data directory, or the one that it was cloned from, was adopted
    */
   public TextIndexes(
-      Path data, Sessions sessions, PersistentSession keeping, BooleanSupplier adopted) {
+      Path data, Sessions sessions, PersistentSession maintenanceSession, BooleanSupplier adopted) {
     this.data = data;
     this.sessions = sessions;
-    this.keeping = keeping;
+    this.maintenanceSession = maintenanceSession;
     this.adopted = adopted;
   }
 
-  /** Begins the work on a primary where it is to be done. Does not wait for its end. */
+  /** Starts the rebuild in the background if this is the primary and a check is pending. */
   public void keep() throws SQLException, IOException, InterruptedException {
     if (adopted.getAsBoolean()
-        && System.nanoTime() - restsUntil >= 0
+        && System.nanoTime() - retryAt >= 0
         && !working.get()
-        && keeping.ask(REQUESTED, Session.Reader::text).equals("t")
+        && maintenanceSession.ask(REQUESTED, Session.Reader::text).equals("t")
         && working.compareAndSet(false, true)) {
       Thread.ofVirtual().name("text indexes").start(this::work);
     }
   }
 
-  /** Interrupts the work, from any thread, because the server is to be stopped. */
+  /** Interrupts the rebuild before a shutdown. May be called from any thread. */
   public void interrupt() {
     Session current = open;
     if (current != null) {
-      restsUntil = System.nanoTime() + REST.toNanos();
+      retryAt = System.nanoTime() + RETRY_DELAY.toNanos();
       current.abort();
     }
   }
@@ -98,13 +98,13 @@ public final class TextIndexes {
           open = null;
         }
       }
-      keeping.run(DONE);
+      maintenanceSession.run(DONE);
     } catch (SQLException | IOException e) {
-      restsUntil = System.nanoTime() + REST.toNanos();
+      retryAt = System.nanoTime() + RETRY_DELAY.toNanos();
       LOG.warn(
-          "text indexes may still be in the order of the former system, and are looked at again in"
-              + " {} s: {}",
-          REST.toSeconds(),
+          "could not check the text indexes for collation changes, so queries may miss"
+              + " rows; retrying in {} s: {}",
+          RETRY_DELAY.toSeconds(),
           e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -114,6 +114,8 @@ public final class TextIndexes {
   }
 
   private List<String> databases() throws SQLException, IOException, InterruptedException {
-    return keeping.ask(DATABASES, Session.Reader::texts).stream().map(List::getFirst).toList();
+    return maintenanceSession.ask(DATABASES, Session.Reader::texts).stream()
+        .map(List::getFirst)
+        .toList();
   }
 }

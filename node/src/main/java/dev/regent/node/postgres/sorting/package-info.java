@@ -1,7 +1,4 @@
-/**
- * Text indexes after a change of the system's sorting rules, by which PostgreSQL finds rows in
- * them.
- */
+/** Rebuilds text indexes after a change of the operating system's collation versions. */
 @NullMarked
 package dev.regent.node.postgres.sorting;
 

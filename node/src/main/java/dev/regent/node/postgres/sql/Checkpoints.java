@@ -5,13 +5,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * Makes checkpoints before a shutdown, so that the shutdown's own checkpoint, for which clients
- * wait, is short. Data that is written during one checkpoint is left to the next, which is shorter.
+ * Runs checkpoints before a shutdown, so that clients wait only briefly for the shutdown
+ * checkpoint. Each checkpoint writes only what changed during the previous one, so they get
+ * shorter.
  */
 public final class Checkpoints {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** After such a short checkpoint little is left to write. */
+  /** A checkpoint that takes less than this leaves little to write. */
   private static final Duration SHORT = Duration.ofMillis(100);
 
   private final Sessions sessions;
@@ -20,7 +21,7 @@ public final class Checkpoints {
     this.sessions = sessions;
   }
 
-  /** Makes checkpoints until one is short, or another one would hardly be shorter. */
+  /** Repeats checkpoints until one is short or takes more than half as long as the previous one. */
   public void run() throws SQLException, IOException {
     try (Session session = sessions.open(TIMEOUT)) {
       session.timeout(Duration.ZERO); // No timeout.

@@ -9,9 +9,9 @@ import org.postgresql.ssl.LibPQFactory;
 import org.postgresql.util.PSQLException;
 
 /**
- * Encrypts connections of the JDBC driver, which creates this public class by its name. Excludes
- * the cipher that PostgreSQL would prefer to ChaCha20: without the JVM's C2 compiler it reads only
- * 36 instead of 160 MB/s, which would slow down a clone.
+ * Creates TLS sockets for the JDBC driver, which instantiates this class by name. It disables
+ * AES-256-GCM so that PostgreSQL picks ChaCha20. Without the JVM's C2 compiler, AES reads only 36
+ * MB/s instead of 160 MB/s, which would slow down a clone.
  */
 public final class EncryptedSocketFactory extends LibPQFactory {
   private static final String SLOW = "TLS_AES_256_GCM_SHA384";

@@ -36,10 +36,10 @@ final class LocalSocket extends Socket {
   private boolean reading;
   private boolean late;
 
-  /** When the deadline is checked next. One check serves many reads. */
-  private long look;
+  /** When the deadline is checked next. A single timer serves many reads. */
+  private long nextCheck;
 
-  private boolean looks;
+  private boolean isCheckScheduled;
 
   LocalSocket(Path file) throws IOException {
     channel = SocketChannel.open(UnixDomainSocketAddress.of(file));
@@ -89,7 +89,7 @@ final class LocalSocket extends Socket {
     if (timeoutMillis > 0) {
       reading = true;
       end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-      lookAtEnd();
+      scheduleCheck();
     }
   }
 
@@ -101,27 +101,27 @@ final class LocalSocket extends Socket {
     return late;
   }
 
-  private void lookAtEnd() {
-    if (!looks || look - end > 0) {
-      looks = true;
-      look = end;
+  private void scheduleCheck() {
+    if (!isCheckScheduled || nextCheck - end > 0) {
+      isCheckScheduled = true;
+      nextCheck = end;
       CompletableFuture.delayedExecutor(
               end - System.nanoTime(), TimeUnit.NANOSECONDS, Runnable::run)
-          .execute(this::look);
+          .execute(this::checkDeadline);
     }
   }
 
-  private void look() {
+  private void checkDeadline() {
     synchronized (this) {
-      if (System.nanoTime() - look < 0) {
+      if (System.nanoTime() - nextCheck < 0) {
         return; // A later check will follow.
       }
-      looks = false;
+      isCheckScheduled = false;
       if (!reading) {
         return;
       }
       if (System.nanoTime() - end < 0) {
-        lookAtEnd();
+        scheduleCheck();
         return;
       }
       late = true;

@@ -6,14 +6,11 @@ import java.net.Socket;
 import java.nio.file.Path;
 import javax.net.SocketFactory;
 
-/**
- * Connects the JDBC driver to a Unix-domain socket. The driver creates this public class by its
- * name.
- */
+/** Connects the JDBC driver to a Unix-domain socket. The driver instantiates this class by name. */
 public final class LocalSocketFactory extends SocketFactory {
   private final Path file;
 
-  /** Connects to this file, independent of the driver's host and port. */
+  /** Connects to this socket file, and ignores the driver's host and port. */
   public LocalSocketFactory(String file) {
     this.file = Path.of(file);
   }

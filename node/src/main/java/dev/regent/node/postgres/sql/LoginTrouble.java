@@ -14,7 +14,7 @@ import java.util.Set;
 final class LoginTrouble {
   private static final Duration LASTING = Duration.ofSeconds(3);
 
-  /** SQLSTATEs at which a client fares no better. */
+  /** The SQLSTATEs that also keep clients from logging in. */
   private static final Set<String> OF_ALL_CLIENTS = Set.of("53300", "3D000", "55000");
 
   private final long since;
@@ -29,7 +29,7 @@ final class LoginTrouble {
 
   static final LoginTrouble NONE = new LoginTrouble(0, Optional.empty(), false);
 
-  /** Takes another failed login into account. */
+  /** Returns the state after another failed login. */
   LoginTrouble failed(SQLException failure) {
     long now = System.nanoTime();
     if (this == NONE) {
@@ -47,7 +47,7 @@ final class LoginTrouble {
     return OF_ALL_CLIENTS.contains(state) || isSilence(state);
   }
 
-  /** No answer in time: a login waits for a lock. */
+  /** Whether the login timed out, which usually means that it waits for a catalog lock. */
   private static boolean isSilence(String state) {
     return state.startsWith("08");
   }

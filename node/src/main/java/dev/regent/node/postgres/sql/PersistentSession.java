@@ -28,15 +28,15 @@ public final class PersistentSession {
     return use(open -> open.ask(sql, reader));
   }
 
-  /** Runs a query that is asked again and again, and which the server therefore plans only once. */
+  /** Runs a frequent query as a prepared statement, so that the server plans it only once. */
   public <T> T poll(String sql, Session.Reader<T> reader)
       throws SQLException, IOException, InterruptedException {
     return use(open -> open.poll(sql, reader));
   }
 
   /**
-   * Runs a statement, and repeats it in a new session if the old one had ended. So running it twice
-   * must be harmless.
+   * Runs a statement, which must be idempotent: it is retried in a new session if the old session
+   * has ended.
    */
   public void run(String sql) throws SQLException, IOException, InterruptedException {
     use(

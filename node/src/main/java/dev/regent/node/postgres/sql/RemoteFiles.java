@@ -19,7 +19,7 @@ public final class RemoteFiles {
   /** The number of bytes in a chunk. */
   public static final int CHUNK = 1 << 20;
 
-  private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
 
   /** Lists a folder. A file that disappears between the two function calls is omitted. */
   private static final String LIST =
@@ -37,7 +37,7 @@ public final class RemoteFiles {
 
   private final Session session;
   private long copied;
-  private long lastLine = System.nanoTime();
+  private long lastLoggedAt = System.nanoTime();
 
   public RemoteFiles(Session session) {
     this.session = session;
@@ -46,7 +46,7 @@ public final class RemoteFiles {
   /** An entry of a folder. */
   public record Entry(String name, long size, boolean isFolder) {}
 
-  /** Called regularly during a copy, independent of the size of the files. */
+  /** A callback that runs after each chunk, so that it is called regularly even for large files. */
   @FunctionalInterface
   public interface Between {
     void run() throws SQLException, IOException;
@@ -68,8 +68,8 @@ public final class RemoteFiles {
   }
 
   /**
-   * Copies a file and returns the number of bytes. If the file is dropped, truncated or extended
-   * meanwhile, the WAL contains that change.
+   * Copies a file and returns the number of bytes. A concurrent drop, truncation or extension is
+   * harmless, because WAL replay repeats it.
    */
   public long copyFile(String path, long size, Path to, Between betweenChunks)
       throws SQLException, IOException {
@@ -84,7 +84,7 @@ public final class RemoteFiles {
           file.write(rest);
         }
         position += chunk.length;
-        tellOf(path, chunk.length);
+        recordProgress(path, chunk.length);
         betweenChunks.run();
       }
       if (position > CHUNK) {
@@ -102,7 +102,7 @@ public final class RemoteFiles {
   /** Reads a chunk of a file. The last one is shorter. */
   public byte[] chunk(String path, long position) throws SQLException {
     byte[] chunk = read(path, position, CHUNK);
-    tellOf(path, chunk.length);
+    recordProgress(path, chunk.length);
     return chunk;
   }
 
@@ -141,10 +141,10 @@ public final class RemoteFiles {
         length);
   }
 
-  private void tellOf(String path, int bytes) {
+  private void recordProgress(String path, int bytes) {
     copied += bytes;
-    if (System.nanoTime() - lastLine > BETWEEN_LINES.toNanos()) {
-      lastLine = System.nanoTime();
+    if (System.nanoTime() - lastLoggedAt > LOG_INTERVAL.toNanos()) {
+      lastLoggedAt = System.nanoTime();
       LOG.debug("{} MB copied, now at {}", copied >> 20, path);
     }
   }

@@ -27,7 +27,7 @@ public final class Session implements AutoCloseable {
     this.end = end;
   }
 
-  /** The id of the server's process at the other end. */
+  /** Returns the PID of the connection's backend process. */
   static long processOf(Connection connection) throws SQLException {
     return connection.unwrap(BaseConnection.class).getQueryExecutor().getBackendPID();
   }
@@ -37,13 +37,13 @@ public final class Session implements AutoCloseable {
   public interface Reader<T> {
     T read(ResultSet rows) throws SQLException;
 
-    /** The first column of the first row; empty for SQL's null. */
+    /** Returns the first column of the first row, or an empty string for NULL or no rows. */
     static String text(ResultSet rows) throws SQLException {
       String value = rows.next() ? rows.getString(1) : null;
       return value == null ? "" : value;
     }
 
-    /** All rows; empty for SQL's null. */
+    /** Returns all rows, with an empty string for each NULL. */
     static List<List<String>> texts(ResultSet rows) throws SQLException {
       List<List<String>> all = new ArrayList<>();
       while (rows.next()) {
@@ -57,7 +57,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** The server's major version. Does not ask it. */
+  /** Returns the server's major version without running a query. */
   int majorVersion() throws SQLException {
     return connection.getMetaData().getDatabaseMajorVersion();
   }
@@ -76,7 +76,7 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Runs a query that the server keeps planned, because the driver prepares it after a few uses.
+   * Runs a frequent query. The driver prepares it after a few uses, so the server reuses its plan.
    */
   public <T> T poll(String sql, Reader<T> reader) throws SQLException {
     return ask(sql, reader, new Object[0]);
@@ -94,7 +94,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** The first column of the first row; empty for SQL's null. */
+  /** Returns the first column of the first row, or an empty string for NULL or no rows. */
   public String text(String sql) throws SQLException {
     return ask(sql, Reader::text);
   }
@@ -126,7 +126,9 @@ public final class Session implements AutoCloseable {
     abort();
   }
 
-  /** The server's message without additions of the driver, or the driver's own message. */
+  /**
+   * Returns the server's message without the driver's additions, or else the driver's own message.
+   */
   public static String reason(SQLException failure) {
     ServerErrorMessage said =
         failure instanceof PSQLException ours ? ours.getServerErrorMessage() : null;

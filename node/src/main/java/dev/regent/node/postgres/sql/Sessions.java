@@ -33,10 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Sessions {
   public static final String APPLICATION_NAME = "regent";
 
-  /**
-   * Options that override settings of the server, the database and the role with which a login or a
-   * query could fail.
-   */
+  /** Overrides the server, database and role settings that could make a login or a query fail. */
   private static final String OPTIONS =
       "-c synchronous_commit=local -c search_path=pg_catalog -c role=none"
           + " -c default_transaction_read_only=off -c default_transaction_deferrable=off"
@@ -44,26 +41,26 @@ public final class Sessions {
           + " -c lock_timeout=0 -c idle_session_timeout=0"
           + " -c idle_in_transaction_session_timeout=0";
 
-  /** Whatever else somebody has set for a role or a database is as if he had not. */
-  private static final String FORGET_OTHERS =
+  /** Resets all other per-role and per-database settings. */
+  private static final String RESET_OTHER_SETTINGS =
       "select set_config(name, boot_val, false) from pg_settings"
           + " where source in ('global', 'database', 'user', 'database user')"
           + " and boot_val is not null";
 
   /**
-   * Options that only a superuser may set. They prevent, for example, that a missing library makes
-   * every login fail.
+   * Adds options that only a superuser may set. For example, they keep a missing preload library
+   * from failing every login.
    */
   private static final String SUPERUSERS_OPTIONS =
       OPTIONS
           + " -c session_preload_libraries= -c local_preload_libraries= -c update_process_title=on"
-          // Not logged, because there are many such sessions.
+          // Regent's own queries are too frequent to log.
           + " -c log_statement=none -c log_min_duration_statement=-1";
 
-  /** The first version that could end or refuse a session before its first statement. */
+  /** The first version with login triggers and {@code transaction_timeout}. */
   private static final int WITH_LOGIN_TRIGGERS = 17;
 
-  /** There a session brings these along, too. */
+  /** Additional session options for PostgreSQL 17 and later. */
   private static final String NEWER_OPTIONS = " -c transaction_timeout=0 -c event_triggers=off";
 
   /**
@@ -72,16 +69,17 @@ public final class Sessions {
   private static final String REFUSED = "28000";
 
   /** The SQLSTATE if the role may log in, but is not a superuser. */
-  private static final String POWERLESS = "42501";
+  private static final String NOT_SUPERUSER = "42501";
 
   /**
    * The SQLSTATE if a connection limit is reached. It applies to a role that is no longer a
    * superuser.
    */
-  private static final String FULL = "53300";
+  private static final String TOO_MANY_CONNECTIONS = "53300";
 
   /** The SQLSTATEs after which it is worth trying the other role. */
-  private static final Set<String> ANOTHER_ROLE = Set.of(REFUSED, POWERLESS, FULL);
+  private static final Set<String> ANOTHER_ROLE =
+      Set.of(REFUSED, NOT_SUPERUSER, TOO_MANY_CONNECTIONS);
 
   /** The driver's property for the database's name. */
   private static final String DATABASE = "PGDBNAME";
@@ -99,14 +97,14 @@ public final class Sessions {
   private final Databases databases;
   private final Secrets secrets;
 
-  /** The server processes of this node's own sessions, by their ids. */
+  /** The backend PIDs of this node's own sessions. */
   private final Set<Long> processes = ConcurrentHashMap.newKeySet();
 
   /** The number of logins to the local server that are in progress. */
   private final AtomicInteger logins = new AtomicInteger();
 
   private volatile boolean stopping;
-  private volatile long restsUntil = System.nanoTime();
+  private volatile long pausedUntil = System.nanoTime();
 
   /** The role of the last session with the local server. */
   private volatile String supervisor = HostAuthentication.SUPERVISOR;
@@ -116,16 +114,15 @@ public final class Sessions {
 
   private volatile LoginTrouble trouble = LoginTrouble.NONE;
 
-  /** Names of databases, read without a session. */
+  /** Reads the database names without a session. */
   public interface Databases {
     List<String> read() throws IOException;
   }
 
   /**
-   * Does not open a session yet.
+   * Creates the factory without opening a session.
    *
-   * @param databases the databases of the local server, of which any can be used if {@code
-   *     postgres} is not available
+   * @param databases the local databases, which are tried if {@code postgres} is not available
    */
   public Sessions(PostgresSettings settings, Path socket, Databases databases, Secrets secrets) {
     this.settings = settings;
@@ -142,14 +139,14 @@ public final class Sessions {
     stopping = true;
   }
 
-  /** Opens no sessions with the local server for this time, because it may be shut down soon. */
+  /** Opens no local sessions for this long, because the server may be shut down soon. */
   public void rest(Duration moment) {
-    restsUntil = System.nanoTime() + moment.toNanos();
+    pausedUntil = System.nanoTime() + moment.toNanos();
   }
 
-  /** Allows sessions again, because an order needs them. */
+  /** Allows sessions again, because a request needs one. */
   public void endRest() {
-    restsUntil = System.nanoTime();
+    pausedUntil = System.nanoTime();
   }
 
   /** Allows sessions again, because a new server is starting. */
@@ -169,7 +166,7 @@ public final class Sessions {
     try {
       Session session = asSupervisor(properties);
       try {
-        session.ask(FORGET_OTHERS, ResultSet::next);
+        session.ask(RESET_OTHER_SETTINGS, ResultSet::next);
         trouble = LoginTrouble.NONE;
         return session;
       } catch (SQLException e) {
@@ -177,25 +174,28 @@ public final class Sessions {
         throw e;
       }
     } catch (SQLException e) {
-      if (!rests()) {
+      if (!isPaused()) {
         trouble = trouble.failed(e);
       }
       throw e;
     }
   }
 
-  /** Why this node cannot log in to the local server, and how to repair that; empty if it can. */
+  /** Returns why this node cannot log in to the local server, and the remedy; empty if it can. */
   public Optional<Finding> loginTrouble() {
     return trouble.caveat();
   }
 
-  /** Whether clients get none either: catalogs are locked, all connections taken or all closed. */
+  /**
+   * Whether clients cannot log in either, because a catalog is locked, all connection slots are in
+   * use, or no database accepts connections.
+   */
   public boolean refusesLogins() {
     return trouble.isOfAllClients();
   }
 
-  private boolean rests() {
-    return stopping || System.nanoTime() - restsUntil < 0;
+  private boolean isPaused() {
+    return stopping || System.nanoTime() - pausedUntil < 0;
   }
 
   /** Opens a session with this database of the local server. */
@@ -206,7 +206,9 @@ public final class Sessions {
     return local(supervisor, properties);
   }
 
-  /** An older server refuses settings that it does not know. */
+  /**
+   * Returns the options for this server version, because older versions reject unknown settings.
+   */
   private String superusersOptions() {
     return majorVersion() < WITH_LOGIN_TRIGGERS
         ? SUPERUSERS_OPTIONS
@@ -218,7 +220,7 @@ public final class Sessions {
       return Integer.parseInt(
           Files.readString(settings.dataDirectory().resolve("PG_VERSION")).strip());
     } catch (IOException | NumberFormatException e) {
-      return 0; // Then no server runs there either.
+      return 0; // Without a readable PG_VERSION, no server is running.
     }
   }
 
@@ -239,7 +241,7 @@ public final class Sessions {
   private Session asSupervisor(Properties properties) throws SQLException {
     properties.setProperty(DATABASE, database);
     try {
-      return asOneOfTwo(properties);
+      return withRoleFallback(properties);
     } catch (SQLException e) {
       if (!CLOSED.contains(e.getSQLState())) {
         throw e;
@@ -247,7 +249,7 @@ public final class Sessions {
       for (String other : others(e)) {
         try {
           properties.setProperty(DATABASE, other);
-          Session session = asOneOfTwo(properties);
+          Session session = withRoleFallback(properties);
           database = other;
           return session;
         } catch (SQLException another) {
@@ -268,10 +270,10 @@ public final class Sessions {
   }
 
   /**
-   * Opens a local session with one of two roles. One of them may be locked, or missing because the
-   * database is not adopted yet.
+   * Opens a local session, and falls back to the other superuser role if the login is rejected.
+   * Regent's own role may be locked, or missing because the database is not adopted yet.
    */
-  private Session asOneOfTwo(Properties properties) throws SQLException {
+  private Session withRoleFallback(Properties properties) throws SQLException {
     String usual = supervisor;
     try {
       return local(usual, properties);
@@ -297,7 +299,7 @@ public final class Sessions {
   }
 
   private Session local(String user, Properties properties) throws SQLException {
-    if (rests()) {
+    if (isPaused()) {
       throw new SQLException("PostgreSQL is being stopped", UNAVAILABLE);
     }
     properties.setProperty("user", user);
@@ -348,8 +350,8 @@ public final class Sessions {
   }
 
   /**
-   * A session for queries before a clone. It uses one of the connections for replication, because
-   * clients may use all others.
+   * Opens a session for the queries before a clone. It uses a replication connection, because
+   * clients may have used up the ordinary connection slots.
    */
   public Session examiner(Upstream source, String name, Duration timeout)
       throws SQLException, IOException {
@@ -421,8 +423,8 @@ public final class Sessions {
   }
 
   /**
-   * Whether the pg_hba.conf in force blocks clients. Only while access is open, the server asks
-   * {@link HostAuthentication#ANY_CLIENT} for a password.
+   * Whether the active pg_hba.conf blocks clients. The server asks {@link
+   * HostAuthentication#ANY_CLIENT} for a password only while client access is open.
    */
   public boolean refuseClients(Duration timeout) {
     Properties properties = properties(timeout);

@@ -7,17 +7,17 @@ import java.sql.SQLException;
  * Needs no table, which could be locked or dropped.
  */
 public final class WalWrite {
-  /** Takes the number of a transaction, as if a client had written. */
+  /** This variant uses a transaction ID, like a write by a client. */
   private static final String COMMITTED = "select pg_logical_emit_message(true, 'regent', '')";
 
   private static final String FLUSHED = "select pg_logical_emit_message(false, 'regent', '', true)";
 
-  /** The first version that flushes a message without a transaction. */
+  /** The first version that can flush a non-transactional message. */
   private static final int FLUSHES = 17;
 
   private WalWrite() {}
 
-  /** Blocks until it is flushed; always returns true. */
+  /** Blocks until the WAL is flushed. Always returns true, to fit {@link PersistentSession.Use}. */
   public static boolean flush(Session session) throws SQLException {
     session.run(session.majorVersion() >= FLUSHES ? FLUSHED : COMMITTED);
     return true;

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is left to do after {@code pg_upgrade}, while clients work: extensions are updated, and the
- * planner gets the statistics that it lacks. A mark in the data directory says so until it is done,
- * so that a new primary goes on with it.
+ * Completes a major upgrade while clients are connected: updates extensions and collects planner
+ * statistics. A marker file stays in the data directory until this is done, so that a new primary
+ * resumes the work after a failover.
  */
 public final class AfterUpgrade {
   static final String MARK = "regent.upgraded";
@@ -30,7 +30,7 @@ public final class AfterUpgrade {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LIMIT = Duration.ofDays(1);
 
-  /** The first version to which {@code pg_upgrade} takes statistics along. */
+  /** The first version in which {@code pg_upgrade} preserves planner statistics. */
   private static final int KEPT_STATISTICS = 18;
 
   private static final String DATABASES =
@@ -46,14 +46,14 @@ public final class AfterUpgrade {
   private final int port;
   private final Commands commands;
   private final Sessions sessions;
-  private final PersistentSession keeping;
+  private final PersistentSession maintenanceSession;
   private final FirstWrite firstWrite;
   private final AtomicBoolean working = new AtomicBoolean();
 
   /**
-   * Does nothing yet.
+   * Creates the job without starting it.
    *
-   * @param sockets the folder of the server's own socket
+   * @param sockets the directory of the server's Unix socket
    */
   public AfterUpgrade(
       Path data,
@@ -61,25 +61,25 @@ public final class AfterUpgrade {
       int port,
       Commands commands,
       Sessions sessions,
-      PersistentSession keeping,
+      PersistentSession maintenanceSession,
       FirstWrite firstWrite) {
     this.data = data;
     this.sockets = sockets;
     this.port = port;
     this.commands = commands;
     this.sessions = sessions;
-    this.keeping = keeping;
+    this.maintenanceSession = maintenanceSession;
     this.firstWrite = firstWrite;
   }
 
-  /** Begins the work on a primary where it is to be done. Does not wait for its end. */
+  /** Starts the work in the background if this is the primary and the marker file exists. */
   public void keep() throws SQLException, IOException, InterruptedException {
     boolean marked = Files.exists(data.resolve(MARK));
     if ((!marked && !firstWrite.isOpen())
-        || keeping.ask("select pg_is_in_recovery()", Session.Reader::text).equals("t")) {
+        || maintenanceSession.ask("select pg_is_in_recovery()", Session.Reader::text).equals("t")) {
       return;
     }
-    var unused = firstWrite.isToCome(); // Looks in time: PostgreSQL removes old WAL.
+    var unused = firstWrite.isToCome(); // Scan the WAL now, before PostgreSQL recycles it.
     if (marked && working.compareAndSet(false, true)) {
       Thread.ofVirtual().name("after the upgrade").start(this::work);
     }
@@ -89,7 +89,9 @@ public final class AfterUpgrade {
     try {
       long begin = System.nanoTime();
       for (String database :
-          keeping.ask(DATABASES, Session.Reader::texts).stream().map(List::getFirst).toList()) {
+          maintenanceSession.ask(DATABASES, Session.Reader::texts).stream()
+              .map(List::getFirst)
+              .toList()) {
         updateExtensions(database);
       }
       boolean kept = ServerVersion.of(commands).major() >= KEPT_STATISTICS;

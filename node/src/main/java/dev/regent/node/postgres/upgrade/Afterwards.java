@@ -5,17 +5,22 @@ import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What does not stop an upgrade, and somebody has to know or do. */
+/**
+ * Lists the consequences of an upgrade that do not prevent it but need the operator's attention.
+ */
 final class Afterwards {
-  /** From then on text search and pg_trgm go by the database's rules, not by libc's. */
-  private static final int OWN_RULES_FOR_SEARCH = 18;
+  /**
+   * From this version on, full text search and pg_trgm use the database's collation provider
+   * instead of libc.
+   */
+  private static final int SEARCH_USES_DATABASE_PROVIDER = 18;
 
-  /** The first version whose logical slots {@code pg_upgrade} takes along. */
+  /** The first version whose logical slots {@code pg_upgrade} migrates. */
   private static final int KEPT_SLOTS = 17;
 
   private Afterwards() {}
 
-  /** Between these major versions. */
+  /** Returns the notes for an upgrade between these major versions. */
   static List<Finding> notes(int from, int to, RunningServer server) {
     List<Finding> notes = new ArrayList<>();
     if (server.logicalSlots() > 0 && !server.standby()) {
@@ -23,8 +28,9 @@ final class Afterwards {
           from < KEPT_SLOTS
               ? Remarks.note(
                   ProblemCode.UPGRADE_LOGICAL_SLOTS,
-                  "logical replication slots of PostgreSQL %d are lost".formatted(from),
-                  "have their readers begin anew after the upgrade")
+                  "pg_upgrade does not migrate the logical replication slots of PostgreSQL %d"
+                      .formatted(from),
+                  "after the upgrade, create the slots again and resynchronize their consumers")
               : Remarks.note(
                   ProblemCode.UPGRADE_LOGICAL_SLOTS,
                   "logical replication slots are kept only if their readers have read everything",
@@ -34,17 +40,20 @@ final class Afterwards {
       notes.add(
           Remarks.note(
               ProblemCode.UPGRADE_NEEDS_BACKUP,
-              "the backups and the archive from before the upgrade restore PostgreSQL %d only"
+              "backups and archived WAL from before the upgrade can restore only PostgreSQL %d"
                   .formatted(from),
-              "archive to a new place after it, with pgBackRest by stanza-upgrade, and make a full backup"));
+              "after the upgrade, archive to a new location (with pgBackRest, run"
+                  + " stanza-upgrade), and take a full backup"));
     }
-    if (from < OWN_RULES_FOR_SEARCH && to >= OWN_RULES_FOR_SEARCH) {
+    if (from < SEARCH_USES_DATABASE_PROVIDER && to >= SEARCH_USES_DATABASE_PROVIDER) {
       notes.add(
           Remarks.note(
               ProblemCode.UPGRADE_NEEDS_REINDEX,
-              "from PostgreSQL 18 on, text search and pg_trgm go by each database's own rules",
-              "after the upgrade, reindex their indexes in databases that do not take their rules from"
-                  + " libc, as those that Regent made"));
+              "from PostgreSQL 18 on, full text search and pg_trgm use each database's"
+                  + " collation provider instead of libc",
+              "after the upgrade, reindex full text search and pg_trgm indexes in"
+                  + " databases whose provider is not libc, which includes the databases that"
+                  + " Regent created"));
     }
     return notes;
   }

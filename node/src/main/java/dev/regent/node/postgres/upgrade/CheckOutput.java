@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads why {@code pg_upgrade --check} has failed, with the lists that it leaves in files. */
+/** Extracts the reason for a failure from the output and the report files of {@code pg_upgrade}. */
 final class CheckOutput {
-  /** Of the check that failed: its line, then what is wrong, up to the end. */
+  /** Matches the title of the failed check and the explanation that follows it. */
   private static final Pattern FAILED =
       Pattern.compile("(?s).*?\\n?([^\\n]*?)\\s+fatal\\s*\\n(.*?)(?:\\n\\s*Failure, exiting.*|$)");
 
@@ -25,7 +25,7 @@ final class CheckOutput {
 
   private CheckOutput() {}
 
-  /** What {@code pg_upgrade} itself has to say of its failure, in one line. */
+  /** Returns the reason for a failure of {@code pg_upgrade} as a single line. */
   static String reason(String output) {
     return finding(output).problem().replaceFirst("^pg_upgrade --check", "pg_upgrade");
   }
@@ -39,7 +39,8 @@ final class CheckOutput {
     return Remarks.obstacle(
         ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
         "pg_upgrade --check: " + reason + (listed.isEmpty() ? "" : " " + String.join("; ", listed)),
-        "mend that, then check again: pg_upgrade stops at the first obstacle");
+        "fix this problem, then check again: pg_upgrade reports only the first"
+            + " problem that it finds");
   }
 
   private static String lastLines(String output) {
@@ -52,7 +53,9 @@ final class CheckOutput {
     return String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
   }
 
-  /** The file goes with the trial, so the answer has to say what is in it. */
+  /**
+   * Reads the first lines of a report file now, because the file is deleted after the rehearsal.
+   */
   private static List<String> lines(Path file) {
     try (Stream<String> lines = Files.lines(file)) {
       return lines

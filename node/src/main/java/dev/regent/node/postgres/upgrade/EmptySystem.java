@@ -9,19 +9,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The empty database system of the new version into which {@code pg_upgrade} puts the old one. */
+/**
+ * Creates the empty database system of the new version, which is the target of {@code pg_upgrade}.
+ */
 final class EmptySystem {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
-  /** The first version whose {@code initdb} switches checksums on by itself. */
+  /** The first version whose {@code initdb} enables data checksums by default. */
   private static final int WITH_CHECKSUMS = 18;
 
   private EmptySystem() {}
 
   /**
-   * Creates it. Locales need not be the old one's, because {@code pg_upgrade} takes those over.
+   * Runs {@code initdb}. The locale does not matter, because {@code pg_upgrade} copies the old one.
    *
-   * @param data the directory of the old one
+   * @param data the data directory of the old version
    */
   static void create(
       Commands next, int major, Path directory, Path data, RunningServer server, List<String> more)
@@ -32,7 +34,7 @@ final class EmptySystem {
                 "initdb",
                 "--pgdata=" + directory,
                 "--username=postgres",
-                "--auth=trust", // Its socket is in a folder that only this user can enter.
+                "--auth=trust", // Only this user can reach the socket.
                 "--encoding=UTF8",
                 "--locale=C",
                 "--no-sync",

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Tells whether a client has written since an upgrade, by reading all WAL since then. What vacuum,
- * {@code analyze} and the node itself write does not count. A file in the data directory says up to
- * where the WAL is known to have nothing else. It is deleted when something else is found, or when
- * WAL is missing: then a client may have written.
+ * Detects whether a client has written since an upgrade, by reading all WAL since then. Writes by
+ * vacuum, {@code ANALYZE} and the node itself do not count. A file in the data directory records
+ * the LSN up to which the WAL contains no client write. The file is deleted when a client write is
+ * found, or when WAL is missing and one cannot be ruled out.
  */
 public final class FirstWrite {
   private static final String FILE = "regent.unwritten";
@@ -31,29 +31,28 @@ public final class FirstWrite {
   private final Path file;
   private final PersistentSession postgres;
 
-  /** Looks at nothing yet. */
   public FirstWrite(Path data, PersistentSession postgres) {
     this.data = data;
     this.file = data.resolve(FILE);
     this.postgres = postgres;
   }
 
-  /** Notes that nobody has written in a directory that {@code pg_upgrade} has made. */
+  /** Starts the tracking in a directory that {@code pg_upgrade} has just created. */
   static void begin(Path made, ControlFile control) throws IOException {
     new Seen(control.checkpoint().lsn(), List.of()).write(made.resolve(FILE));
   }
 
-  /** Whether it is still worth looking. */
+  /** Whether the tracking is active, which means that no client write has been found yet. */
   boolean isOpen() {
     return Files.exists(file);
   }
 
-  /** Whether no client has written, as far as the WAL has reached the disk. */
+  /** Whether the WAL on disk contains no client write. */
   public boolean isToCome() throws IOException, InterruptedException {
     return isToCome(Lsn.ZERO);
   }
 
-  /** The same for all that the running server has written, open transactions included. */
+  /** Flushes the running server's WAL and checks all of it, including open transactions. */
   public boolean isStillToCome() throws SQLException, IOException, InterruptedException {
     Lsn reached = Lsn.parse(postgres.ask(REACHED, Session.Reader::text));
     postgres.use(WalWrite::flush);
@@ -78,7 +77,7 @@ public final class FirstWrite {
     return true;
   }
 
-  /** Runs statements of the node's own in a transaction, which does not count as a write. */
+  /** Runs the node's own statements in a transaction that does not count as a client write. */
   public void runOwn(Session session, List<String> statements) throws SQLException, IOException {
     session.run("begin");
     try {
@@ -103,10 +102,10 @@ public final class FirstWrite {
   }
 
   /**
-   * What the file says.
+   * The content of the tracking file.
    *
-   * @param until up to where no client has written
-   * @param own the transactions of the node itself
+   * @param until the LSN up to which no client has written
+   * @param own the IDs of the node's own transactions
    */
   private record Seen(Lsn until, List<Long> own) {
     static Seen read(Path file) throws IOException {

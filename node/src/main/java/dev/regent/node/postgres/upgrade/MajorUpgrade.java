@@ -24,15 +24,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Upgrades this member's data directory to another major version by {@code pg_upgrade --link}. The
- * new directory is made beside the old one, with which it shares its files, so that neither the
- * time nor the room that it takes depends on the amount of data.
+ * Upgrades this member's data directory to another major version with {@code pg_upgrade --link}.
+ * The new directory is created next to the old one and shares its files, so neither the time nor
+ * the disk space depends on the amount of data.
  */
 public final class MajorUpgrade {
-  /** The decision ends the upgrade sooner, when clients have waited too long. */
+  /** Only a backstop: the upgrade policy cancels the upgrade much earlier if it takes too long. */
   private static final Duration LIMIT = Duration.ofDays(1);
 
-  /** Background workers of extensions must not change data while no client may. */
+  /** Background workers of extensions must not change data during the upgrade. */
   private static final String WITHOUT_WORKERS = "-c max_worker_processes=0";
 
   private final MemberId me;
@@ -44,7 +44,6 @@ public final class MajorUpgrade {
   private volatile @Nullable Commands running;
   private Optional<Copy> prepared = Optional.empty();
 
-  /** Does nothing yet. */
   public MajorUpgrade(
       MemberId me,
       DataFolder folder,
@@ -58,7 +57,7 @@ public final class MajorUpgrade {
     this.postgres = postgres;
   }
 
-  /** Creates the new, empty database system, while the old server runs. */
+  /** Creates the new, empty database system while the old server is still running. */
   public synchronized void prepare(int major)
       throws SQLException, IOException, InterruptedException {
     Commands next = programs(major);
@@ -78,13 +77,13 @@ public final class MajorUpgrade {
             .orElseThrow(
                 () ->
                     new PostgresException(
-                        "PostgreSQL %d is not installed here: there is none in %s"
+                        "PostgreSQL %d is not installed here: it was not found in %s"
                             .formatted(major, versions.places(major)))));
   }
 
   /**
    * Upgrades the stopped server's data, and returns the new directory, which is not in place yet.
-   * After a failure the old one is as it was once {@link DataFolder#side} is restored.
+   * After a failure, restoring {@link DataFolder#side} makes the old directory usable again.
    */
   public synchronized DataDirectory.Present run(int major)
       throws IOException, InterruptedException {
@@ -104,7 +103,8 @@ public final class MajorUpgrade {
       running = null;
     }
     OldFiles.link(folder.data, made);
-    // Commits wait from the start, so that none is confirmed before this system is recorded.
+    // Commits wait for a standby from the first start, so that none is acknowledged before the
+    // cluster has recorded the new database system.
     String standbys = configuration.runtime(folder.data).synchronousStandbyNames();
     configuration.changeRuntime(made, old -> RuntimeSettings.EMPTY.waitingFor(standbys, ""));
     configuration.generate(made, major, ControlFile.of(made).limits());
@@ -135,13 +135,13 @@ public final class MajorUpgrade {
             "--old-options=" + WITHOUT_WORKERS,
             "--new-options=" + WITHOUT_WORKERS,
             "--old-port=" + port,
-            // Only its socket has that number, and pg_upgrade wants another one than the old one.
+            // pg_upgrade wants two different ports. This one only names a Unix socket.
             "--new-port=" + (port == 1 ? 2 : port - 1),
             "--socketdir=" + work,
             "--username=postgres"));
   }
 
-  /** Ends {@code pg_upgrade} with the servers that it has started, from any thread. */
+  /** Kills {@code pg_upgrade} and the servers that it started. May be called from any thread. */
   public void cancel() {
     Commands current = running;
     if (current != null) {

@@ -7,25 +7,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Minor releases between which {@code pg_upgrade} fails, which it notices only after the old server
- * was stopped.
+ * Knows the combinations of minor releases for which {@code pg_upgrade} fails only after the old
+ * server has been stopped.
  */
 final class MinorReleases {
   /**
-   * The first ones that mark each new column of a table by {@code pg_attver}, a word that older
-   * ones refuse, by major version.
+   * For each major version, the first minor release whose dumps mark columns with {@code
+   * pg_attver}. Older releases reject that keyword.
    */
   private static final Map<Integer, Integer> MARKING = Map.of(17, 12, 18, 7, 19, 0);
 
   /**
-   * The first one of 17 that starts for {@code pg_upgrade} with {@code max_slot_wal_keep_size} set,
-   * as Regent sets it. See the release notes of 17.6.
+   * The first minor release of 17 that {@code pg_upgrade} can start with {@code
+   * max_slot_wal_keep_size} set, as Regent sets it. See the release notes of 17.6.
    */
   private static final int STARTS_WITH_CAP = 6;
 
   private MinorReleases() {}
 
-  /** Why there is no way from the one version to the other. */
+  /** Returns why these two releases cannot be used for an upgrade; empty if they can. */
   static Optional<Finding> between(ServerVersion from, ServerVersion to) {
     if (refusesCap(from) || refusesCap(to)) {
       return Optional.of(
@@ -40,7 +40,7 @@ final class MinorReleases {
       return Optional.of(
           Remarks.obstacle(
               ProblemCode.UPGRADE_MINOR_VERSION,
-              "PostgreSQL %s does not know pg_attver, which %s writes into each column"
+              "PostgreSQL %s does not support pg_attver, which %s uses in every column definition"
                   .formatted(to, from),
               "update the packages of PostgreSQL %d to %d.%d or newer on every data member"
                   .formatted(to.major(), to.major(), MARKING.get(to.major()))));

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether the programs of the new version, on this machine, have what the databases and their
- * settings need.
+ * Checks that the new version's installation on this machine supports the databases and their
+ * settings.
  */
 record NewPrograms(int major, Commands commands, Path data) {
-  /** Of those that {@code pg_upgrade} runs, the ones that a small package may lack. */
+  /** The programs that an upgrade needs and that a minimal package may lack. */
   private static final List<String> NEEDED =
       List.of(
           "initdb",
@@ -38,13 +38,13 @@ record NewPrograms(int major, Commands commands, Path data) {
 
   private static final Path NOWHERE = Path.of("/");
 
-  /** The rest of PostgreSQL's words may contain the value, which may be a secret. */
+  /** Only this part of PostgreSQL's error is used, because the rest may quote a secret value. */
   private static final String UNKNOWN = "unrecognized configuration parameter";
 
-  /** PostgreSQL notes no version of the sorting rules for it. */
+  /** PostgreSQL records no collation version for {@code template0}. */
   private static final List<String> UNVERSIONED = List.of("template0");
 
-  /** The programs that are not there. */
+  /** Reports the required programs that are not installed. */
   List<Finding> missing() {
     List<String> missing = NEEDED.stream().filter(program -> !commands.has(program)).toList();
     return missing.isEmpty()
@@ -53,10 +53,11 @@ record NewPrograms(int major, Commands commands, Path data) {
             Remarks.obstacle(
                 ProblemCode.UPGRADE_PACKAGES_MISSING,
                 "%s lacks %s".formatted(commands.folder(), String.join(", ", missing)),
-                "install the whole packages of PostgreSQL %d: server and client".formatted(major)));
+                "install both the server and the client package of PostgreSQL %d"
+                    .formatted(major)));
   }
 
-  /** Settings with which the new version would not start. */
+  /** Reports the settings that would keep the new version from starting. */
   List<Finding> ofSettings(Map<String, String> settings) throws IOException, InterruptedException {
     OfflineSettings offline = new OfflineSettings(commands, NOWHERE);
     List<Finding> findings = new ArrayList<>();
@@ -71,16 +72,17 @@ record NewPrograms(int major, Commands commands, Path data) {
                     .formatted(
                         major,
                         String.valueOf(e.getMessage()).contains(UNKNOWN)
-                            ? "does not know"
-                            : "refuses the value of",
+                            ? "does not recognize"
+                            : "rejects the value of",
                         setting.getKey()),
-                "remove it from regent.postgres.settings, or give it a value that both versions know"));
+                "remove it from regent.postgres.settings, or give it a value that both"
+                    + " versions accept"));
       }
     }
     return findings;
   }
 
-  /** Extensions, libraries and sorting rules. Takes a few seconds. */
+  /** Checks extensions, preloaded libraries and collations. Takes a few seconds. */
   List<Finding> ofDatabases(String preloaded) throws IOException, InterruptedException {
     List<Finding> findings = new ArrayList<>();
     try (ScratchServer here = new ScratchServer(commands)) {
@@ -93,7 +95,7 @@ record NewPrograms(int major, Commands commands, Path data) {
               findings.add(
                   Remarks.obstacle(
                       ProblemCode.UPGRADE_PACKAGES_MISSING,
-                      "the extension %s of %s has no files for PostgreSQL %d here"
+                      "the extension %s, used in %s, is not installed for PostgreSQL %d here"
                           .formatted(name, Names.of(databases), major),
                       "install its package for PostgreSQL %d on every data member, or drop the extension"
                           .formatted(major))));
@@ -102,7 +104,7 @@ record NewPrograms(int major, Commands commands, Path data) {
           findings.add(
               Remarks.obstacle(
                   ProblemCode.UPGRADE_PACKAGES_MISSING,
-                  "shared_preload_libraries names %s, which PostgreSQL %d does not have here"
+                  "shared_preload_libraries names %s, which is not installed for PostgreSQL %d here"
                       .formatted(library, major),
                   "install its package for PostgreSQL %d on every data member".formatted(major)));
         }
@@ -125,7 +127,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       return List.of(
           Remarks.obstacle(
               ProblemCode.LOCALE_MISSING,
-              "PostgreSQL %d cannot have the databases %s: %s"
+              "PostgreSQL %d does not support the locale or encoding of the databases %s: %s"
                   .formatted(
                       major, Names.of(databases), LastLines.reason(String.valueOf(e.getMessage()))),
               "install the locale on every data member"));
@@ -140,9 +142,10 @@ record NewPrograms(int major, Commands commands, Path data) {
         : List.of(
             Remarks.note(
                 ProblemCode.UPGRADE_NEEDS_REINDEX,
-                "PostgreSQL %d sorts texts by other rules here than when these databases were made: %s"
+                ("PostgreSQL %d has a different collation version here than these databases"
+                        + " were created with: %s")
                     .formatted(major, Names.of(databases)),
-                "after the upgrade, in each of them: reindex database NAME; alter database NAME refresh"
-                    + " collation version"));
+                "after the upgrade, run in each of these databases: REINDEX DATABASE name;"
+                    + " ALTER DATABASE name REFRESH COLLATION VERSION"));
   }
 }

@@ -11,11 +11,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.regex.Pattern;
 
 /**
- * The files of a data directory that {@code pg_upgrade} leaves behind: configuration, included
- * files, certificates, logs. The new directory gets them as hard links.
+ * Hard-links the files that {@code pg_upgrade} does not migrate into the new data directory:
+ * configuration files, certificates and logs.
  */
 final class OldFiles {
-  /** What belongs to the old directory, or is generated anew. */
+  /** Matches the files that are valid only in the old directory or are regenerated. */
   private static final Pattern LEFT_BEHIND =
       Pattern.compile(
           "postmaster\\..*|.*\\.signal|backup_label.*|tablespace_map.*|current_logfiles|.*\\.tmp"
@@ -23,7 +23,7 @@ final class OldFiles {
 
   private OldFiles() {}
 
-  /** Links all that the new directory does not have by itself. */
+  /** Copies {@code postgresql.conf}, and links every other entry that the new directory lacks. */
   static void link(Path old, Path made) throws IOException {
     Files.copy(
         old.resolve(FormerConfiguration.MAIN),

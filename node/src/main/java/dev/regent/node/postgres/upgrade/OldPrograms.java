@@ -7,15 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The old server's programs as {@code pg_upgrade --check} may see them. To find out whether the
- * server runs, it tries to start another one in the same data directory. Should the node have ended
- * its own just then, that attempt would succeed, and a server would run that nobody has fenced.
+ * A restricted copy of the old version's {@code bin} directory for {@code pg_upgrade --check}. To
+ * find out whether the server is running, {@code pg_upgrade} tries to start another one in the same
+ * data directory. If the node had just stopped its server, that attempt would succeed and leave an
+ * unfenced server running.
  */
 record OldPrograms(Commands commands) {
   private static final List<String> HARMLESS = List.of("postgres", "pg_controldata");
   private static final List<String> REFUSED = List.of("pg_ctl", "pg_resetwal");
 
-  /** Makes that folder, and returns it. */
+  /** Creates the restricted directory at this path, and returns the path. */
   Path in(Path folder) throws IOException {
     Files.createDirectory(folder);
     for (String program : HARMLESS) {
@@ -25,7 +26,7 @@ record OldPrograms(Commands commands) {
       Path script = folder.resolve(program);
       String real = commands.folder().resolve(program).toString();
       Files.writeString(
-          script, // Answers with its version, and refuses everything else.
+          script, // The script supports only --version.
           """
           #!/bin/sh
           [ "$1" = --version ] || [ "$1" = -V ] || exit 1

@@ -3,16 +3,16 @@ package dev.regent.node.postgres.upgrade;
 import java.time.Duration;
 
 /**
- * Estimates how long clients wait for an upgrade by {@code pg_upgrade --link}. That depends on the
- * schema, which is dumped and restored meanwhile, and hardly on the data.
+ * Estimates the downtime of {@code pg_upgrade --link}. It depends mostly on the schema, which is
+ * dumped and restored, and hardly on the amount of data.
  */
 final class Outage {
-  /** To stop both servers, start them for the checks, synchronize the disk, and promote. */
+  /** The time to start and stop both servers, sync the disk and promote. */
   private static final Duration FIXED = Duration.ofSeconds(5);
 
   private Outage() {}
 
-  /** From what the same checks and the same schema took in the rehearsal. */
+  /** Returns the estimate, given how long the checks and the schema took in the rehearsal. */
   static Duration after(Duration rehearsal) {
     return FIXED.plus(rehearsal);
   }

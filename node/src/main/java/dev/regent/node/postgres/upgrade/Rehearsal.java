@@ -19,19 +19,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Tries an upgrade as far as that goes while the old server runs: {@code pg_upgrade --check}, then
- * the whole schema in an empty database of the new version. The old server is only read.
+ * Rehearses an upgrade while the old server is running: runs {@code pg_upgrade --check}, then
+ * restores the whole schema into an empty database system of the new version. The old server is
+ * only read.
  */
 final class Rehearsal implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofHours(2);
 
-  /** How often a standby may cancel the dump, because it replays a change of what is dumped. */
+  /** The number of attempts to dump the schema, because a recovery conflict may cancel the dump. */
   private static final int ATTEMPTS = 5;
 
   private static final String CANCELLED = "conflict with recovery";
   private static final Pattern ERROR = Pattern.compile("ERROR: +(.*)");
 
-  /** The one role that both have from the beginning. */
+  /** This error is harmless, because {@code initdb} creates the role in both systems. */
   private static final String EXPECTED = "role \"postgres\" already exists";
 
   private static final int NAMED = 5;
@@ -45,11 +46,11 @@ final class Rehearsal implements AutoCloseable {
   private final Path directory;
 
   /**
-   * Takes a folder of its own, and nothing else yet.
+   * Creates an empty working folder for the rehearsal.
    *
-   * @param old the programs of the server that runs
-   * @param next those of the new version
-   * @param port of the server that runs
+   * @param old the binaries of the running server
+   * @param next the binaries of the new version
+   * @param port the port of the running server
    */
   Rehearsal(Commands old, Commands next, Path data, int port, RunningServer server)
       throws IOException {
@@ -62,12 +63,12 @@ final class Rehearsal implements AutoCloseable {
     this.next = next.in(folder);
   }
 
-  /** Creates the empty database, which has to be like the old one. */
+  /** Creates the empty database system with the same checksum and WAL options as the old one. */
   void create(int major) throws IOException, InterruptedException {
     EmptySystem.create(next, major, directory, data, server, List.of());
   }
 
-  /** What {@code pg_upgrade --check} says against the new version. */
+  /** Returns the objection of {@code pg_upgrade --check}, if it has one. */
   List<Finding> check() throws IOException, InterruptedException {
     Path shown = new OldPrograms(old).in(folder.resolve("old"));
     try {
@@ -81,7 +82,7 @@ final class Rehearsal implements AutoCloseable {
               "--old-datadir=" + data,
               "--new-datadir=" + directory,
               "--old-port=" + port,
-              // Only its socket has that number, and pg_upgrade wants another one than the old one.
+              // pg_upgrade wants two different ports. This one only names a Unix socket.
               "--new-port=" + (port == 1 ? 2 : port - 1),
               "--socketdir=" + folder,
               "--username=postgres"));
@@ -91,7 +92,7 @@ final class Rehearsal implements AutoCloseable {
     }
   }
 
-  /** What the new version refuses of the schema. */
+  /** Restores the schema into the new version, and reports the errors. */
   List<Finding> schema() throws Exception {
     Path dump = folder.resolve("schema.sql");
     dump(dump);
@@ -105,7 +106,7 @@ final class Rehearsal implements AutoCloseable {
                 "port", Integer.toString(port),
                 "fsync", "off",
                 "autovacuum", "off",
-                // Neither subscriptions nor an extension's jobs may do their work here.
+                // Subscriptions and the jobs of extensions must not run in the rehearsal.
                 "max_logical_replication_workers", "0",
                 "max_worker_processes", "0"))) {
       said =
@@ -134,14 +135,14 @@ final class Rehearsal implements AutoCloseable {
         : List.of(
             Remarks.obstacle(
                 ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
-                "the new version refuses parts of the schema: "
+                "the new version rejects parts of the schema: "
                     + errors.stream().limit(NAMED).collect(Collectors.joining("; "))
                     + (errors.size() > NAMED ? "; and more" : ""),
-                "change what is named there, then check again; where it is a word that the new version"
-                    + " does not know, update its packages first"));
+                "change or drop these objects, then check again; for a syntax error, first"
+                    + " update the new version's packages"));
   }
 
-  /** Without tablespaces, whose folders are those of the running server. */
+  /** Dumps the schema without tablespaces, because the running server uses their directories. */
   private void dump(Path to) throws IOException, InterruptedException {
     List<String> command =
         List.of(

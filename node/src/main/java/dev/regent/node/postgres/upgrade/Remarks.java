@@ -4,16 +4,16 @@ import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 
-/** The two kinds of what is found before an upgrade. */
+/** Creates the two kinds of findings of an upgrade check. */
 final class Remarks {
   private Remarks() {}
 
-  /** What would stop it. */
+  /** Creates a finding that prevents the upgrade. */
   static Finding obstacle(ProblemCode code, String problem, String remedy) {
     return Finding.of(code, Tone.BAD, problem, "", remedy);
   }
 
-  /** What does not stop it, and has to be known or done afterwards. */
+  /** Creates a finding that needs attention but does not prevent the upgrade. */
   static Finding note(ProblemCode code, String problem, String remedy) {
     return Finding.of(code, Tone.WARNING, problem, "", remedy);
   }

@@ -10,15 +10,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * What an upgrade has to know of the server that runs here.
+ * The facts about the local server that an upgrade needs.
  *
- * @param checksums whether its pages have checksums
+ * @param checksums whether data checksums are enabled
  * @param libraries the value of {@code shared_preload_libraries}
- * @param installUser the role that {@code initdb} made
- * @param standby whether it is in recovery
- * @param logicalSlots how many logical replication slots it has
- * @param databases how many databases it has
- * @param archives whether it archives its WAL
+ * @param installUser the bootstrap superuser, which {@code initdb} created
+ * @param standby whether the server is in recovery
+ * @param logicalSlots the number of logical replication slots
+ * @param databases the number of databases
+ * @param archives whether WAL archiving is enabled
  */
 record RunningServer(
     boolean checksums,
@@ -47,7 +47,7 @@ record RunningServer(
 
   private static RunningServer of(List<List<String>> rows) {
     if (rows.isEmpty()) {
-      throw new PostgresException("PostgreSQL does not run here");
+      throw new PostgresException("PostgreSQL is not running on this member");
     }
     List<String> row = rows.getFirst();
     return new RunningServer(

@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks on this machine, while its server runs, for what would stop an upgrade to another major
- * version. Changes nothing but for a temporary folder.
+ * Checks this member for anything that would prevent a major upgrade. The server keeps running, and
+ * only a temporary folder is written.
  */
 public final class UpgradeCheck {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
-  /** Settings from files that are not Regent's, as an adopted directory has them. */
+  /** Selects the settings from files that Regent does not generate, as in an adopted database. */
   private static final String FROM_FILES =
       """
       select distinct on (lower(name)) name, setting from pg_file_settings
@@ -44,19 +44,19 @@ public final class UpgradeCheck {
   private static final String SIZE =
       "select cast(sum(pg_database_size(oid)) as bigint) from pg_database";
 
-  /** What the new version's own catalogs take, for each database, and its first WAL. */
+  /** The disk space for the new version's catalogs, per database. */
   private static final long CATALOGS = 20L << 20;
 
-  private static final long BEGINNING = 500L << 20;
+  private static final long INITIAL_WAL = 500L << 20;
 
   private final Supplier<PostgresSettings> settings;
   private final Function<String, CompletionStage<List<List<String>>>> postgres;
 
   /**
-   * Looks at nothing yet.
+   * Creates the check without running it.
    *
-   * @param settings as the configuration file has them now
-   * @param postgres runs a query on the server of this member
+   * @param settings supplies the current content of the configuration file
+   * @param postgres runs a query on this member's server
    */
   public UpgradeCheck(
       Supplier<PostgresSettings> settings,
@@ -68,8 +68,8 @@ public final class UpgradeCheck {
   /**
    * The result of a check.
    *
-   * @param postgres the new version's full version here; empty if it is not installed
-   * @param outage how long clients would wait; empty where that was not tried
+   * @param postgres the full version of the new binaries; empty if they are not installed
+   * @param outage the estimated downtime; empty if this member did not rehearse the upgrade
    */
   public record Result(String postgres, List<Finding> findings, Optional<Duration> outage) {
     /** Copies the list. */
@@ -78,17 +78,18 @@ public final class UpgradeCheck {
     }
   }
 
-  /** A part of the check, which may fail by itself. */
+  /** One part of the check. Its failure does not prevent the other parts from running. */
   @FunctionalInterface
   private interface Part {
     List<Finding> findings() throws Exception;
   }
 
   /**
-   * Checks this member. Blocks for seconds, and with {@code rehearse} as long as the schema takes.
+   * Checks this member. Blocks for a few seconds, plus the time to restore the schema if {@code
+   * rehearse} is set.
    *
-   * @param rehearse whether to try the whole schema, which only one member has to do
-   * @param progress takes what is being done, in a few words
+   * @param rehearse whether to restore the whole schema, which only one member needs to do
+   * @param progress receives a short description of each step
    */
   public Result run(int major, boolean rehearse, Consumer<String> progress) {
     List<Finding> findings = new ArrayList<>();
@@ -102,9 +103,10 @@ public final class UpgradeCheck {
       findings.add(
           Remarks.obstacle(
               ProblemCode.UPGRADE_PACKAGES_MISSING,
-              "PostgreSQL %d is not installed here: there is none in %s".formatted(major, places),
-              "install its packages beside the present ones on every data member; in containers, use an"
-                  + " image with both versions"));
+              "PostgreSQL %d is not installed here: it was not found in %s"
+                  .formatted(major, places),
+              "install its packages next to the current ones on every data member; in"
+                  + " containers, use an image with both versions"));
       return new Result("", findings, Optional.empty());
     }
     Commands next = new Commands(folder.get());
@@ -129,13 +131,13 @@ public final class UpgradeCheck {
       findings.add(unknown("the server", e));
       return new Result(version[0], findings, Optional.empty());
     }
-    progress.accept("settings, extensions, room");
-    findings.addAll(part("the room on the disk", () -> room(server, data, major)));
+    progress.accept("settings, extensions, disk space");
+    findings.addAll(part("the free disk space", () -> diskSpace(server, data, major)));
     findings.addAll(part("the settings", () -> programs.ofSettings(requested(now))));
     findings.addAll(part("the extensions", () -> programs.ofDatabases(server.libraries())));
     findings.addAll(
         part(
-            "what comes after it",
+            "replication and archiving",
             () -> Afterwards.notes(ServerVersion.of(versions.commands()).major(), major, server)));
     Optional<Duration> outage = Optional.empty();
     if (rehearse && unfit.isEmpty()) {
@@ -160,9 +162,10 @@ public final class UpgradeCheck {
           List.of(
               Remarks.obstacle(
                   ProblemCode.UPGRADE_INSTALL_USER,
-                  "pg_upgrade has to log in as %s, who made this database system, and Regent lets only postgres in"
+                  ("pg_upgrade must log in as the bootstrap superuser %s, but Regent runs it"
+                          + " only as postgres")
                       .formatted(server.installUser()),
-                  "take the data to a new cluster by a dump")),
+                  "migrate to a new cluster with pg_dumpall or logical replication")),
           Optional.empty());
     }
     Path data = settings.dataDirectory().toAbsolutePath().normalize();
@@ -177,7 +180,7 @@ public final class UpgradeCheck {
                 rehearsal.create(major);
                 long begin = System.nanoTime();
                 List<Finding> found = new ArrayList<>(rehearsal.check());
-                progress.accept("the schema in an empty database of the new version");
+                progress.accept("restoring the schema into the new version");
                 found.addAll(rehearsal.schema());
                 took[0] = System.nanoTime() - begin;
                 return found;
@@ -208,18 +211,22 @@ public final class UpgradeCheck {
     return Remarks.obstacle(
         ProblemCode.UPGRADE_CHECK_FAILED,
         "cannot check %s: %s"
-            .formatted(what, cause.getMessage() == null ? cause : cause.getMessage()),
-        "mend that, then check again");
+            .formatted(
+                what, cause.getMessage() == null ? "the check was aborted" : cause.getMessage()),
+        "fix the reported error, then run regent upgrade with --check again");
   }
 
-  /** A standby keeps its old copy, which is the way back, and gets the new one beside it. */
-  private List<Finding> room(RunningServer server, Path data, int major) throws Exception {
+  /**
+   * Checks the free disk space. A standby needs enough for a second copy, because it keeps the old
+   * one for a rollback.
+   */
+  private List<Finding> diskSpace(RunningServer server, Path data, int major) throws Exception {
     long needed =
         server.standby()
             ? Long.parseLong(
                 postgres.apply(SIZE).toCompletableFuture().join().getFirst().getFirst())
             : 0;
-    long all = needed + BEGINNING + CATALOGS * server.databases();
+    long all = needed + INITIAL_WAL + CATALOGS * server.databases();
     Path beside = data.resolveSibling("");
     long free = Files.getFileStore(beside).getUsableSpace();
     return free >= all
@@ -227,12 +234,13 @@ public final class UpgradeCheck {
         : List.of(
             Remarks.obstacle(
                 ProblemCode.UPGRADE_DISK_SPACE,
-                "%d MB are free in %s, and PostgreSQL %d takes %d MB beside the present data"
+                ("only %d MB are free in %s, but PostgreSQL %d needs %d MB in addition to the"
+                        + " current data")
                     .formatted(free >> 20, beside, major, all >> 20),
-                "make room"));
+                "free disk space or enlarge the volume"));
   }
 
-  /** What an operator has set: here, and in the files of an adopted directory. */
+  /** Returns the operator's settings, from {@code application.conf} and from adopted files. */
   private Map<String, String> requested(PostgresSettings now) {
     Map<String, String> requested = new HashMap<>();
     postgres

@@ -1,4 +1,4 @@
-/** The way to the next major version: what would stop it, found while the present one serves. */
+/** Checks, performs and completes a major upgrade of the local data directory. */
 @NullMarked
 package dev.regent.node.postgres.upgrade;
 

@@ -127,7 +127,7 @@ class AdoptedStandbyIT {
       found(one);
 
       assertThatThrownBy(() -> two.ask("join", two.postgres.cloneFrom(one.upstream())))
-          .hasMessageContaining("is of another database");
+          .hasMessageContaining("belongs to another database system");
       assertThat(two.ask("inspect", two.postgres.inspect()))
           .isInstanceOf(DataDirectory.Adoptable.class);
       assertThat(new AdoptionRequest(two.me, two.settings, false).unmark()).isEmpty();

@@ -94,7 +94,7 @@ class AdoptionIT {
       AdoptionRequest.Assessment look = marking(one, true).look();
       assertThat(look.obstacles()).isEmpty();
       assertThat(look.remarks())
-          .contains("from now on fsync = 'on', not 'off'")
+          .contains("Regent overrides a setting: fsync = 'on', not 'off'")
           .anyMatch(each -> each.startsWith("the replication slot capture stays"))
           .noneMatch(each -> each.contains("shared_buffers"));
       marking(one, true).mark();

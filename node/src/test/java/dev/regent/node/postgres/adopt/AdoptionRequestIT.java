@@ -107,14 +107,14 @@ class AdoptionRequestIT {
       assertThat(look(one, true).obstacles())
           .singleElement()
           .asString()
-          .contains("maybe in another container");
+          .contains("possibly in another container");
     }
   }
 
   @Test
   void whatDoesNotFitIsSaidAllAtOnce() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
-      assertThat(look(one, true).obstacles()).singleElement().asString().contains("it is empty");
+      assertThat(look(one, true).obstacles()).singleElement().asString().contains("is empty");
       Path space = folder.resolve("space");
       FormerServer.make(one, "include_if_exists '/etc/none.d'", "data_directory = '/x'");
       Path data = one.settings.dataDirectory();
@@ -122,18 +122,18 @@ class AdoptionRequestIT {
       Files.createFile(data.resolve("recovery.signal"));
       Files.delete(one.settings.secrets().resolve("rewind"));
       assertThat(look(one, false).obstacles())
-          .anyMatch(each -> each.contains("its tablespace at " + space + " is missing"))
+          .anyMatch(each -> each.contains("the tablespace at " + space + " is missing"))
           .anyMatch(each -> each.contains("point-in-time recovery"))
           .anyMatch(each -> each.contains("includes /etc/none.d"))
           .anyMatch(each -> each.contains("cannot read the password file"))
-          .anyMatch(each -> each.contains("put one first there"))
+          .anyMatch(each -> each.contains("list one first"))
           .noneMatch(each -> each.contains("data_directory"));
 
       AdoptionRequest founder = new AdoptionRequest(one.me, one.settings, true);
       assertThat(founder.isToRecover()).as("its recovery was interrupted").isTrue();
       assertThatThrownBy(founder::recover)
           .as("it may take hours, and would be in vain")
-          .hasMessageContaining("its tablespace at " + space);
+          .hasMessageContaining("the tablespace at " + space);
     }
   }
 
@@ -178,20 +178,19 @@ class AdoptionRequestIT {
                       .contains(
                           "the locale xx_YY.utf8 (database shop, lc_time)",
                           "localedef -c -i xx_YY -f UTF-8 xx_YY.utf8"),
-              each -> assertThat(each).contains("the extension postgis of old", "install"),
+              each -> assertThat(each).contains("the extension postgis, used in old", "install"),
               each -> assertThat(each).contains("shared_preload_libraries names timescaledb"),
               each -> assertThat(each).contains("parameter \"wal_level\""),
               each -> assertThat(each).contains("parameter \"nonsense\""),
               each -> assertThat(each).contains("syntax error"));
       assertThat(found.remarks())
           .contains(
-              "what ALTER SYSTEM has set stays: work_mem = '7MB'",
-              "from now on fsync = 'on', not 'off'")
-          .anyMatch(each -> each.contains("than before (1) in the databases old"))
-          .anyMatch(each -> each.contains("the extension repmgr of postgres"))
+              "these ALTER SYSTEM settings are kept: work_mem = '7MB'",
+              "Regent overrides a setting: fsync = 'on', not 'off'")
+          .anyMatch(each -> each.contains("but was 1 in the databases old"))
+          .anyMatch(each -> each.contains("the extension repmgr, used in postgres"))
           .anyMatch(each -> each.contains("shared_preload_libraries = 'pg_prewarm,timescaledb'"))
-          .anyMatch(
-              each -> each.contains("Without effect") && each.contains("local all all trust"));
+          .anyMatch(each -> each.contains("no effect") && each.contains("local all all trust"));
     }
   }
 
@@ -214,18 +213,18 @@ class AdoptionRequestIT {
       assertThat(look(one, true).obstacles())
           .singleElement()
           .asString()
-          .contains("use the primary's data directory here");
+          .contains("needs the primary's data directory");
       assertThat(look(one, false).obstacles()).isEmpty();
       Files.createFile(data.resolve("postmaster.pid"));
       assertThat(look(one, false).obstacles())
           .singleElement()
           .asString()
-          .contains("if the backup brought it along, delete it");
+          .contains("delete the file if it came from the backup");
       Files.writeString(label, Files.readString(label).replace("primary", "standby"));
       assertThat(look(one, false).obstacles())
           .singleElement()
           .asString()
-          .contains("does not match its pg_control (in production)");
+          .contains("does not match pg_control (in production)");
     }
   }
 
@@ -235,7 +234,7 @@ class AdoptionRequestIT {
       assertThat(look(one, true).obstacles())
           .singleElement()
           .asString()
-          .contains("belongs to this cluster already");
+          .contains("already belongs to this cluster");
       one.ask("look", one.postgres.refuseForeignServer());
     }
   }

@@ -99,7 +99,7 @@ class OriginsIT {
     Files.move(volume, data);
     assertThat(look(member).obstacles())
         .containsExactly(
-            "the database is in %s: make that folder %s itself"
+            "the database is in the subdirectory %s: move or mount that directory to %s"
                 .formatted(data.resolve(place), data));
     Files.move(data.resolve(place), volume);
     Files.delete(data.resolve(place).resolveSibling(""));
@@ -137,7 +137,7 @@ class OriginsIT {
       assertThat(look(one).obstacles())
           .singleElement()
           .asString()
-          .startsWith("it has no postgresql.conf and no pg_hba.conf")
+          .startsWith("the directory has no postgresql.conf and no pg_hba.conf")
           .endsWith("/main/. " + data);
 
       copy(etc, data);
@@ -194,8 +194,8 @@ class OriginsIT {
           """
               .formatted(data));
       assertThat(look(one).remarks())
-          .anyMatch(each -> each.startsWith("the replication slot pg_2 stays"))
-          .contains("what ALTER SYSTEM has set stays: maintenance_work_mem = '77MB'")
+          .anyMatch(each -> each.startsWith("the replication slot pg_2 is kept"))
+          .contains("these ALTER SYSTEM settings are kept: maintenance_work_mem = '77MB'")
           .noneMatch(each -> each.contains("passfile"));
 
       serves(one, 1000);
@@ -225,7 +225,8 @@ class OriginsIT {
           "primary_slot_name = 'repmgr_slot_2'");
       former.append("pg_hba.conf", "host repmgr repmgr 127.0.0.1/32 trust");
       assertThat(look(one).remarks())
-          .anyMatch(each -> each.contains("the extension repmgr of repmgr has no files here"))
+          .anyMatch(
+              each -> each.contains("the extension repmgr, used in repmgr, is not installed here"))
           .anyMatch(each -> each.contains("shared_preload_libraries = ''"))
           .noneMatch(each -> each.contains("hidden"));
 
@@ -270,7 +271,7 @@ class OriginsIT {
               .formatted(archive));
 
       AdoptionRequest request = new AdoptionRequest(one.me, one.settings, true);
-      assertThat(request.look().title()).contains("a backup, which first recovers");
+      assertThat(request.look().title()).contains("a backup, which will first be recovered");
       assertThat(request.isToRecover()).isTrue();
       request.recover();
 

@@ -16,9 +16,10 @@ class AfterwardsTest {
   void whatReadsChanges_theArchive_andSearchAreNamed() {
     assertThat(problems(16, 18, server(1, true)))
         .containsExactly(
-            "logical replication slots of PostgreSQL 16 are lost",
-            "the backups and the archive from before the upgrade restore PostgreSQL 16 only",
-            "from PostgreSQL 18 on, text search and pg_trgm go by each database's own rules");
+            "pg_upgrade does not migrate the logical replication slots of PostgreSQL 16",
+            "backups and archived WAL from before the upgrade can restore only PostgreSQL 16",
+            "from PostgreSQL 18 on, full text search and pg_trgm use each database's collation"
+                + " provider instead of libc");
     assertThat(problems(18, 19, server(1, false)))
         .containsExactly(
             "logical replication slots are kept only if their readers have read everything");

@@ -11,9 +11,9 @@ class MinorReleasesTest {
   @ParameterizedTest(name = "{0} to {1} => {2}")
   @CsvSource({
     "17.11, 18.6, ''",
-    "17.12, 18.6, does not know pg_attver",
+    "17.12, 18.6, does not support pg_attver",
     "17.12, 18.7, ''",
-    "17.12, 19rc1, does not know pg_attver",
+    "17.12, 19rc1, does not support pg_attver",
     "18.7, 19.0, ''",
     "18.6, 19rc1, ''",
     "16.16, 18.6, ''",

@@ -72,8 +72,8 @@ class UpgradeCheckIT {
       UpgradeCheck.Result result = check.run(NEXT, true, step -> {});
 
       assertThat(obstacles(result))
-          .anyMatch(problem -> problem.endsWith("does not know the setting no_such_setting"))
-          .anyMatch(problem -> problem.endsWith("refuses the value of the setting work_mem"))
+          .anyMatch(problem -> problem.endsWith("does not recognize the setting no_such_setting"))
+          .anyMatch(problem -> problem.endsWith("rejects the value of the setting work_mem"))
           .anyMatch(problem -> problem.startsWith("pg_upgrade --check:") && problem.contains("t.a"))
           .noneMatch(problem -> problem.contains("secret"))
           .hasSize(3);
