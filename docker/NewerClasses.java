@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Gives picocli's classes the format of Java 8: theirs is older than Java 6, and the JVM keeps no
- * such class in its cache, so that each command would load them anew.
+ * Converts picocli's classes to the Java 8 class file format. The JVM does not cache classes in a
+ * format older than Java 6, so every command would otherwise have to load them from the jar.
  */
 final class NewerClasses {
   public static void main(String... jars) throws Exception {

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Where the package's files are on a machine. -->
+<!-- Lists the files of the package and where they are installed. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>files</id>
   <formats>
@@ -63,7 +63,7 @@
     <fileSet>
       <directory>../writer/target/lib</directory>
       <outputDirectory>usr/lib/regent/lib</outputDirectory>
-      <!-- The others are the node's, too. -->
+      <!-- The writer's other libraries are also the node's. -->
       <includes>
         <include>HdrHistogram-*.jar</include>
       </includes>
@@ -92,7 +92,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <!-- The image has the same. -->
+      <!-- The container image uses the same files. -->
       <directory>../docker</directory>
       <outputDirectory>usr/bin</outputDirectory>
       <includes>

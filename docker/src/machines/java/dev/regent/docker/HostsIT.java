@@ -78,7 +78,7 @@ final class HostsIT {
         "add table inet other; add chain inet other in { type filter hook input priority 0; };"
             + " add rule inet other in tcp dport 7355 drop");
     assertThat(ARBITER.tryToType("docker compose run --rm setup --join arbiter.bundle").errors())
-        .contains("pg-2 (10.0.7.2) cannot reach this machine on port 7355: a firewall is between");
+        .contains("pg-2 (10.0.7.2) cannot reach this machine on port 7355: open the port");
     ARBITER.nft("delete table inet other");
   }
 
