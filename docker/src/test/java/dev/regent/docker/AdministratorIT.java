@@ -301,7 +301,7 @@ final class AdministratorIT {
     cluster.said(standby, begin, "UNLOGGED tables are empty");
 
     assertThat(cluster.exec(primary, "regent", "status").output())
-        .contains("synchronous_commit is off for role app, and not remote_apply")
+        .contains("synchronous_commit is off for role app instead of remote_apply")
         .contains("app.cart");
     assertThat(cluster.ask(standby, "select count(*) from cart")).isEqualTo("0");
     cluster.ask(standby, "drop table cart");

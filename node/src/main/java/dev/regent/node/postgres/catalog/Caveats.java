@@ -65,7 +65,8 @@ public final class Caveats {
       all.add(
           Finding.warning(
               ProblemCode.HBA_INVALID,
-              "PostgreSQL cannot read pg_hba.conf, and keeps its previous lines: " + unreadable,
+              "PostgreSQL cannot read pg_hba.conf, and keeps using the previous rules: "
+                  + unreadable,
               "correct postgres.hba in application.conf, then run regent reload"));
     }
     String closed = catalog.get().closedDatabases();
@@ -74,8 +75,8 @@ public final class Caveats {
           Finding.warning(
               ProblemCode.DATABASE_REJECTS_CONNECTIONS,
               "databases that refuse all clients: " + closed,
-              "ALTER DATABASE … ALLOW_CONNECTIONS true (or CONNECTION LIMIT -1), unless that is meant; where"
-                  + " DROP DATABASE was interrupted, repeat it"));
+              "if this is not intended, run ALTER DATABASE … ALLOW_CONNECTIONS true (or"
+                  + " CONNECTION LIMIT -1); if DROP DATABASE was interrupted, run it again"));
     }
     return all;
   }

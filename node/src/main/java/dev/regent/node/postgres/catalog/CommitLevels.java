@@ -118,7 +118,7 @@ public final class CommitLevels {
     return weaker.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "synchronous_commit is %s, and not %s: what is acknowledged there may be lost"
+            "synchronous_commit is %s instead of %s: a failover may lose these commits"
                 .formatted(weaker, configured));
   }
 

@@ -65,9 +65,10 @@ public final class DamagedFiles {
         caveats.add(
             Finding.warning(
                 ProblemCode.DATA_CORRUPTED,
-                "%s has damaged pages, on the member that was cloned, too".formatted(table),
-                "REINDEX an index; restore a table from a backup, or keep what can be read of it"
-                    + " (zero_damaged_pages)"));
+                "%s has damaged pages, both here and on the member that this one was cloned from"
+                    .formatted(table),
+                "for an index, run REINDEX; for a table, restore it from a backup, or"
+                    + " salvage the readable rows with zero_damaged_pages"));
       }
     }
     if (caveats.isEmpty()) {

@@ -45,9 +45,10 @@ public final class MissingLocales {
           caveats.add(
               Finding.warning(
                   ProblemCode.LOCALE_MISSING,
-                  "nobody can enter the database %s on this member, whose system lacks the locale %s"
+                  ("the database %s rejects all connections on this member, whose system lacks"
+                          + " the locale %s")
                       .formatted(each.get(0), each.get(1)),
-                  "as root on every data member, or in the image: "
+                  "run this as root on every data member, or in the image: "
                       + DatabaseLocale.definition(each.get(1))));
         }
       }

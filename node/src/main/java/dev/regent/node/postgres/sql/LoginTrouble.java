@@ -63,10 +63,10 @@ final class LoginTrouble {
   private static Finding caveat(SQLException failure) {
     return Finding.warning(
         ProblemCode.LOGIN_FAILED,
-        "Regent cannot log in to PostgreSQL (%s), so repairs of roles and reports wait"
+        "Regent cannot log in to PostgreSQL (%s), so it cannot repair roles or update reports"
             .formatted(Session.reason(failure)),
         Session.reason(failure).contains("locale")
-            ? "add the databases' locale to this system, as the other members have it (localedef)"
+            ? "install the databases' locale on this machine with localedef"
             : remedy(String.valueOf(failure.getSQLState())));
   }
 
@@ -76,12 +76,12 @@ final class LoginTrouble {
       case "3D000", "55000" -> "ALTER DATABASE … ALLOW_CONNECTIONS true, for any database";
       case "28000", "42501" -> "ALTER ROLE regent SUPERUSER LOGIN";
       case "57P03" ->
-          "it can when this standby has replayed its WAL; a transaction on the primary with more"
-              + " than 64 subtransactions has to end before";
+          "wait until this standby has replayed its WAL; any transaction with more"
+              + " than 64 subtransactions on the primary must end first";
       default ->
           isSilence(state)
               ? "end the transaction that has locked a system catalog (VACUUM FULL, REINDEX, LOCK)"
-              : "see PostgreSQL's log";
+              : "look up the failed login in PostgreSQL's log";
     };
   }
 }

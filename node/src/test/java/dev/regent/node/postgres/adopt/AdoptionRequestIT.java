@@ -80,7 +80,7 @@ class AdoptionRequestIT {
           .filteredOn(each -> each.startsWith("synchronous_commit"))
           .singleElement()
           .asString()
-          .contains("local for role clerk in database shop", "off for every role", "not on")
+          .contains("local for role clerk in database shop", "off for every role", "instead of on")
           .doesNotContain("remote_apply");
     }
   }

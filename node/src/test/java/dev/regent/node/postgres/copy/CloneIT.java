@@ -100,8 +100,8 @@ class CloneIT {
       assertThat(two.ask("caveats", two.postgres.caveats()))
           .extracting(Finding::problem)
           .containsExactly(
-              "public.damaged in the database app has damaged pages, on the member that was cloned,"
-                  + " too");
+              "public.damaged in the database app has damaged pages, both here and on the member"
+                  + " that this one was cloned from");
       one.app("truncate damaged");
       assertThat(
               Polling.until(
