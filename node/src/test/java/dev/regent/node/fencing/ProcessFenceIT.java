@@ -5,22 +5,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The fence without privileges: a real guard, and a real server that blocks clients itself. */
+@NeedsPostgres
+@Isolated // The guard kills PostgreSQL if a busy machine delays the fence by half a second.
 class ProcessFenceIT {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessFenceIT.class);
   private static final Duration LEASE = Duration.ofSeconds(1);
+  private static final Duration LATE = Duration.ofMillis(120);
 
   @TempDir Path folder;
 
@@ -33,24 +43,7 @@ class ProcessFenceIT {
       Fence fence = fence(one);
       assertThatThrownBy(one::app).isInstanceOf(SQLException.class);
       for (int round = 0; round < 3; round++) {
-        long end = 0;
-        for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
-          end = System.nanoTime() + LEASE.toNanos();
-          assertThat(done(fence.open(end))).isTrue();
-        }
-        try (Connection client = one.app();
-            Statement statement = client.createStatement()) {
-          long last = end;
-          assertThatThrownBy(
-                  () -> {
-                    while (System.nanoTime() - last < 0) {
-                      statement.execute("select 1");
-                    }
-                  })
-              .isInstanceOf(SQLException.class);
-          LOG.info("cut {} ms before the lease's end", (end - System.nanoTime()) / 1e6);
-          assertThat(end - System.nanoTime()).isPositive();
-        }
+        assertNotServedAfter(renewLease(fence), one);
         assertThat(Processes.any(one.settings.dataDirectory())).isTrue();
       }
       done(fence.open(System.nanoTime() + LEASE.toNanos()));
@@ -58,6 +51,66 @@ class ProcessFenceIT {
       assertThatThrownBy(one::app).isInstanceOf(SQLException.class);
     } finally {
       dismissGuard();
+    }
+  }
+
+  /**
+   * S10 when this process is too late to block clients. The guard suspends PostgreSQL in time, so
+   * the client's statement hangs, and its error arrives only after the lease has ended.
+   */
+  @Test
+  void lateBlockingDelaysTheErrorButServesNoStatement() throws Exception {
+    try (TestMember one = TestMember.shutPrimary("one", folder)) {
+      CompletableFuture<Void> blockingAllowed = new CompletableFuture<>();
+      Fence fence = fence(one, blockingAllowed);
+      long end = renewLease(fence);
+      blockingAllowed.completeOnTimeout(
+          null, end + LATE.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+
+      assertNotServedAfter(end, one);
+
+      assertThat(System.nanoTime() - end).as("the error arrives after the lease").isPositive();
+      done(fence.close());
+    } finally {
+      dismissGuard();
+    }
+  }
+
+  /** Returns the end of the last of several leases, as a value of {@link System#nanoTime}. */
+  private static long renewLease(Fence fence) {
+    long end = 0;
+    for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
+      end = System.nanoTime() + LEASE.toNanos();
+      assertThat(done(fence.open(end))).isTrue();
+    }
+    return end;
+  }
+
+  /**
+   * Runs statements until one fails, and checks by the server's clock that the last one ran before
+   * the lease ended. S10 does not limit when the client receives its error.
+   */
+  private static void assertNotServedAfter(long end, TestMember member) throws SQLException {
+    Instant leaseEnd = Instant.now().plusNanos(end - System.nanoTime());
+    AtomicReference<Instant> served = new AtomicReference<>(Instant.MAX);
+    try (Connection client = member.app();
+        Statement statement = client.createStatement()) {
+      assertThatThrownBy(
+              () -> {
+                do {
+                  served.set(serverTime(statement));
+                } while (leaseEnd.isAfter(served.get()));
+              })
+          .as("the session ends without a statement after the lease")
+          .isInstanceOf(SQLException.class);
+    }
+    assertThat(served.get()).isBefore(leaseEnd);
+  }
+
+  private static Instant serverTime(Statement statement) throws SQLException {
+    try (ResultSet row = statement.executeQuery("select clock_timestamp()")) {
+      row.next();
+      return row.getObject(1, OffsetDateTime.class).toInstant();
     }
   }
 
@@ -100,12 +153,18 @@ class ProcessFenceIT {
   }
 
   private Fence fence(TestMember trial) {
+    return fence(trial, CompletableFuture.completedStage(null));
+  }
+
+  private Fence fence(TestMember trial, CompletionStage<Void> blockingAllowed) {
     Fence fence =
         new ProcessFence(
             new FencedServer() {
               @Override
               public CompletionStage<Boolean> admit(boolean clients) {
-                return trial.postgres.admit(clients);
+                return clients
+                    ? trial.postgres.admit(true)
+                    : blockingAllowed.thenCompose(allowed -> trial.postgres.admit(false));
               }
 
               @Override
