@@ -15,6 +15,7 @@ import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
  * takes over, and nothing is lost. {@code -Dregent.clusters=20} has so many, with one arbiter.
  */
 @DisabledIfSystemProperty(named = "regent.playground", matches = "false")
+@NeedsPostgres
 final class FleetIT {
   private static final Logger LOG = LoggerFactory.getLogger(FleetIT.class);
   private static final int CLUSTERS = Integer.getInteger("regent.clusters", 2);
@@ -94,6 +96,7 @@ final class FleetIT {
             .map(claim -> Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder()))
             .toList());
     for (Cluster cluster : clusters) {
+      ClassArchive.offer(cluster);
       Files.writeString(
           cluster.configuration(),
           CLUSTERS > MANY ? PATIENT : IMPATIENT,

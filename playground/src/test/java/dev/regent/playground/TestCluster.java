@@ -59,8 +59,9 @@ final class TestCluster implements AutoCloseable {
     StateFolder.Claim claim = state.create();
     Cluster cluster = Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder());
     TestCluster trial = new TestCluster(cluster, state, claim);
+    ClassArchive.offer(cluster);
     if (wanted.started()) {
-      cluster.start();
+      ClassArchive.start(cluster, trial::redundant);
     }
     return trial;
   }

@@ -50,6 +50,8 @@ public record Installation(Path folder) {
   /** Copies a file and makes it world-readable, regardless of the caller's umask. */
   private static void put(Path file, Path folder) throws IOException {
     Path copy = Files.copy(file, folder.resolve(file.getFileName()));
+    // The JVM uses a class data archive only with jars that have the recorded modification times.
+    Files.setLastModifiedTime(copy, Files.getLastModifiedTime(file));
     Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
   }
 

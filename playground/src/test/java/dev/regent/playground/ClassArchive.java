@@ -1,0 +1,96 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.cluster.Cluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A class data sharing archive for the nodes of all test clusters. Loading classes is most of the
+ * processor time of a node's start, and the tests start dozens of nodes and commands. The first
+ * cluster records which classes it loads. A JVM that cannot use the archive starts without it.
+ */
+final class ClassArchive {
+  private static @Nullable Path archive;
+
+  private ClassArchive() {}
+
+  /** Makes a prepared cluster use the archive, if an earlier cluster has created it. */
+  static synchronized void offer(Cluster cluster) {
+    if (archive != null) {
+      addOptions(cluster, "-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
+    }
+  }
+
+  /** Starts a prepared cluster, and creates the archive if there is none yet. */
+  static synchronized void start(Cluster cluster, Runnable awaitStarted) {
+    if (archive != null) {
+      cluster.start();
+      return;
+    }
+    try {
+      Path lists = cluster.folder().resolve("class-lists");
+      cluster.plan().account().makeFolder(lists);
+      String original = Files.readString(options(cluster));
+      addOptions(cluster, "-XX:DumpLoadedClassList=" + lists.resolve("%p"));
+      cluster.start();
+      awaitStarted.run();
+      Files.writeString(options(cluster), original);
+      archive = dump(cluster, longest(lists));
+      offer(cluster);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path longest(Path lists) throws IOException {
+    try (Stream<Path> files = Files.list(lists)) {
+      return files.max(Comparator.comparing(file -> file.toFile().length())).orElseThrow();
+    }
+  }
+
+  private static Path dump(Cluster cluster, Path list) throws IOException {
+    Path file = Files.createTempFile("regent", ".jsa");
+    file.toFile().deleteOnExit();
+    // The member still appends to its list, so the last line may be incomplete.
+    List<String> lines = Files.readAllLines(list);
+    Path complete = Files.write(list.resolveSibling("all"), lines.subList(0, lines.size() - 1));
+    List<String> options =
+        List.of(
+            "-Xshare:dump",
+            "-Xmx512m",
+            "-XX:SharedClassListFile=" + complete,
+            "-XX:SharedArchiveFile=" + file);
+    Path log = cluster.folder().resolve("class-archive.txt");
+    Process java =
+        new ProcessBuilder(cluster.installation().program("node", options))
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    assertThat(java.onExit().join().exitValue()).as("%s", Files.readString(log)).isZero();
+    // The members may run as another user.
+    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  private static void addOptions(Cluster cluster, String... options) {
+    try {
+      Stream<String> quoted = Stream.of(options).map(option -> '"' + option + '"');
+      Path file = options(cluster);
+      Files.write(file, Stream.concat(Files.readAllLines(file).stream(), quoted).toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path options(Cluster cluster) {
+    return cluster.installation().folder().resolve("node.options");
+  }
+}
