@@ -4,7 +4,7 @@
 
   <groupId>dev.regent</groupId>
   <artifactId>regent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent</name>
   <description>Keeps PostgreSQL writable when a node dies, and never loses a write that it acknowledged.</description>
@@ -24,8 +24,8 @@
     <maven.compiler.release>21</maven.compiler.release>
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss'Z'</maven.build.timestamp.format>
     <build.begun>${maven.build.timestamp}</build.begun>
-    <!-- That Pekko and Scala use Unsafe is known; Java 21 does not know how to be told. -->
-    <tests.jvm>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</tests.jvm>
+    <tests.tmpdir>${java.io.tmpdir}</tests.tmpdir>
+    <tests.jvm>"@${maven.multiModuleProjectDirectory}/src/test/jvm.options"</tests.jvm>
 
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
@@ -247,7 +247,7 @@
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
+      <artifactId>junit-platform-console</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -367,10 +367,6 @@
           <systemPropertyVariables>
             <tests.module>${project.artifactId}</tests.module>
             <tests.build>${build.begun}</tests.build>
-            <!-- A busy machine may take its time: what comes is waited for. -->
-            <pekko.actor.testkit.typed.default-timeout>1 m</pekko.actor.testkit.typed.default-timeout>
-            <pekko.actor.testkit.typed.single-expect-default>1 m</pekko.actor.testkit.typed.single-expect-default>
-            <pekko.actor.testkit.typed.system-shutdown-default>1 m</pekko.actor.testkit.typed.system-shutdown-default>
           </systemPropertyVariables>
           <argLine>${tests.jvm}</argLine>
         </configuration>
@@ -383,12 +379,9 @@
           <systemPropertyVariables>
             <tests.module>${project.artifactId}</tests.module>
             <tests.build>${build.begun}</tests.build>
-            <pekko.actor.testkit.typed.default-timeout>1 m</pekko.actor.testkit.typed.default-timeout>
-            <pekko.actor.testkit.typed.single-expect-default>1 m</pekko.actor.testkit.typed.single-expect-default>
-            <pekko.actor.testkit.typed.system-shutdown-default>1 m</pekko.actor.testkit.typed.system-shutdown-default>
           </systemPropertyVariables>
-          <!-- They wait for processes; the second compiler would only keep these waiting. -->
-          <argLine>${tests.jvm} -XX:TieredStopAtLevel=1</argLine>
+          <!-- These tests wait for other processes, which the second compiler would only slow down. -->
+          <argLine>${tests.jvm} -XX:TieredStopAtLevel=1 "-Djava.io.tmpdir=${tests.tmpdir}"</argLine>
         </configuration>
         <executions>
           <execution>
@@ -415,6 +408,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Java ignores TMPDIR. The integration tests put their databases there. -->
+      <id>tmpdir</id>
+      <activation>
+        <property>
+          <name>env.TMPDIR</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.tmpdir>${env.TMPDIR}</tests.tmpdir>
+      </properties>
+    </profile>
     <profile>
       <id>arm64</id>
       <activation>
@@ -477,6 +482,7 @@
         <simulation.seconds>3600</simulation.seconds>
         <simulation.first>1000000</simulation.first>
         <exhaustive.states>1000000</exhaustive.states>
+        <regent.noise>300</regent.noise>
       </properties>
       <build>
         <plugins>
@@ -496,7 +502,7 @@
             <configuration>
               <systemPropertyVariables>
                 <regent.soak>true</regent.soak>
-                <regent.noise>300</regent.noise>
+                <regent.noise>${regent.noise}</regent.noise>
               </systemPropertyVariables>
             </configuration>
           </plugin>

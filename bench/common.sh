@@ -2,6 +2,7 @@
 # shellcheck shell=bash
 script=$(realpath "$0")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+source .mvn/jdk.sh
 
 say() { echo "bench: $*" >&2; }
 

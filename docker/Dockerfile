@@ -95,6 +95,8 @@ RUN regent writer --help >/usr/lib/regent/help/writer \
  && regent generate-completion >/usr/lib/regent/completion.bash \
  && echo '. /usr/lib/regent/completion.bash' >>/etc/bash.bashrc
 
+# ImageIT checks that this is the version in pom.xml.
+LABEL org.opencontainers.image.title=Regent org.opencontainers.image.version=0.4.0-SNAPSHOT
 USER postgres
 WORKDIR /var/lib/regent
 ENTRYPOINT ["tini", "--", "regent-entrypoint"]

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>regent-node</artifactId>
   <name>Regent node</name>
@@ -117,16 +117,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- These wait for each other more than they work. -->
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
-            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>4</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- target/man and target/help: the commands' manual pages, and what their option help prints. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -200,4 +190,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- PostgreSQL refuses to run as root, so root runs only the tests that need it. An unprivileged user runs the others. -->
+      <id>root</id>
+      <activation>
+        <property>
+          <name>user.name</name>
+          <value>root</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <excludedGroups>root</excludedGroups>
+                  <jvm>${maven.multiModuleProjectDirectory}/.mvn/unprivileged/bin/java</jvm>
+                </configuration>
+              </execution>
+              <execution>
+                <id>root</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>root</groups>
+                  <summaryFile>${project.build.directory}/failsafe-reports/root.summary</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -4,6 +4,7 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -116,7 +117,7 @@ final class AdministratorIT {
 
   /** Such a standby takes no sessions; it streams and can be promoted all the same. */
   @Test
-  @Soak
+  @Slow
   void seventy_subtransactions_keep_no_standby_from_starting(Cluster cluster) {
     underLoad(
         cluster,
@@ -146,7 +147,7 @@ final class AdministratorIT {
   }
 
   @Test
-  @Soak
+  @Slow
   void leases_that_differ_make_no_second_primary(Cluster cluster) {
     underLoad(
         cluster,
@@ -190,7 +191,7 @@ final class AdministratorIT {
 
   /** What somebody forgot: a prepared transaction, a logical slot, and a reader on the standby. */
   @Test
-  @Soak
+  @Slow
   void new_settings_and_leftovers_stand_in_the_way_of_no_handover(Cluster cluster) {
     underLoad(
         cluster,
@@ -229,7 +230,7 @@ final class AdministratorIT {
   }
 
   @Test
-  @Soak
+  @Slow
   void neither_a_slow_archive_nor_a_silent_client_holds_up_a_handover(Cluster cluster) {
     Report report =
         underLoad(
@@ -260,7 +261,7 @@ final class AdministratorIT {
   }
 
   @Test
-  @Soak
+  @Slow
   void a_copy_is_cloned_though_its_old_tablespace_is_still_there(Cluster cluster) {
     underLoad(
         cluster,

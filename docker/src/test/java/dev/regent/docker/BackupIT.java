@@ -4,6 +4,7 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the manual's point-in-time recovery procedures on a cluster that has failed over. */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It begins with the shared cluster, and leaves none.
-@Soak
+@Slow
 final class BackupIT {
   private static final String SERVICE = "backup";
   private static final int FAILOVERS = 3;

@@ -3,15 +3,15 @@ package dev.regent.docker;
 import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever runs a released version moves to this one, and keeps the data. */
-@Soak
+/** A cluster of each released version is updated to this one and keeps its data. */
+@Slow
 @OnContainers
 final class FormerReleasesIT {
   private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(2);
@@ -62,12 +62,13 @@ final class FormerReleasesIT {
   }
 
   /** One member after the other, the primary last, and back again. */
-  @Test
-  void theSecondRelease_isUpgradedUnderLoad_andBackAgain(Cluster cluster) {
-    Release.SECOND.build();
-    cluster.fresh(CommitLevel.REMOTE_APPLY, Release.SECOND.image());
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  void rollingUpdateUnderLoad_andBackAgain(Release release, Cluster cluster) {
+    release.build();
+    cluster.fresh(CommitLevel.REMOTE_APPLY, release.image());
     RunningWriter run = cluster.write().start();
-    for (String image : List.of(cluster.image(), Release.SECOND.image())) {
+    for (String image : List.of(cluster.image(), release.image())) {
       Member primary = cluster.primary();
       for (Member each : List.of(primary.partner(), ARBITER, primary)) {
         cluster.renew(each, image);
@@ -76,6 +77,9 @@ final class FormerReleasesIT {
       }
     }
     Report report = run.finish().assertNothingLost();
-    Output.measured("upgraded and back: longest outage", report.outage(), LONGEST_OUTAGE);
+    Output.measured(
+        "updated from %s and back: longest outage".formatted(release.image()),
+        report.outage(),
+        LONGEST_OUTAGE);
   }
 }

@@ -36,6 +36,19 @@ final class ImageIT {
   }
 
   @Test
+  void labelAndCommandLineShowTheVersion(Cluster cluster) {
+    String label =
+        Program.docker(
+            "image",
+            "inspect",
+            "--format={{index .Config.Labels \"org.opencontainers.image.version\"}}",
+            cluster.image());
+
+    assertThat(label).matches("\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
+    assertThat(says(cluster, "regent", "--version").strip()).endsWith(" " + label);
+  }
+
+  @Test
   void aShellCompletesItsCommands(Cluster cluster) {
     assertThat(says(cluster, "bash", "-ic", "complete -p regent")).contains("_complete_regent");
   }

@@ -6,33 +6,48 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A released version, built from its commit: its checkout, its image and its compose file. */
+/** A released version, built from the commit that the changelog gives for it. */
 enum Release {
-  /** Its members speak in plain text, its witness records have format 5. */
-  FIRST("01f0ba4e"),
-  /** Its members and today's understand one another. */
-  SECOND("6e2b1295");
+  /** Its members communicate without TLS, so current members reject them. */
+  FIRST("0.1.0"),
+  SECOND("0.2.0"),
+  THIRD("0.3.0");
 
+  private static final Path CHANGELOG = Path.of("../CHANGELOG.md");
   private static final Duration BUILD = Duration.ofMinutes(20);
 
-  private final String commit;
+  private final String version;
 
-  Release(String commit) {
-    this.commit = commit;
+  Release(String version) {
+    this.version = version;
   }
 
   String image() {
-    return "regent:" + commit;
+    return "regent:" + version;
+  }
+
+  private String commit() {
+    Pattern row = Pattern.compile(Pattern.quote("| " + version + " | `") + "(\\w+)`");
+    try {
+      return row.matcher(Files.readString(CHANGELOG))
+          .results()
+          .findFirst()
+          .orElseThrow(() -> new AssertionError("the changelog has no commit for " + version))
+          .group(1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Builds the image if it is not there, and returns the release's checkout. */
   Path build() {
-    Path folder = Output.folder("releases").resolve(commit);
+    Path folder = Output.folder("releases").resolve(version);
     if (!Files.isDirectory(folder)) {
-      Path archive = Output.file("releases", commit + ".tar");
-      run("git", "-C", "..", "archive", "--output", archive.toString(), commit);
+      Path archive = Output.file("releases", version + ".tar");
+      run("git", "-C", "..", "archive", "--output", archive.toString(), commit());
       create(folder);
       run("tar", "--extract", "--file", archive.toString(), "--directory", folder.toString());
     }

@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Slow;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,7 +31,7 @@ final class RepeatedKillsIT {
   }
 
   @Test
-  @Soak
+  @Slow
   void onePrimaryAfterTheOther_nothingLost(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();

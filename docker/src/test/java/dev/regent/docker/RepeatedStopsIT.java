@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * {@code docker stop} of the current primary, again and again, on a machine that does nothing else.
  */
 @OnContainers
-@Soak
+@Slow
 final class RepeatedStopsIT {
   private static final int STOPS = 20;
 

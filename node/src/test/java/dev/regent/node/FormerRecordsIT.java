@@ -42,6 +42,7 @@ class FormerRecordsIT {
     Process node =
         new ProcessBuilder(
                 ProcessHandle.current().info().command().orElseThrow(),
+                "@../docker/node.options",
                 "-Dconfig.file=" + configuration(release, port),
                 "-cp",
                 System.getProperty("java.class.path"),

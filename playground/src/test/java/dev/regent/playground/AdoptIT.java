@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Slow;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An existing primary and its standby are adopted in place. */
-@OnPlayground(started = false, soak = true)
+@OnPlayground(started = false)
+@Slow
 final class AdoptIT {
   private static final Logger LOG = LoggerFactory.getLogger(AdoptIT.class);
   private static final String ROWS = "select count(*) from sale";

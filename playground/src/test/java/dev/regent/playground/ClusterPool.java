@@ -30,9 +30,7 @@ final class ClusterPool
       return ConditionEvaluationResult.disabled(
           "SKIPPED: no two versions of PostgreSQL; .ci/run brings them where there is micromamba");
     }
-    return wanted(context).soak() && !Boolean.getBoolean("regent.soak")
-        ? ConditionEvaluationResult.disabled("SKIPPED: -Psoak runs it")
-        : ConditionEvaluationResult.enabled("a cluster of processes runs on any Linux");
+    return ConditionEvaluationResult.enabled("a cluster of processes runs on any Linux");
   }
 
   @Override

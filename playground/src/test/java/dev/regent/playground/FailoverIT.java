@@ -9,17 +9,12 @@ import dev.regent.playground.load.Load;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * First start, and each fault of the demo: nothing is lost, and the failed member comes back.
  * Readers with {@code preferSecondary} use the standby, and the primary only while there is none.
  */
 @OnPlayground(shared = true)
-@DisabledIfSystemProperty(
-    named = "regent.containers",
-    matches = "true",
-    disabledReason = "containers run the same")
 @Order(1)
 final class FailoverIT {
   private static final int READERS = 3;
@@ -82,7 +77,7 @@ final class FailoverIT {
     assertThat(named.status()).isOne();
     assertThat(named.err())
         .contains(standby.name() + " is not in sync: commits that it lacks would be lost");
-    assertThat(operator.types("switchover").err()).contains("nobody could take over");
+    assertThat(operator.types("switchover").err()).contains("no standby is in sync");
     assertThat(operator.types("switchover", "--to", "arbiter").err()).contains("not a data member");
   }
 

@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Members are added and removed under load, and no other member is restarted. */
-@OnPlayground(shared = true, soak = true)
+@OnPlayground(shared = true)
 @Order(2) // Others cannot use the cluster that it leaves.
+@Slow
 final class GrowIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Logger LOG = LoggerFactory.getLogger(GrowIT.class);

@@ -1,5 +1,6 @@
 package dev.regent.playground;
 
+import dev.regent.testing.NeedsPostgres;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ClusterPool.class)
+@NeedsPostgres
 @interface OnPlayground {
   /** With one, the third member is an arbiter; with more, all are data members. */
   int standbys() default 1;
@@ -19,9 +21,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
   /** Whether its cluster is shared with the other classes that say so. */
   boolean shared() default false;
-
-  /** Whether only {@code -Psoak} runs it, since the containers' tests tell the same story. */
-  boolean soak() default false;
 
   /** The commit level, {@code synchronous_commit}. */
   String commit() default "remote_apply";

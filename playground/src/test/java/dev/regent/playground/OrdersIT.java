@@ -6,6 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -15,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An operator's commands, under load. */
-@OnPlayground(shared = true, soak = true)
+@OnPlayground(shared = true)
 @Order(1)
+@Slow
 final class OrdersIT {
   private static final Logger LOG = LoggerFactory.getLogger(OrdersIT.class);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.testing.Slow;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
  * Three data members: the standby that is not promoted follows the new primary. On the PostgreSQL
  * that comes with the build, which has no pg_basebackup to clone with.
  */
-@OnPlayground(standbys = 2, embedded = true, soak = true)
+@OnPlayground(standbys = 2, embedded = true)
+@Slow
 final class TwoStandbysIT {
   @Test
   void primaryKilled_oneTakesOver_theOtherFollows_theOldOneReturns(TestCluster trial) {

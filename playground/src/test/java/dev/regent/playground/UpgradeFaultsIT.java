@@ -8,6 +8,7 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.MachineException;
 import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * way back. Whatever becomes of that one command, the cluster is whole in one version, and the same
  * command, given again, does the rest.
  */
-@OnPlayground(older = true, soak = true)
+@OnPlayground(older = true)
+@Slow
 final class UpgradeFaultsIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeFaultsIT.class);
   private static final int OLDER = 17;

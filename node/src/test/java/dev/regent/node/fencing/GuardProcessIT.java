@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real guard over a real server. */
+@NeedsPostgres
 class GuardProcessIT {
   private static final Duration BLINK = Duration.ofMillis(500);
 

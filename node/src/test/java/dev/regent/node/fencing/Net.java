@@ -21,7 +21,7 @@ final class Net implements AutoCloseable {
   /** On the host, too: below the ports of outgoing connections, and none of {@code FreePorts}. */
   static final int PORT = 16432;
 
-  private static final String NAME = "regent-it";
+  static final String NAME = "regent-it";
 
   private final Path folder;
   private final Process server;

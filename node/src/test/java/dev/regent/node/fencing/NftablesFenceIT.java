@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -17,10 +18,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The real kernel, in a network namespace of its own. */
+@NeedsRoot
+@ResourceLock(Net.NAME)
 class NftablesFenceIT {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFenceIT.class);
   private static final Duration LEASE = Duration.ofSeconds(1);
@@ -278,7 +282,7 @@ class NftablesFenceIT {
   void noOtherProgramCanFlushTheTable() throws Exception {
     assumeTrue(
         Net.inside("nft", "add table inet probe { flags owner, persist; }"),
-        "SKIPPED: this kernel knows no tables with owners");
+        "SKIPPED: persistent tables with an owner need Linux 6.9 and nft 1.1");
     assertThat(Net.inside("nft", "flush", "ruleset")).isTrue();
     assertThat(Net.inside("nft", "delete", "table", "inet", TABLE)).isFalse();
     assertThatThrownBy(Net::connect).isInstanceOf(IOException.class);

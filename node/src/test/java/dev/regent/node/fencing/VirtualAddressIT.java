@@ -2,6 +2,7 @@ package dev.regent.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,10 +13,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The real kernel: a member in a network namespace, a client outside. */
+@NeedsRoot
+@ResourceLock(Net.NAME)
 class VirtualAddressIT {
   private static final Logger LOG = LoggerFactory.getLogger(VirtualAddressIT.class);
   private static final String ADDRESS = "198.51.100.9";

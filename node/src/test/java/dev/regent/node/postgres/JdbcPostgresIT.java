@@ -18,6 +18,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real server, or two, of the newest PostgreSQL that is installed here. */
+@NeedsPostgres
 class JdbcPostgresIT {
   @TempDir Path folder;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * What a node asks its server, and how long it takes, with a role and a database for each of many
  * customers.
  */
+@NeedsPostgres
 class LargeClusterIT {
   private static final Logger LOG = LoggerFactory.getLogger(LargeClusterIT.class);
   private static final int CUSTOMERS = 10_000;

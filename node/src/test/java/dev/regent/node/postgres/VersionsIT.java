@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each known major version, by what a cluster needs of it. */
+@NeedsPostgres
 class VersionsIT {
   @TempDir Path folder;
 

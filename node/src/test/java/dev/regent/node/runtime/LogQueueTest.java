@@ -16,8 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.MDC;
 
+@Isolated // It replaces System.out.
 class LogQueueTest {
   /** {nobody reads standard output} => nobody waits; {it is read again} => the first is there. */
   @Test

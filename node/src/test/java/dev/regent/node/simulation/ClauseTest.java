@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.scenario.Scenario;
+import dev.regent.testing.Exhaustive;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** A rule whose removal nobody notices is either untested or not needed. */
 @Execution(ExecutionMode.CONCURRENT)
+@Exhaustive
 class ClauseTest {
   private static final Logger LOG = LoggerFactory.getLogger(ClauseTest.class);
   private static final long SEEDS = Long.getLong("simulation.clause.seeds", 1_000);

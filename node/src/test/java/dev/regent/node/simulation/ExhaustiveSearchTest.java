@@ -7,6 +7,7 @@ import dev.regent.node.simulation.exhaustive.Fault;
 import dev.regent.node.simulation.exhaustive.Root;
 import dev.regent.node.simulation.exhaustive.Scenario;
 import dev.regent.node.simulation.exhaustive.Search;
+import dev.regent.testing.Exhaustive;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * that is printed; {@code -Psoak} goes deeper.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Exhaustive
 class ExhaustiveSearchTest {
   private static final Logger LOG = LoggerFactory.getLogger(ExhaustiveSearchTest.class);
   private static final int STATES = Integer.getInteger("exhaustive.states", 50_000);

@@ -3,6 +3,7 @@ package dev.regent.node.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.simulation.Interruption.Sequence;
+import dev.regent.testing.Exhaustive;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Each sequence of several steps is cut before every step, on every member, and goes on. */
 @Execution(ExecutionMode.CONCURRENT)
+@Exhaustive
 class InterruptedSequencesTest {
   private static final Logger LOG = LoggerFactory.getLogger(InterruptedSequencesTest.class);
   private static final int MOST_STEPS = 200;

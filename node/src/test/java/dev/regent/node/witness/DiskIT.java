@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.disk.LocalDisk;
+import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** S2 on a disk that is really full, and with permissions that really are missing. */
+@NeedsRoot
 class DiskIT {
   private static final boolean ROOT = System.getProperty("user.name").equals("root");
 

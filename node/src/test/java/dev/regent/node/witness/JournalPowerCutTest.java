@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class JournalPowerCutTest {
   private static final Path JOURNAL = Path.of("/clusters/.journal");
-  private static final int SEEDS = 1000;
+  private static final int SEEDS = Math.min(1000, Integer.getInteger("simulation.seeds", 1000));
   private static final int ACTS = 100;
 
   private static final List<Fate> MISHAPS =

@@ -113,7 +113,7 @@ class RecordFormatTest {
     assertThat(parse(Records.render(record))).isEqualTo(record);
   }
 
-  /** Release 01f0ba4e wrote format 5; what it did not record yet is filled in. */
+  /** Release 0.1.0 wrote format 5; what it did not record yet is filled in. */
   @ParameterizedTest
   @ValueSource(ints = {4, 5, 6})
   void recordsOfEarlierReleasesSayTheSame(int format) throws Exception {
@@ -142,7 +142,7 @@ class RecordFormatTest {
   }
 
   private static byte[] written() throws IOException {
-    return resource("/releases/0.1/record.json");
+    return resource("/releases/0.2.0-dev/record.json");
   }
 
   private static byte[] resource(String name) throws IOException {

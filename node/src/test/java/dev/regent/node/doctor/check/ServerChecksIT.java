@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a real server tells the doctor. */
+@NeedsPostgres
 class ServerChecksIT {
   @TempDir Path folder;
 

@@ -13,6 +13,7 @@ import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An existing database becomes a cluster's first primary, with all that is in it. */
+@NeedsPostgres
 class AdoptionIT {
   private static final String[] CONFIGURATION = {
     "shared_buffers = '32MB'",

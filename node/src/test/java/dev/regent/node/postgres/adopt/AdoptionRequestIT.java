@@ -7,12 +7,14 @@ import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.inspection.AdoptionMark;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What `regent adopt` finds, and what a node leaves alone. */
+@NeedsPostgres
 class AdoptionRequestIT {
   @TempDir Path folder;
 

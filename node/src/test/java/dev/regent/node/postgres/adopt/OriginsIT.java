@@ -9,6 +9,7 @@ import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data directories as images, distributions and other tools leave them, each adopted. */
+@NeedsPostgres
 class OriginsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -13,6 +13,7 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.ProcessFailure;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever clients do or hold, a member gets its copy of the data. */
+@NeedsPostgres
 class CloneIT {
   private static final int CONNECTIONS = 14;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

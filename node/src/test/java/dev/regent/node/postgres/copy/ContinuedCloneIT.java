@@ -11,6 +11,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What a member has already is not sent to it again. */
+@NeedsPostgres
 class ContinuedCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(2);

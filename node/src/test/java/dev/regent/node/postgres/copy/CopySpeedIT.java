@@ -8,6 +8,7 @@ import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
 @EnabledIfSystemProperty(
     named = "regent.gigabytes",
     matches = "\\d+",
-    disabledReason = "SKIPPED: -Dregent.gigabytes=10 measures copies of so many")
+    disabledReason = "a benchmark; run ./regent test CopySpeedIT -Dregent.gigabytes=10")
+@NeedsPostgres
 class CopySpeedIT {
   private static final Logger LOG = LoggerFactory.getLogger(CopySpeedIT.class);
   private static final int GIGABYTES = Integer.getInteger("regent.gigabytes", 1);

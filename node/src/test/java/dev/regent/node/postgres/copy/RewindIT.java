@@ -14,6 +14,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An old primary that wrote on after another was promoted. */
+@NeedsPostgres
 class RewindIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(20);
@@ -127,11 +129,9 @@ class RewindIT {
   @Test
   void slotThatIsToSurviveAndThatTheNewPrimaryLacksIsKept() throws Exception {
     Map<String, String> own = Map.of("wal_level", "logical");
-    try (TestMember one = rewindable(TestMember.member("one", folder, own).asFirstPrimary());
-        TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
-      assumeTrue(
-          text(one, "select current_setting('server_version_num')::int >= 170000").equals("t"),
-          "SKIPPED: no slot survives before PostgreSQL 17");
+    try (TestMember one =
+            rewindable(TestMember.ofVersion(17, "one", folder, own).asFirstPrimary());
+        TestMember two = TestMember.ofVersion(17, "two", folder, own).asStandbyOf(one)) {
       long copying =
           Long.parseLong(
               text(two, "select pid from pg_stat_activity where backend_type = 'slotsync worker'"));

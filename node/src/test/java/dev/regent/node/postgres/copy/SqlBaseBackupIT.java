@@ -14,6 +14,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with no more than initdb, pg_ctl and postgres, side by side on one machine. */
+@NeedsPostgres
 class SqlBaseBackupIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(20);

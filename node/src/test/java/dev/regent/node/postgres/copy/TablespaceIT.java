@@ -7,6 +7,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database with a tablespace: outside the data directory, and at one place on every member. */
+@NeedsPostgres
 class TablespaceIT {
   private static final String SUM = "select count(*) || ' ' || sum(n) from far";
 

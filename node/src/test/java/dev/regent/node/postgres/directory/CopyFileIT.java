@@ -7,6 +7,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** S4: after which boots a copy is still itself, through a life of real servers. */
+@NeedsPostgres
 class CopyFileIT {
   private static final String ANY = "-";
 

@@ -9,6 +9,7 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.WalWrite;
 import dev.regent.node.values.Health;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Full, locked or with one process that hangs is not dead; a stopped postmaster is. */
+@NeedsPostgres
 class ProbesIT {
   /** An open session is asked more than twice meanwhile. */
   private static final Duration LONG = Duration.ofMillis(2500);

@@ -2,7 +2,6 @@ package dev.regent.node.postgres.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
@@ -12,6 +11,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replication slots of subscribers, which a standby copies for the time after a failover. */
+@NeedsPostgres
 class LogicalSlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration SHORTLY = Duration.ofMillis(500);
@@ -33,8 +34,9 @@ class LogicalSlotsIT {
 
   @TempDir Path folder;
 
+  /** PostgreSQL copies slots to standbys from version 17 on. */
   private TestMember member(String name) throws Exception {
-    return TestMember.member(name, folder, LOGICAL);
+    return TestMember.ofVersion(17, name, folder, LOGICAL);
   }
 
   private static void await(String what, Session session, String condition) throws Exception {
@@ -47,9 +49,6 @@ class LogicalSlotsIT {
         TestMember two = member("two").asStandbyOf(one)) {
       try (Session first = one.superuser();
           Session second = two.superuser()) {
-        assumeTrue(
-            first.yes("select current_setting('server_version_num')::int >= 170000"),
-            "SKIPPED: slots are copied from PostgreSQL 17 on");
         one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
         assertThat(first.text("show synchronized_standby_slots")).isEqualTo("regent_two");
         first.run(CREATE);

@@ -8,6 +8,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may replicate changes while the server runs. */
+@NeedsPostgres
 class PeersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -9,6 +9,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.node.values.ReplicationView;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that gets WAL from others than its primary, which is in another site. */
+@NeedsPostgres
 class RemoteUpstreamIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -11,6 +11,7 @@ import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that is to replay an hour later, because its primary is in another site. */
+@NeedsPostgres
 class ReplayDelayIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -8,6 +8,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.ProcessFailure;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members whose servers keep no more WAL than they must. */
+@NeedsPostgres
 class SlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(50);

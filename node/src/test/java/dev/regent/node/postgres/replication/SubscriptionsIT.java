@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A primary that subscribes to another server. */
+@NeedsPostgres
 class SubscriptionsIT {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionsIT.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What administrators do to roles and passwords locks out neither the node nor other members. */
+@NeedsPostgres
 class RolesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

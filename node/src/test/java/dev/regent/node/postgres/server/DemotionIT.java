@@ -10,6 +10,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -30,6 +31,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.replication.PGReplicationConnection;
 
 /** Whom and what a planned stop of a real primary waits for. */
+@NeedsPostgres
 class DemotionIT {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(10);

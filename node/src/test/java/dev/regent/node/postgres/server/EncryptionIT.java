@@ -9,6 +9,7 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.tls.Credentials;
 import dev.regent.node.tls.TestCertificates;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What travels between real servers. */
+@NeedsPostgres
 class EncryptionIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LOOK = Duration.ofMillis(20);

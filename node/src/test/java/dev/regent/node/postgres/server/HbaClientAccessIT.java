@@ -10,6 +10,7 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
+import dev.regent.testing.NeedsPostgres;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Client access by pg_hba.conf, in a real server. */
+@NeedsPostgres
 class HbaClientAccessIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(5);

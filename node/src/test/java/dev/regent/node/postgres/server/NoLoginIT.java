@@ -18,6 +18,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What administrators do to catalogs and databases keeps no server from being the next primary. */
+@NeedsPostgres
 class NoLoginIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(10);

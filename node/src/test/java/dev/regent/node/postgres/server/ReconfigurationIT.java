@@ -7,6 +7,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Other settings for a server that runs. */
+@NeedsPostgres
 class ReconfigurationIT {
   @TempDir Path folder;
 

@@ -12,6 +12,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.values.Health;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.NeedsPostgres;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** Starts and ends that do not go as they should. */
+@NeedsPostgres
 class ServerLifeIT {
   @TempDir Path folder;
 

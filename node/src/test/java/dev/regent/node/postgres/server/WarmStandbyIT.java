@@ -12,6 +12,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Servers that start while a transaction with more than 64 subtransactions is open: PostgreSQL
  * accepts no session until it has seen the transaction's end.
  */
+@NeedsPostgres
 class WarmStandbyIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(10);

@@ -6,6 +6,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a database whose catalogs say that other rules have sorted it. */
+@NeedsPostgres
 class TextIndexesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(20);

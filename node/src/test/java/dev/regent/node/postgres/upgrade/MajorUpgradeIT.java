@@ -10,6 +10,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** S15, on real servers of two major versions. */
+@NeedsPostgres
 class MajorUpgradeIT {
   private static final int OLD = 17;
   private static final int NEXT = 18;

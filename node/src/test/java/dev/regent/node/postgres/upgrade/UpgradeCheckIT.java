@@ -10,6 +10,7 @@ import dev.regent.node.postgres.process.ServerVersion;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a database of one major version, beside the programs of the next. */
+@NeedsPostgres
 class UpgradeCheckIT {
   private static final int OLD = 17;
   private static final int NEXT = 18;

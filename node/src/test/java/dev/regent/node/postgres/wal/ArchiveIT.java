@@ -9,6 +9,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive has all WAL, even if the primary died before it had archived it. */
+@NeedsPostgres
 class ArchiveIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(50);
