@@ -1,5 +1,5 @@
-<!-- One line per event on standard output: time, level, member, where, what. REGENT_LOG_LEVEL: DEBUG, INFO, WARN, ERROR. -->
-<!-- An arbiter of many clusters names the cluster in place of the member. -->
+<!-- One line per event on standard output: time, level, member, logger, message. REGENT_LOG_LEVEL is DEBUG, INFO, WARN or ERROR. -->
+<!-- A shared arbiter logs the cluster's name instead of the member's. -->
 <configuration>
   <conversionRule conversionWord="plain" class="dev.regent.node.runtime.PlainLog"/>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
@@ -9,7 +9,7 @@
     </encoder>
   </appender>
 
-  <!-- Nobody waits for standard output: see LogQueue. -->
+  <!-- Logging never blocks on standard output; see LogQueue. -->
   <appender name="queue" class="ch.qos.logback.classic.AsyncAppender">
     <filter class="dev.regent.node.runtime.ClusterLog$Mark"/>
     <neverBlock>true</neverBlock>
@@ -18,21 +18,21 @@
     <appender-ref ref="stdout"/>
   </appender>
 
-  <!-- Libraries speak up when something is wrong. -->
+  <!-- Libraries log only warnings and errors. -->
   <root level="WARN">
     <appender-ref ref="queue"/>
   </root>
-  <!-- A member that is away would fill pages; Regent says it once. -->
+  <!-- Pekko would log every failed connection to a member that is down. Regent reports the outage once. -->
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
-  <!-- That remoting is in use outside a ring is meant. -->
+  <!-- Pekko warns about remoting without a cluster, which the control system uses on purpose. -->
   <logger name="org.apache.pekko.remote.RemoteActorRefProvider" level="ERROR"/>
-  <!-- Gossip suspects all the time; what comes of it is said by the coordinator. -->
+  <!-- Gossip raises suspicions often. The coordinator logs those that have consequences. -->
   <logger name="org.apache.pekko.remote.PhiAccrualFailureDetector" level="ERROR"/>
   <logger name="org.apache.pekko.cluster.ClusterHeartbeat" level="ERROR"/>
   <logger name="org.apache.pekko.cluster.ClusterHeartbeatSender" level="ERROR"/>
-  <!-- A peer that has restarted, seen by the one that has not. -->
+  <!-- Pekko warns about outdated compression tables whenever a member has restarted. -->
   <logger name="org.apache.pekko.remote.artery.compress" level="ERROR"/>
   <logger name="dev.regent" level="${REGENT_LOG_LEVEL:-INFO}"/>
-  <!-- What PostgreSQL logs itself is for DEBUG. -->
+  <!-- This logger forwards PostgreSQL's own log. -->
   <logger name="postgresql" level="${REGENT_LOG_LEVEL:-INFO}"/>
 </configuration>

@@ -121,7 +121,7 @@ record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Obs
     return checks;
   }
 
-  /** The folders of the witness's record and of the data directory. */
+  /** Returns the witness directory and, on a data member, the parent of the data directory. */
   private List<Path> folders() {
     Path record = node.settings().witnessDirectory();
     return data.isPresent() ? List.of(record, directory().resolveSibling("")) : List.of(record);

@@ -7,7 +7,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Creates what answers requests when the first one comes. */
+/** An HTTP handler that creates the real handler when the first request arrives. */
 final class FirstRequest implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private static final long serialVersionUID = 1L;
 

@@ -11,6 +11,7 @@ import dev.regent.node.fleet.RecordLock;
 import dev.regent.node.hooks.Systemd;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.EventLoop;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.SettingsException;
@@ -41,24 +42,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the arbiters of many clusters in this process, one for each file of a folder. Files may come
- * and go meanwhile; each change concerns its own cluster only.
+ * The shared arbiter: runs one arbiter for each configuration file in a directory, all in this
+ * process. Files can be added, changed and removed at run time, and each change affects only its
+ * own cluster.
  */
 final class Fleet {
   private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 
-  /** Without a notice of the file system, which some have none of. */
-  private static final int LOOK_SECONDS = 10;
+  /** How often the directory is scanned, because some file systems send no change notifications. */
+  private static final int SCAN_INTERVAL_SECONDS = 10;
 
-  /** A file that was noticed may not be complete yet. */
-  private static final long SETTLED_MILLIS = 200;
+  /** The wait after a change notification, because the file may still be incomplete. */
+  private static final long DEBOUNCE_MILLIS = 200;
 
-  /** So many start at the same time; each needs a processor. */
-  private static final int STARTS = 2;
+  /** Starting an arbiter is CPU-bound, so only this many start at the same time. */
+  private static final int PARALLEL_STARTS = 2;
 
-  /** Elections played for each cluster. With a thousand, the JVM compiles all that they need. */
-  private static final int PRACTICE_EACH = 15;
+  /**
+   * The number of simulated elections per cluster. With a thousand clusters, that is enough for the
+   * JIT compiler to compile all election code.
+   */
+  private static final int WARMUP_ELECTIONS_PER_CLUSTER = 15;
 
+  private static final int STOP_TIMEOUT_SECONDS = 10;
   private final ClusterFolder folder;
 
   private final Journal journal;
@@ -66,7 +72,8 @@ final class Fleet {
   private final Practice practice = new Practice(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
   private final ExecutorService starts =
-      Executors.newFixedThreadPool(STARTS, Thread.ofPlatform().daemon().name("start").factory());
+      Executors.newFixedThreadPool(
+          PARALLEL_STARTS, Thread.ofPlatform().daemon().name("start").factory());
   private final SortedMap<String, Seat> seats = new TreeMap<>();
   private final Map<String, String> refused = new TreeMap<>();
   private Map<String, Map<String, Object>> seen = new HashMap<>();
@@ -81,7 +88,7 @@ final class Fleet {
   /**
    * Runs the arbiters until the process is stopped. Blocks.
    *
-   * @param page where all clusters are shown
+   * @param page the listen address of the web UI
    * @return the exit status
    */
   static int run(ClusterFolder folder, InetSocketAddress page)
@@ -97,15 +104,18 @@ final class Fleet {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "another process is the arbiter of the clusters in " + folder.path()));
+                        "another arbiter process is already running for the clusters in "
+                            + folder.path()));
     Fleet fleet = new Fleet(folder);
     Systemd systemd = Systemd.ofProcess();
     try (lock;
         WatchService changes = folder.path().getFileSystem().newWatchService();
         FleetServer server = FleetServer.open(page, fleet.overview::status, fleet.load)) {
       LOG.info("all clusters are shown at http://{}:{}/", page.getHostString(), server.port());
-      fleet.journal.begin(); // Not before: an attempt that finds the port taken leaves no file.
-      Durable.write(folder.page(), MemberRow.address(near(page), server.port()));
+      // Create the journal only after binding the port, so that a failed start leaves no file
+      // behind.
+      fleet.journal.begin();
+      Durable.write(folder.page(), MemberRow.address(localHost(page), server.port()));
       folder
           .path()
           .register(
@@ -123,26 +133,27 @@ final class Fleet {
                     Runtime.getRuntime().halt(ExitStatus.OK);
                   },
                   "stop"));
-      fleet.look();
+      fleet.scan();
       systemd.ready();
-      Thread.ofPlatform().daemon().start(fleet::sweep); // A cluster's disk may hang.
+      // The sweep has its own thread, because a cluster's disk may hang.
+      Thread.ofPlatform().daemon().start(fleet::sweep);
       while (true) {
-        WatchKey noticed = changes.poll(LOOK_SECONDS, TimeUnit.SECONDS);
+        WatchKey noticed = changes.poll(SCAN_INTERVAL_SECONDS, TimeUnit.SECONDS);
         if (noticed != null) {
-          Thread.sleep(SETTLED_MILLIS);
+          Thread.sleep(DEBOUNCE_MILLIS);
           noticed.pollEvents();
           noticed.reset();
         }
-        fleet.look();
+        fleet.scan();
         fleet.journal.restore();
         fleet.overview.watch();
-        fleet.practise();
+        fleet.warmUp();
       }
     }
   }
 
-  /** Where the page is asked on this very machine. */
-  private static String near(InetSocketAddress page) {
+  /** Returns the address at which local commands can reach the web UI. */
+  private static String localHost(InetSocketAddress page) {
     return page.getAddress().isAnyLocalAddress() ? "127.0.0.1" : page.getHostString();
   }
 
@@ -152,45 +163,50 @@ final class Fleet {
       all().forEach(seat -> witnesses.add(seat.cluster().settings().witnessDirectory()));
       journal.sweep(witnesses);
     } catch (IOException | IllegalStateException e) {
-      LOG.warn("old files in {} are not deleted: {}", folder.journal(), e.getMessage());
+      LOG.warn("cannot delete old journals in {}: {}", folder.journal(), Failures.describe(e));
     }
   }
 
-  /** Has the JVM ready for as many elections as there may be at once. */
-  private void practise() {
+  /** Warms up the JVM for the worst case, in which all clusters hold an election at once. */
+  private void warmUp() {
     List<ActorSystem<?>> running = all().stream().flatMap(it -> it.control().stream()).toList();
     try {
       if (!running.isEmpty()) {
-        practice.upTo(running.size() * PRACTICE_EACH, running.getFirst());
+        practice.upTo(running.size() * WARMUP_ELECTIONS_PER_CLUSTER, running.getFirst());
       }
-    } catch (IOException | RuntimeException e) { // The first elections just take longer.
-      LOG.debug("cannot practise elections", e);
+      // Without the warm-up, the first elections are merely slower.
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot warm up with simulated elections", e);
     }
   }
 
-  /** Compares the folder with what runs. */
-  private void look() {
+  /** Starts, restarts and stops arbiters to match the files in the directory. */
+  private void scan() {
     SortedMap<String, Map<String, Object>> now;
     try {
       now = folder.versions();
     } catch (IOException e) {
-      LOG.error("cannot read {}, so no cluster comes or goes: {}", folder.path(), e.toString());
+      LOG.error(
+          "cannot read {}, so added and removed clusters are not noticed: {}",
+          folder.path(),
+          Failures.describe(e));
       return;
     }
     List<String> gone = new ArrayList<>(seen.keySet());
     gone.removeAll(now.keySet());
     gone.forEach(this::leave);
     for (Map.Entry<String, Map<String, Object>> file : now.entrySet()) {
-      // One that was refused may fit by now, because another has changed.
+      // Retry rejected files too, because a change to another cluster may have resolved the
+      // conflict.
       if (!file.getValue().equals(seen.get(file.getKey())) || refused.containsKey(file.getKey())) {
-        new ClusterLog(file.getKey()).wrap(() -> take(file.getKey())).run();
+        new ClusterLog(file.getKey()).wrap(() -> startOrReload(file.getKey())).run();
       }
     }
     seen = now;
   }
 
-  /** Begins with a cluster, or uses its changed file. */
-  private void take(String name) {
+  /** Starts a cluster's arbiter, or restarts it if its configuration has changed. */
+  private void startOrReload(String name) {
     ClusterFile file;
     try {
       file = folder.read(name);
@@ -208,7 +224,7 @@ final class Fleet {
             .filter(seat -> !seat.cluster().name().equals(name))
             .flatMap(seat -> file.conflictWith(seat.cluster()).stream())
             .findFirst()
-            // Those that run already must not suffer.
+            // Reject a new cluster that would overload the running ones.
             .or(
                 () ->
                     running.isPresent()
@@ -220,7 +236,7 @@ final class Fleet {
     }
     running.ifPresent(
         seat -> {
-          LOG.info("its configuration has changed: starting its arbiter again");
+          LOG.info("the cluster's configuration has changed: restarting its arbiter");
           close(seat);
         });
     synchronized (seats) {
@@ -231,7 +247,7 @@ final class Fleet {
     }
   }
 
-  /** A running arbiter goes on with the file that it has read before. */
+  /** Logs why a file was rejected. A running arbiter keeps its previous configuration. */
   private void refuse(String name, String reason) {
     synchronized (seats) {
       if (!reason.equals(refused.put(name, reason))) {
@@ -248,7 +264,7 @@ final class Fleet {
   }
 
   private void end(String name, Seat seat) {
-    LOG.info("its configuration is gone: ending its arbiter");
+    LOG.info("the cluster's configuration was removed: stopping its arbiter");
     close(seat);
     synchronized (seats) {
       seats.remove(name);
@@ -281,7 +297,7 @@ final class Fleet {
     }
   }
 
-  /** Ends all arbiters at the same time. */
+  /** Stops all arbiters in parallel. */
   private void close() {
     synchronized (seats) {
       closed = true;
@@ -296,8 +312,8 @@ final class Fleet {
           });
     }
     try {
-      if (!ended.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("{} arbiters did not end in time", ended.getCount());
+      if (!ended.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn("{} arbiters did not stop in time", ended.getCount());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package dev.regent.node;
 import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.fleet.Lines;
 import dev.regent.node.fleet.Load;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
@@ -19,35 +20,40 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells how the clusters of a {@link Fleet} are, and how much room is left. It changes nothing. */
+/** Reports the status of a {@link Fleet}'s clusters and its remaining capacity. */
 final class FleetOverview {
   private static final Logger LOG = LoggerFactory.getLogger(FleetOverview.class);
 
-  /** How long a status is shown again: pages and Prometheus ask often. */
-  private static final long FRESH_NANOS = 2_000_000_000L;
+  /**
+   * The minimum time for which the status is cached, because the web UI and Prometheus poll often.
+   */
+  private static final long MIN_CACHE_NANOS = 2_000_000_000L;
 
-  /** For longer where there are many, so that whoever looks takes little of the thread. */
-  private static final long FRESH_NANOS_EACH = 10_000_000;
+  /** The cache time per cluster, which keeps polling cheap when there are many clusters. */
+  private static final long CACHE_NANOS_PER_CLUSTER = 10_000_000;
 
-  /** Asked all at once, the last clusters' answers would be read too late to count. */
-  private static final long BETWEEN_QUESTIONS_NANOS = 1_000_000;
+  /**
+   * Status requests are spaced out. If all were sent at once, the last answers would miss their
+   * deadline.
+   */
+  private static final long REQUEST_SPACING_NANOS = 1_000_000;
 
-  private static final long FINDINGS_NANOS = 60_000_000_000L;
+  private static final long REFRESH_NANOS = 60_000_000_000L;
 
-  private static final long STATUS_SECONDS = 3;
+  private static final long STATUS_TIMEOUT_SECONDS = 3;
 
   private final ClusterFolder folder;
   private final Load load;
   private final Supplier<List<Seat>> seats;
   private final Supplier<Map<String, String>> refused;
   private FleetStatus status = FleetStatus.NOTHING;
-  private long statusAt = System.nanoTime() - FINDINGS_NANOS;
-  private volatile Optional<String> told = Optional.empty();
+  private long statusAt = System.nanoTime() - REFRESH_NANOS;
+  private volatile Optional<String> overload = Optional.empty();
 
   /**
-   * Has told nothing yet.
+   * Creates the overview.
    *
-   * @param refused why files of the folder are not used, by their clusters' names
+   * @param refused returns the reason why each rejected file is not in use, by cluster name
    */
   FleetOverview(
       ClusterFolder folder,
@@ -60,29 +66,31 @@ final class FleetOverview {
     this.refused = refused;
   }
 
-  /** Measures the load, and logs what has become a trouble. For every few seconds. */
+  /** Measures the load and logs new problems. Call it every few seconds. */
   void watch() {
     load.measure();
     Optional<String> excess = load.excess();
-    if (!excess.equals(told)) {
+    if (!excess.equals(overload)) {
       excess.ifPresentOrElse(
-          reason -> LOG.warn("no more clusters fit here: {}", reason),
-          () -> LOG.info("more clusters fit here again"));
+          reason -> LOG.warn("this arbiter has no capacity for more clusters: {}", reason),
+          () -> LOG.info("this arbiter has capacity for more clusters again"));
     }
-    told = excess;
+    overload = excess;
     if (isOld()) {
-      status(); // So that findings are told even if nobody looks.
+      status(); // Refreshing the status logs new findings, even if no client asks for it.
     }
   }
 
   private synchronized boolean isOld() {
-    return System.nanoTime() - statusAt > FINDINGS_NANOS;
+    return System.nanoTime() - statusAt > REFRESH_NANOS;
   }
 
-  /** How all clusters are, as their arbiters see them. Blocks for some seconds at most. */
+  /**
+   * Returns the status of all clusters as their arbiters see it. Blocks for a few seconds at most.
+   */
   synchronized FleetStatus status() {
     if (System.nanoTime() - statusAt
-        < Math.max(FRESH_NANOS, seats.get().size() * FRESH_NANOS_EACH)) {
+        < Math.max(MIN_CACHE_NANOS, seats.get().size() * CACHE_NANOS_PER_CLUSTER)) {
       return status;
     }
     Map<String, String> troubles = new TreeMap<>(refused.get());
@@ -91,25 +99,26 @@ final class FleetOverview {
             (name, where) ->
                 troubles.put(
                     name,
-                    "its move to %2$s was interrupted, go on: regent arbiter move %1$s --to %2$s"
+                    ("its move to %2$s was interrupted: resume it with regent arbiter move %1$s"
+                            + " --to %2$s")
                         .formatted(name, where)));
     List<CompletableFuture<Line>> asked = new ArrayList<>();
     for (Seat seat : seats.get()) {
       troubles.remove(seat.cluster().name());
       asked.add(line(seat));
-      LockSupport.parkNanos(BETWEEN_QUESTIONS_NANOS);
+      LockSupport.parkNanos(REQUEST_SPACING_NANOS);
     }
     List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
     troubles.forEach((name, reason) -> lines.add(Lines.withoutArbiter(name, reason)));
     lines.sort(Lines.WORST_FIRST);
     FleetStatus before = status;
-    status = new FleetStatus(lines, told, load.room(seats.get().size()));
+    status = new FleetStatus(lines, overload, load.room(seats.get().size()));
     statusAt = System.nanoTime();
     warn(before, status);
     return status;
   }
 
-  /** Says each limit once, when it comes near. */
+  /** Warns once when the arbiter approaches one of its limits. */
   private static void warn(FleetStatus before, FleetStatus now) {
     if (now.hasLittleRoom() && !before.hasLittleRoom()) {
       LOG.warn("{}: prepare another arbiter (regent arbiter move)", now.room().orElseThrow());
@@ -117,15 +126,15 @@ final class FleetOverview {
     if (before.slowElections().isEmpty()) {
       now.slowElections()
           .ifPresent(
-              said ->
-                  LOG.warn("{}: spread clusters that share a rack over several arbiters", said));
+              warning ->
+                  LOG.warn("{}: spread clusters that share a rack over several arbiters", warning));
     }
   }
 
   private Map<String, String> moving() {
     try {
       return folder.moving();
-    } catch (IOException e) { // Told by the next look at the folder.
+    } catch (IOException e) { // The next directory scan reports the error.
       return Map.of();
     }
   }
@@ -136,11 +145,13 @@ final class FleetOverview {
     Supplier<Line> without = () -> Lines.withoutArbiter(name, seat.trouble());
     return seat.status()
         .map(
-            told ->
-                told.toCompletableFuture()
+            answer ->
+                answer
+                    .toCompletableFuture()
                     .thenApply(it -> Lines.of(name, settings.management().page(settings.me()), it))
-                    .completeOnTimeout(without.get(), STATUS_SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(failure -> Lines.withoutArbiter(name, failure.toString())))
+                    .completeOnTimeout(without.get(), STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(
+                        failure -> Lines.withoutArbiter(name, Failures.describe(failure))))
         .orElseGet(() -> CompletableFuture.completedFuture(without.get()));
   }
 }

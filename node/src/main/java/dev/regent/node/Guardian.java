@@ -57,12 +57,12 @@ final class Guardian {
   private static final Logger LOG = LoggerFactory.getLogger(Guardian.class);
 
   /** The exit status after an actor has stopped unexpectedly (EX_SOFTWARE). */
-  private static final int BROKEN = 70;
+  private static final int EXIT_INTERNAL_ERROR = 70;
 
   private static final Duration CERTIFICATE_PERIOD = Duration.ofMinutes(10);
 
-  /** So many requests may wait. Further ones are lost, and their senders repeat them. */
-  private static final int MOST_REQUESTS = 1000;
+  /** The request router's mailbox size. Further requests are dropped, and their senders retry. */
+  private static final int MAX_QUEUED_REQUESTS = 1000;
 
   private final NodeContext node;
   private final NodeSettings settings;
@@ -71,7 +71,7 @@ final class Guardian {
   private final Watchers watchers;
   private final CompletableFuture<Handles> started;
   private final CompletableFuture<Effect.Exit> exit;
-  // Kept here, because the status must not wait for a disk that hangs.
+  // The witness's write error is cached here, so that a status request never waits for a hung disk.
   private volatile List<Finding> witnessFindings = List.of();
   private volatile List<Finding> certificate = List.of();
 
@@ -91,9 +91,9 @@ final class Guardian {
   }
 
   /**
-   * What the rest of the node may use.
+   * The parts of the running actor system that the rest of the node uses.
    *
-   * @param status asks for the cluster's status, as this member sees it
+   * @param status requests the cluster's status as this member sees it
    */
   record Handles(
       ActorRef<Event> coordinator,
@@ -124,8 +124,10 @@ final class Guardian {
               .onSignal(
                   Terminated.class,
                   stopped -> {
-                    exit.complete(new Effect.Exit(BROKEN, "internal error: see the log above"));
-                    started.completeExceptionally(new IllegalStateException("it did not start"));
+                    exit.complete(
+                        new Effect.Exit(EXIT_INTERNAL_ERROR, "internal error: see the log above"));
+                    started.completeExceptionally(
+                        new IllegalStateException("an actor stopped during startup"));
                     return Behaviors.same();
                   })
               .build();
@@ -208,11 +210,12 @@ final class Guardian {
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
                 status,
-                // One late moment of a shared arbiter would have it miss all primaries at once.
+                // A shared arbiter does not monitor lease heartbeats, because one brief stall would
+                // make it suspect all primaries at once.
                 node.surroundings().shared() ? (from, request) -> {} : ring::heard,
                 watchers.tally()::countRejected)),
         "request-router",
-        MailboxSelector.bounded(MOST_REQUESTS));
+        MailboxSelector.bounded(MAX_QUEUED_REQUESTS));
     ActorRef<Membership.Command> membership = context.spawn(ring.membership(node), "membership");
     node.credentials()
         .ifPresent(
@@ -224,8 +227,8 @@ final class Guardian {
                         warnings -> certificate = warnings),
                     "certificate"));
     context.getChildren().forEach(context::watch);
-    context.unwatch(membership); // This actor stops before the node exits.
-    started.complete(new Handles(events, membership, http::look));
+    context.unwatch(membership); // Membership stops by design before the node exits.
+    started.complete(new Handles(events, membership, http::refreshStatus));
     return effect -> {
       switch (effect) {
         case Effect.Ask ask -> requests.tell(new RetryingRequest.Send(ask));
@@ -246,7 +249,7 @@ final class Guardian {
         case Effect.PollReplication(Duration period) -> database.ifPresent(it -> it.poll(period));
         case Effect.ToDatabase order ->
             database
-                .orElseThrow(() -> new IllegalStateException("an arbiter cannot obey " + order))
+                .orElseThrow(() -> new IllegalStateException("an arbiter cannot execute " + order))
                 .obey(order);
       }
     };
@@ -257,7 +260,8 @@ final class Guardian {
     LOG.info("the members are {}", memberList);
     if (currentMembers.differs()) {
       LOG.info(
-          "the configuration lists {} instead: the recorded members apply, update it when convenient",
+          "the configuration lists {} instead: the recorded member list applies, so"
+              + " update the configuration when convenient",
           settings.memberList());
     }
   }
@@ -274,7 +278,7 @@ final class Guardian {
         record);
   }
 
-  /** Adds to the status what the coordinator does not know. */
+  /** Adds the details that the coordinator does not know to the status. */
   private MemberStatus complete(MemberStatus status) {
     MemberStatus known = status.withFindings(witnessFindings).withFindings(certificate);
     return data.map(side -> side.describe(known)).orElse(known);

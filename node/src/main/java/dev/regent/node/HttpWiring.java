@@ -30,6 +30,7 @@ import dev.regent.node.management.port.SharedSockets;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.metrics.Metrics;
 import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.status.FindingsWatch;
 import dev.regent.node.tls.CertificateName;
@@ -58,8 +59,11 @@ final class HttpWiring {
   private static final Logger LOG = LoggerFactory.getLogger(HttpWiring.class);
   private static final Duration OPENING_DELAY = Duration.ofSeconds(1);
 
-  /** While a cluster starts, all sorts of things are missing. */
-  private static final Duration UNDISTURBED = Duration.ofSeconds(30);
+  /**
+   * The delay before findings are first evaluated, because a starting cluster has many transient
+   * problems.
+   */
+  private static final Duration FIRST_FINDINGS_DELAY = Duration.ofSeconds(30);
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -102,34 +106,39 @@ final class HttpWiring {
             () ->
                 new HttpPort(
                         system,
-                        // Nobody may ever ask the arbiter of this cluster, and its routes need
-                        // memory.
+                        // A shared arbiter creates the routes on demand, because they take memory
+                        // and may never be used.
                         shared ? new FirstRequest(answers) : answers.get(),
                         encryption(),
                         DEADLINE)
                     .bind(shared ? SharedSockets.system() : system, at.host(), at.port()),
             OPENING_DELAY);
-    if (!shared) { // There the process asks all clusters in turn.
+    if (!shared) { // In a shared arbiter, FleetOverview polls the clusters instead.
       system
           .scheduler()
           .scheduleWithFixedDelay(
-              UNDISTURBED, FindingsWatch.PERIOD, this::lookOnce, system.executionContext());
+              FIRST_FINDINGS_DELAY,
+              FindingsWatch.PERIOD,
+              this::refreshInBackground,
+              system.executionContext());
     }
   }
 
-  private void lookOnce() {
-    var unused = look();
+  private void refreshInBackground() {
+    var unused = refreshStatus();
   }
 
-  /** Asks for the cluster's status, and has its findings told and counted. */
-  CompletionStage<ClusterStatus> look() {
+  /**
+   * Requests the cluster's status, and uses it to update the findings and the last hour's history.
+   */
+  CompletionStage<ClusterStatus> refreshStatus() {
     return status
         .document()
         .thenApply(
-            told -> {
-              findings.look(told);
-              hour.add(told);
-              return told;
+            document -> {
+              findings.look(document);
+              hour.add(document);
+              return document;
             });
   }
 
@@ -196,18 +205,20 @@ final class HttpWiring {
       return OperatorToken.in(settings.management().tokenFile());
     } catch (IOException e) { // Keep serving even if the disk is full.
       LOG.error(
-          "regent commands that change the cluster will fail on this member: {}", e.toString());
+          "cannot use the token file, so regent commands that change the cluster"
+              + " will fail on this member: {}",
+          Failures.describe(e));
       return OperatorToken.random();
     }
   }
 
   /**
-   * Whether the owner of a certificate may give orders. Removed members and former operators may
-   * not, although their certificates are still valid.
+   * Whether the holder of a certificate may run commands that change the cluster. Removed members
+   * and former operators may not, even though their certificates are still valid.
    */
-  private boolean mayOrder(CertificateName shown) {
-    return shown.isOperator()
-        ? !node.inForce().isFormerOperator(shown.name())
-        : currentMembers.members().stream().anyMatch(each -> each.name().equals(shown.name()));
+  private boolean mayOrder(CertificateName subject) {
+    return subject.isOperator()
+        ? !node.inForce().isFormerOperator(subject.name())
+        : currentMembers.members().stream().anyMatch(each -> each.name().equals(subject.name()));
   }
 }

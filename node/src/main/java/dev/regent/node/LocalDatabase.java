@@ -55,12 +55,12 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * PostgreSQL and the fence of a data member. Arbiters have neither.
+ * The PostgreSQL server and the fence of a data member. Arbiters have neither.
  *
  * @param version the version of PostgreSQL's binaries when the node started
  * @param caveats known problems that weaken Regent's guarantees or would make a restore incomplete
  * @param wal the last known state of the WAL archive
- * @param found what the data directory held when the node started
+ * @param found the contents of the data directory when the node started
  */
 record LocalDatabase(
     NodeSettings settings,
@@ -77,25 +77,25 @@ record LocalDatabase(
   private static final Duration CAVEATS_PERIOD = Duration.ofMinutes(1);
 
   /**
-   * How often a standby advances its replication slots. It keeps the WAL of this time in addition
-   * to what is needed.
+   * How often a standby advances its replication slots. The slots retain up to this much extra WAL.
    */
-  private static final Duration SLOTS = Duration.ofSeconds(30);
+  private static final Duration SLOTS_PERIOD = Duration.ofSeconds(30);
 
   /** How long PostgreSQL needs to remove a session that has ended. */
-  private static final Duration SESSION_END = Duration.ofMillis(10);
+  private static final Duration SESSION_END_DELAY = Duration.ofMillis(10);
 
   /**
-   * How long to wait after a lost replication session, because a failover has priority and also
-   * ends these sessions.
+   * How long slot maintenance waits after a replication session ends. The cause may be a failover,
+   * which has priority.
    */
-  private static final Duration FAILOVER = Duration.ofSeconds(2);
+  private static final Duration FAILOVER_DELAY = Duration.ofSeconds(2);
 
-  /** The delay after a promotion, which leaves time for more urgent work. */
+  /** How long the caveat check waits after a promotion, so that more urgent work runs first. */
   private static final Duration AFTER_PROMOTION = Duration.ofSeconds(5);
 
   /**
-   * Blocks clients, then inspects the data directory. PostgreSQL is started later, by a decision.
+   * Blocks clients, then inspects the data directory. PostgreSQL starts later, when the failover
+   * policy decides so.
    */
   static LocalDatabase prepare(NodeSettings settings) {
     List<Upstream> dataPeers =
@@ -113,7 +113,8 @@ record LocalDatabase(
     Fence fence = fence(settings, postgres);
     fence.install().toCompletableFuture().join();
     Event.Directory found =
-        FoundDirectory.of(fitting(postgres.inspect().toCompletableFuture().join(), settings));
+        FoundDirectory.of(
+            checkAdoptionRole(postgres.inspect().toCompletableFuture().join(), settings));
     String version = postgres.version().toCompletableFuture().join();
     return new LocalDatabase(
         settings,
@@ -131,18 +132,18 @@ record LocalDatabase(
   }
 
   /**
-   * Checks that a directory marked for adoption fits this member's role. The order of the members
-   * may have changed since it was marked.
+   * Checks that a directory marked for adoption matches this member's role. The member list may
+   * have been reordered since the directory was marked.
    */
-  private static DataDirectory fitting(DataDirectory found, NodeSettings settings) {
+  private static DataDirectory checkAdoptionRole(DataDirectory found, NodeSettings settings) {
     boolean misplaced =
         found instanceof DataDirectory.Adoptable adoptable
             && adoptable.standbys() == settings.founder().equals(settings.me());
     return misplaced
         ? new DataDirectory.Alien(
-            "the data directory is marked for adoption in the wrong role: the first data member"
-                + " adopts the primary's, the others a standby's. Nothing was touched; see regent"
-                + " adopt")
+            "the data directory is marked for adoption in the wrong role: the first"
+                + " data member must adopt the primary's directory, and the others a"
+                + " standby's. Nothing was changed; see regent adopt --help")
         : found;
   }
 
@@ -184,7 +185,7 @@ record LocalDatabase(
     return found.isPresent() || found.alien().isPresent();
   }
 
-  /** Adds what the fence and the configuration say. */
+  /** Adds the state of the fence and of PostgreSQL to the status. */
   MemberStatus describe(MemberStatus decided) {
     MemberStatus status = postgres.refusesLogins() ? StatusBuilder.withoutLogins(decided) : decided;
     Fence.Description kind = fence.describe();
@@ -212,8 +213,8 @@ record LocalDatabase(
   }
 
   /**
-   * Why Regent cannot log in to PostgreSQL; empty while it is starting, because the phase already
-   * says so.
+   * Returns the reason why Regent cannot log in to PostgreSQL. Returns an empty string while
+   * PostgreSQL is starting, because the phase already shows that.
    */
   private Optional<Finding> loginTrouble(MemberStatus status) {
     return postgres.loginTrouble().filter(trouble -> !status.role().equals("none"));
@@ -246,7 +247,10 @@ record LocalDatabase(
         .toList();
   }
 
-  /** Takes each renewal of client access, and its end. */
+  /**
+   * Returns the listener that is called each time client access is renewed (true) or blocked
+   * (false).
+   */
   private Consumer<Boolean> accessListener() {
     return settings
         .fence()
@@ -281,7 +285,7 @@ record LocalDatabase(
     return fence.portTo(port) != port;
   }
 
-  /** Receives the orders to PostgreSQL and the fence. */
+  /** Passes the coordinator's effects to PostgreSQL and the fence. */
   interface Actuators {
     void obey(Effect.ToDatabase order);
 
@@ -292,7 +296,7 @@ record LocalDatabase(
     void membersChanged();
   }
 
-  /** Spawns the sensors and actuators around PostgreSQL and the fence. */
+  /** Spawns the sensors and actuators for PostgreSQL and the fence. */
   Actuators spawn(
       ActorContext<Coordinator.Command> context,
       CurrentMembers currentMembers,
@@ -323,16 +327,16 @@ record LocalDatabase(
             "replication-probe");
     context.spawn(DiskSpaceProbe.create(postgres::shortage, DISK_SPACE_PERIOD, events), "room");
     SlotKeeping slotKeeping = new SlotKeeping(postgres::peers, postgres::runMaintenance);
-    ActorRef<Repeated.Command> slots = context.spawn(slotKeeping.every(SLOTS), "slots");
+    ActorRef<Repeated.Command> slots = context.spawn(slotKeeping.every(SLOTS_PERIOD), "slots");
     postgres.onReplicationLogLine(
         () -> {
-          replicationProbe.tell(new Repeated.Within(SESSION_END));
-          slots.tell(new Repeated.Within(FAILOVER));
+          replicationProbe.tell(new Repeated.Within(SESSION_END_DELAY));
+          slots.tell(new Repeated.Within(FAILOVER_DELAY));
         });
     context.spawn(
         PromotionRequests.create(settings.postgres().triggerFile(), events),
         "requests",
-        DispatcherSelector.blocking()); // These calls block if the disk hangs.
+        DispatcherSelector.blocking()); // Checking the trigger file blocks if the disk hangs.
     ActorRef<Repeated.Command> caveatProbe =
         context.spawn(
             CaveatProbe.create(this::lookForCaveats, CAVEATS_PERIOD, caveats::set), "caveats");

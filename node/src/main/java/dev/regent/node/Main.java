@@ -13,18 +13,21 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
 /**
- * The entry point of the program. {@code regent node} runs the node; everything else is a command.
+ * The program's entry point. {@code regent node} and {@code regent arbiter} run servers; the other
+ * commands are command line tools.
  */
 public final class Main {
   private Main() {}
 
-  /** Ends the process with the command's exit status. */
+  /** Runs the command and exits with its status. */
   public static void main(String... arguments) {
     String first = arguments.length == 0 ? "" : arguments[0];
     System.exit(Regent.commandLine(first, new Nodes(), SettingsReader::loadOwn).execute(arguments));
   }
 
-  /** Only nodes set up logging, because that would take longer than most other commands. */
+  /**
+   * Starts the servers. Only they initialize logging, which takes longer than most commands run.
+   */
   private static final class Nodes implements NodeEntry {
     @Override
     public int run(NodeSettings settings, WrittenSettings written) {

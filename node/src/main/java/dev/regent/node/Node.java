@@ -8,12 +8,12 @@ import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.history.History;
 import dev.regent.node.membership.Membership;
 import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.WrittenSettings;
-import dev.regent.node.tls.CredentialsFolder;
 import dev.regent.node.witness.Witness;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Member.Role;
@@ -42,16 +42,16 @@ public final class Node {
   private static final String SYSTEM = "regent";
 
   /**
-   * How long a stop may take in addition to the deadlines of a handover and of PostgreSQL's
-   * shutdown, to end all processes and to resign. After that this process exits in any case, and
-   * the kernel blocks clients.
+   * The time that a shutdown gets to stop all processes and resign, on top of the timeouts for the
+   * handover and for PostgreSQL's shutdown. After that the process exits regardless, and the kernel
+   * blocks clients.
    */
   private static final Duration STOP_RESERVE = Duration.ofSeconds(15);
 
-  private static final Duration FAREWELL = Duration.ofSeconds(3);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long to wait for the history. Writing it takes milliseconds unless the disk hangs. */
-  private static final Duration HISTORY_SAVED = Duration.ofSeconds(1);
+  private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * The exit status if the fence, the data directory or the witness's record cannot be used
@@ -78,7 +78,10 @@ public final class Node {
     this.exit = exit;
   }
 
-  /** Why a member does not start, with the exit status of a process that has no other member. */
+  /**
+   * A member failed to start. The exception carries the exit status for a process that runs only
+   * this member.
+   */
   static final class StartException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -105,7 +108,7 @@ public final class Node {
    * @return the exit status
    */
   public static int run(NodeSettings settings, WrittenSettings written) {
-    // In the background, because the start need not wait for it.
+    // Report in the background, so that startup does not wait for it.
     Thread.ofPlatform().daemon().start(LastCrash::report);
     Node node;
     try {
@@ -125,7 +128,7 @@ public final class Node {
     return last.status();
   }
 
-  /** Starts a member. Blocks for up to some seconds. */
+  /** Starts a member. Blocks for up to a few seconds. */
   static Node start(NodeSettings settings, WrittenSettings written, Surroundings surroundings)
       throws StartException {
     LOG.info(
@@ -156,7 +159,7 @@ public final class Node {
       throw StartException.of(
           settings,
           "no usable certificates in %s: %s"
-              .formatted(settings.tls().folder(), CredentialsFolder.reason(e)));
+              .formatted(settings.tls().folder(), Failures.describeRootCause(e)));
     }
     Optional<LocalDatabase> data;
     try {
@@ -185,12 +188,12 @@ public final class Node {
     }
   }
 
-  /** Completed when the member has to end; then call {@link #close}. */
+  /** Completes when the member has to exit. The caller must then call {@link #close}. */
   CompletionStage<Effect.Exit> ended() {
     return exit.copy();
   }
 
-  /** Asks the member to end, after a handover if it is the primary (S14). */
+  /** Asks the member to stop. A primary hands over to a standby first (S14). */
   void stop() {
     handles.coordinator().tell(new Event.StopRequested());
   }
@@ -205,7 +208,8 @@ public final class Node {
   }
 
   /**
-   * Waits until the member has to end, and ends it: other members do not take that for a failure.
+   * Waits until the member has to exit, then shuts it down gracefully, so that the other members do
+   * not treat it as failed.
    */
   void close() {
     Effect.Exit last = exit.join();
@@ -214,28 +218,34 @@ public final class Node {
     } else {
       LOG.error("{}", last.sentence());
     }
-    AskPattern.ask(handles.membership(), Membership.Leave::new, FAREWELL, control.scheduler())
+    AskPattern.ask(handles.membership(), Membership.Leave::new, LEAVE_TIMEOUT, control.scheduler())
         .exceptionally(failure -> Done.done())
         .toCompletableFuture()
         .join();
     control.terminate();
-    watchers.awaitSaved(HISTORY_SAVED);
+    watchers.awaitSaved(HISTORY_TIMEOUT);
   }
 
-  /** Frees the member's ports after {@link #close}, for the next run in this process. Blocks. */
+  /**
+   * Waits until the ports are free after {@link #close}, so that the member can restart in this
+   * process.
+   */
   void awaitPorts() {
     ActorSystems.terminate(control).toCompletableFuture().join();
   }
 
-  /** On SIGTERM: hands over first (S14); the process ends when that is done or has failed. */
+  /**
+   * Handles SIGTERM. A primary hands over first (S14), and the process exits when the handover has
+   * completed or failed.
+   */
   private void stop(CompletableFuture<Integer> ended) {
-    boolean byItself = exit.isDone();
+    boolean alreadyExiting = exit.isDone();
     stop();
     Duration timeout =
         settings.timing().handover().plus(settings.postgres().stopDeadline()).plus(STOP_RESERVE);
     try {
       int status = ended.get(timeout.toSeconds(), TimeUnit.SECONDS);
-      if (!byItself) {
+      if (!alreadyExiting) {
         Runtime.getRuntime().halt(status);
       }
     } catch (TimeoutException e) {

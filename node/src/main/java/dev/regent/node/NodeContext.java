@@ -32,11 +32,10 @@ record NodeContext(
     CurrentMembers currentMembers = new CurrentMembers(settings.me(), settings.memberList());
     if (!settings.tls().enabled()) {
       LOG.warn(
-          "members communicate unencrypted, because regent.tls.enabled = false or the"
-              + " folder {} does not exist: anyone who can reach their ports can vote and stop"
-              + " the cluster. To enable encryption, stop all members and create certificates"
-              + " with regent certificates, or with the service certificates of"
-              + " docker-compose.yml",
+          "members communicate unencrypted, because regent.tls.enabled = false or"
+              + " the directory {} does not exist: anyone who can reach their ports can"
+              + " vote and stop the cluster. To enable encryption, stop all members and"
+              + " create certificates with regent certificates",
           settings.tls().folder());
       return new NodeContext(
           settings,
@@ -50,7 +49,8 @@ record NodeContext(
     String host = settings.me().host();
     if (settings.me().role() == Role.DATA && !credentials.current().isFor(host)) {
       throw new CertificateException(
-          "%s is not for this member's host, %s: as primary it would have no standby"
+          ("%s is not valid for this member's host, %s, so standbys could not connect"
+                  + " to it: create a new certificate with regent certificates")
               .formatted(Credentials.CERTIFICATE, host));
     }
     MemberTls tls = new MemberTls(credentials, settings.me().name(), currentMembers::memberList);

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * S4: enables {@code remote_write}, by which commits wait only until a standby has the WAL in
- * memory, after each standby has recorded that. Until then commits wait for the standby's disk.
+ * Enables {@code synchronous_commit = remote_write} once every standby has durably recorded that it
+ * will confirm commits from memory (S4). Until then, commits wait for the standby to flush WAL to
+ * disk.
  */
 final class RemoteWrite {
   private static final String LEVEL = "remote_write";
@@ -44,10 +45,10 @@ final class RemoteWrite {
   }
 
   /**
-   * Asks the standbys, if the configured level is {@code remote_write} and not in force yet.
-   * Blocks. A standby that connects later asks this member itself.
+   * Asks the standbys to prepare, if the configured level is {@code remote_write} and is not in
+   * effect yet. Blocks. A standby that connects later checks the level with this member itself.
    *
-   * @return what it still waits for; empty if the level is in force
+   * @return the condition that is still missing, or empty if the level is in effect
    */
   Optional<String> begin(String configured) {
     if (!configured.equals(LEVEL) || postgres.synchronousCommit().equals(LEVEL)) {
@@ -59,7 +60,8 @@ final class RemoteWrite {
     Set<MemberId> standbys =
         currentMembers.otherData().stream()
             .map(Member::name)
-            .filter(currentMembers.inMySite()::contains) // No other member confirms commits here.
+            // Only standbys in this site confirm commits.
+            .filter(currentMembers.inMySite()::contains)
             .collect(Collectors.toSet());
     Map<MemberId, Answer> answers =
         ScatterGather.ask(scatterGather, standbys, new Request.ConfirmFromMemory(), DEADLINE)
@@ -73,19 +75,20 @@ final class RemoteWrite {
             .collect(Collectors.joining(", "));
     if (!missing.isEmpty()) {
       return Optional.of(
-          "it is recorded by %s: check that each runs this release".formatted(missing));
+          "it is recorded by %s: check that each is running and has this version of Regent"
+              .formatted(missing));
     }
     try {
       postgres.relyOnMemory().toCompletableFuture().join();
       return Optional.empty();
     } catch (CompletionException e) {
-      return Optional.of("PostgreSQL takes it: " + Report.reason(e));
+      return Optional.of("PostgreSQL accepts it: " + Report.reason(e));
     }
   }
 
   /**
-   * Whether the cluster state is known. Before that other members than the configured ones may
-   * stream from here.
+   * Whether the cluster state is known. Until it is, standbys that are not in the configured member
+   * list may be streaming from this server.
    */
   private boolean knowsTheCluster() {
     try {

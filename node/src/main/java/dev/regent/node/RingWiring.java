@@ -38,25 +38,28 @@ import org.apache.pekko.management.cluster.javadsl.ClusterHttpManagementRoutes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the gossip ring with the witnesses, the coordinator and the HTTP pages. */
+/** Connects the gossip ring to the witnesses, the coordinator and the HTTP routes. */
 final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRouter {
   private static final Logger LOG = LoggerFactory.getLogger(RingWiring.class);
 
   /**
-   * How long after a node's start gossip begins, to leave the processor to the witness and
-   * PostgreSQL. No decision waits for gossip.
+   * Gossip starts this long after the node, so that the witness and PostgreSQL get the CPU first.
+   * No decision waits for gossip.
    */
   private static final Duration GOSSIP_DELAY = Duration.ofSeconds(5);
 
-  private static final Duration STATUS = Duration.ofMillis(500);
+  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /** The deadline for members that gossip has lost, because they may just have returned. */
-  private static final Duration STATUS_OF_LOST = Duration.ofMillis(100);
+  /**
+   * Members that gossip has lost are still asked, with this short timeout, because they may have
+   * just returned.
+   */
+  private static final Duration LOST_STATUS_TIMEOUT = Duration.ofMillis(100);
 
-  private static final Duration ORDER = Duration.ofSeconds(1);
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The deadline for a reload, which is shorter than a command waits. */
-  private static final Duration RELOAD = Duration.ofSeconds(8);
+  /** The timeout for a reload. It is shorter than the timeout of the command line tool. */
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(8);
 
   private final CurrentMembers currentMembers;
   private final ActorRef<ScatterGather.Command> scatterGather;
@@ -120,15 +123,15 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
     Set<MemberId> all = allAndMe();
     Set<MemberId> others = new HashSet<>(all);
     others.removeAll(missed);
-    return statusOf(others, STATUS)
+    return statusOf(others, STATUS_TIMEOUT)
         .thenCombine(
-            statusOf(missed, STATUS_OF_LOST),
+            statusOf(missed, LOST_STATUS_TIMEOUT),
             (here, back) ->
                 answers.with(Stream.concat(here.stream(), back.stream()).toList(), all));
   }
 
-  private CompletionStage<List<MemberStatus>> statusOf(Set<MemberId> whom, Duration within) {
-    return ask(whom, new Request.ReportStatus(), within)
+  private CompletionStage<List<MemberStatus>> statusOf(Set<MemberId> recipients, Duration within) {
+    return ask(recipients, new Request.ReportStatus(), within)
         .thenApply(
             answers ->
                 answers.values().stream()
@@ -150,8 +153,9 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   }
 
   /**
-   * Sends an order to the member that it names, otherwise to the recorded primary. Without a
-   * primary, an order to resume goes to the standbys, because an election can end a pause.
+   * Sends a command to the member that it names, or else to the recorded primary. If the primary
+   * does not accept a resume command, it goes to all members, because an election can also end a
+   * pause.
    */
   private CompletionStage<Answer> send(Order order) {
     if (order instanceof Order.ForcePromotion(var member, var off, long generation)) {
@@ -171,7 +175,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
     }
     if (order instanceof Order.Reload) {
       Set<MemberId> members = currentMembers.members();
-      return ask(members, new Request.ExecuteOrder(order), RELOAD)
+      return ask(members, new Request.ExecuteOrder(order), RELOAD_TIMEOUT)
           .thenApply(answers -> ReloadSummary.of(members, answers));
     }
     return own.get()
@@ -184,7 +188,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
         .thenCompose(
             answer ->
                 order instanceof Order.Resume && !(answer instanceof Answer.Accepted)
-                    ? ask(new Request.ExecuteOrder(order), ORDER)
+                    ? ask(new Request.ExecuteOrder(order), ORDER_TIMEOUT)
                         .thenApply(all -> best(all, answer))
                     : CompletableFuture.completedStage(answer));
   }
@@ -194,7 +198,8 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
         ? ask(member, order)
         : CompletableFuture.completedStage(
             new Answer.Declined(
-                "%s is not a member; those are %s".formatted(member, currentMembers.memberList()),
+                "%s is not a member; the members are %s"
+                    .formatted(member, currentMembers.memberList()),
                 false));
   }
 
@@ -206,7 +211,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   }
 
   private CompletionStage<Answer> ask(MemberId member, Order order) {
-    return ask(Set.of(member), new Request.ExecuteOrder(order), ORDER)
+    return ask(Set.of(member), new Request.ExecuteOrder(order), ORDER_TIMEOUT)
         .thenCompose(
             answers ->
                 Optional.ofNullable(answers.get(member))
@@ -225,7 +230,8 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
           "unreachable (gossip): {}",
           now.stream().sorted().map(MemberId::name).collect(Collectors.joining(", ")));
     } else if (!lost.isEmpty() && ring != 0) {
-      // Outside of a ring nothing is known about other members.
+      // After this node has left the ring, an empty set does not mean that all members are
+      // reachable.
       LOG.info("all members are reachable again (gossip)");
     }
     lost = now;
@@ -239,9 +245,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
     witness.tell(new Witness.JoinedRing(number));
   }
 
-  /**
-   * Informs the ring's failure detectors about a member's request, which proves that it is alive.
-   */
+  /** Passes a member's request to the ring's failure detectors as a sign of life. */
   void heard(MemberId from, Request request) {
     liveness.heard(from, request);
   }
@@ -261,7 +265,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
     return ask(allAndMe(), request, within);
   }
 
-  /** The witnesses that decide about this member's gossip ring. */
+  /** Returns the members whose witnesses grant the numbers of this site's gossip rings. */
   private Set<MemberId> site() {
     Set<MemberId> site = new HashSet<>(currentMembers.inMySite().names());
     site.add(currentMembers.me());
@@ -270,12 +274,13 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
 
   private Set<MemberId> allAndMe() {
     Set<MemberId> all = currentMembers.members();
-    all.add(currentMembers.me()); // A node that is not a member knows its own status only.
+    // Include this node even if it is not a member, so that it can report its own status.
+    all.add(currentMembers.me());
     return all;
   }
 
   private CompletionStage<Map<MemberId, Answer>> ask(
-      Set<MemberId> whom, Request request, Duration within) {
-    return ScatterGather.ask(scatterGather, whom, request, within);
+      Set<MemberId> recipients, Request request, Duration within) {
+    return ScatterGather.ask(scatterGather, recipients, request, within);
   }
 }

@@ -1,10 +1,10 @@
 package dev.regent.node;
 
-import dev.regent.node.database.Report;
 import dev.regent.node.decision.state.Effect;
 import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.fleet.RecordLock;
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.witness.Journal;
@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The arbiter of one cluster in a process with those of others. It is started again when it ends by
- * itself, as a service manager does with a process. What fails here concerns no other cluster.
+ * Supervises one cluster's arbiter inside a shared arbiter. Like a service manager, it restarts the
+ * arbiter when it exits unexpectedly. A failure here does not affect other clusters.
  */
 final class Seat {
   private static final Logger LOG = LoggerFactory.getLogger(Seat.class);
 
-  /** The first pause before another attempt to start. Each further one is twice as long. */
-  private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+  /** The initial delay before a restart. It doubles with each further attempt. */
+  private static final Duration MIN_RESTART_DELAY = Duration.ofSeconds(1);
 
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
 
-  private static final Duration ENDED = Duration.ofSeconds(15);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
   private final ClusterFile cluster;
   private final ClusterLog log;
@@ -49,7 +49,7 @@ final class Seat {
   private @Nullable RecordLock lock;
   private @Nullable KeptRecord record;
   private String trouble = "is starting";
-  private Duration pause = SHORTEST_PAUSE;
+  private Duration restartDelay = MIN_RESTART_DELAY;
 
   private Seat(ClusterFile cluster, Executor starts, Journal journal) {
     this.cluster = cluster;
@@ -73,17 +73,19 @@ final class Seat {
     return cluster;
   }
 
-  /** Why the arbiter does not run; empty while it does. */
+  /** Returns the reason why the arbiter is not running, or an empty string if it is. */
   synchronized String trouble() {
     return trouble;
   }
 
-  /** The cluster's status as the arbiter sees it; empty while it does not run. */
+  /**
+   * Returns the cluster's status as the arbiter sees it, or empty if the arbiter is not running.
+   */
   synchronized Optional<CompletionStage<ClusterStatus>> status() {
     return Optional.ofNullable(node).map(Node::status);
   }
 
-  /** The arbiter's control system; empty while it does not run. */
+  /** Returns the arbiter's control system, or empty if the arbiter is not running. */
   synchronized Optional<ActorSystem<?>> control() {
     return Optional.ofNullable(node).map(Node::control);
   }
@@ -105,30 +107,35 @@ final class Seat {
               cluster.settings(),
               WrittenSettings.of(cluster.config()),
               Surroundings.shared(cluster, record));
-      runs(started);
+      onStarted(started);
     } catch (Node.StartException e) {
       failed(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      failed("cannot use the witness's record: " + e.getMessage());
-    } catch (RuntimeException e) { // A port that another program has, for example.
-      failed("cannot start: " + e);
+      failed("cannot use the witness's record: " + Failures.describe(e));
+    } catch (RuntimeException e) { // For example, another program may be using one of the ports.
+      failed("cannot start: " + Failures.describe(e));
     }
   }
 
   private RecordLock lock() throws IOException {
     return RecordLock.take(cluster.settings().witnessDirectory())
-        .orElseThrow(() -> new IOException("another arbiter has it, or has not ended yet"));
+        .orElseThrow(
+            () -> new IOException("it is locked by another arbiter, which may still be stopping"));
   }
 
-  /** Leaves the record's file whole, for whoever takes the lock next. Blocks. */
+  /**
+   * Writes any journal entry back to the witness record's file, so that the next user of the record
+   * needs no journal, and releases the lock. Blocks.
+   */
   private void unlock() {
     try {
       if (record != null) {
         record.close().join();
       }
     } catch (CompletionException e) {
-      if (e.getCause() instanceof UncheckedIOException) { // Else its start has said why.
-        LOG.warn("its record still needs the journal: {}", Report.reason(e));
+      // Other errors were already logged by the failed start.
+      if (e.getCause() instanceof UncheckedIOException) {
+        LOG.warn("the witness's record still depends on the journal: {}", Failures.describe(e));
       }
     }
     record = null;
@@ -137,12 +144,12 @@ final class Seat {
         lock.close();
       }
     } catch (IOException e) {
-      LOG.warn("{}", e.toString());
+      LOG.warn("cannot release the lock on the witness's record: {}", Failures.describe(e));
     }
     lock = null;
   }
 
-  private synchronized void runs(Node started) {
+  private synchronized void onStarted(Node started) {
     long since = System.nanoTime();
     starting = false;
     node = started;
@@ -164,7 +171,7 @@ final class Seat {
       }
       starting = false;
       trouble = reason;
-      startAgain();
+      scheduleRestart();
       notifyAll();
     }
   }
@@ -176,33 +183,33 @@ final class Seat {
     synchronized (this) {
       node = null;
       trouble = exit.sentence();
-      if (System.nanoTime() - since > LONGEST_PAUSE.toNanos()) {
-        pause = SHORTEST_PAUSE;
+      if (System.nanoTime() - since > MAX_RESTART_DELAY.toNanos()) {
+        restartDelay = MIN_RESTART_DELAY;
       }
-      startAgain();
+      scheduleRestart();
       notifyAll();
     }
   }
 
-  private void startAgain() {
+  private void scheduleRestart() {
     if (wanted) {
-      CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, starts)
+      CompletableFuture.delayedExecutor(restartDelay.toMillis(), TimeUnit.MILLISECONDS, starts)
           .execute(log.wrap(this::start));
-      Duration twice = pause.plus(pause);
-      pause = twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+      Duration twice = restartDelay.plus(restartDelay);
+      restartDelay = twice.compareTo(MAX_RESTART_DELAY) < 0 ? twice : MAX_RESTART_DELAY;
     }
   }
 
   /**
-   * Ends the arbiter for good. Blocks for up to some seconds; one whose disk hangs keeps its lock,
-   * and ends later.
+   * Stops the arbiter permanently. Blocks for up to 15 seconds. An arbiter whose disk hangs keeps
+   * its lock and stops later.
    */
   synchronized void close() throws InterruptedException {
     wanted = false;
     if (node != null) {
       node.stop();
     }
-    long until = System.nanoTime() + ENDED.toNanos();
+    long until = System.nanoTime() + STOP_TIMEOUT.toNanos();
     while ((starting || node != null) && until - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
     }

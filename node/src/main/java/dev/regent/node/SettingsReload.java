@@ -38,16 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the configuration again, and applies the settings that can change at run time. A file with
- * an error changes nothing.
+ * Reloads the configuration and applies the settings that can change at run time. An invalid file
+ * changes nothing.
  */
 final class SettingsReload {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsReload.class);
   private static final String LEVEL = "replication.synchronous-commit";
-  private static final String SERVER = "postgres.settings.";
+  private static final String POSTGRES_PREFIX = "postgres.settings.";
 
-  /** How often to check whether a commit level that waits for other members can be applied. */
-  private static final Duration RETRY = Duration.ofSeconds(2);
+  /** How often to retry a commit level that is waiting for other members. */
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
   /**
    * The settings that can change at run time, besides PostgreSQL's own ({@code postgres.settings}).
@@ -63,7 +63,7 @@ final class SettingsReload {
 
   sealed interface Command {}
 
-  /** Reads the configuration again, and answers this request. */
+  /** Reloads the configuration and sends the result to this request. */
   record Read(long replyId) implements Command {}
 
   private enum Retry implements Command {
@@ -77,7 +77,7 @@ final class SettingsReload {
   private final SettingsInForce inForce;
   private final Supplier<Config> configuration;
 
-  /** What the configured commit level still waits for; empty if it is in force. */
+  /** The condition that the configured commit level is waiting for, or empty if it is in effect. */
   private Optional<String> waitsFor = Optional.empty();
 
   private SettingsReload(
@@ -111,7 +111,8 @@ final class SettingsReload {
                 timers -> {
                   SettingsReload reload =
                       new SettingsReload(node, postgres, coordinator, scatterGather, status);
-                  // The level may have been changed before this start.
+                  // Check the level at startup too, because it may have changed while the node was
+                  // stopped.
                   context.getSelf().tell(Retry.DUE);
                   return Behaviors.receiveMessageWithSame(
                       command -> {
@@ -125,19 +126,20 @@ final class SettingsReload {
                               reload.applyCommitLevel(reload.inForce.now().value(LEVEL));
                         }
                         if (reload.waitsFor.isPresent()) {
-                          timers.startSingleTimer(Retry.DUE, RETRY);
+                          timers.startSingleTimer(Retry.DUE, RETRY_INTERVAL);
                         }
                       });
                 }));
   }
 
-  /** Describes the result for the log, without values, because some are secrets. */
+  /** Describes the result for the log. Values are left out, because some are secrets. */
   private static String describe(Answer answer) {
     return answer instanceof Answer.SettingsRead read
         ? read.changes().stream()
             .map(it -> "%s (%s)".formatted(it.setting(), it.result()))
             .collect(Collectors.joining(", ", "[", "]"))
-        : "refused, nothing has changed: " + answer;
+        : "refused, nothing has changed: "
+            + (answer instanceof Answer.Declined declined ? declined.reason() : answer);
   }
 
   private Answer read() {
@@ -147,7 +149,8 @@ final class SettingsReload {
       WrittenSettings file = WrittenSettings.of(config);
       Map<String, PendingSetting> pending = new HashMap<>();
       if (postgres.isPresent()) {
-        apply(next, postgres.get()).forEach(each -> pending.put(SERVER + each.name(), each));
+        apply(next, postgres.get())
+            .forEach(each -> pending.put(POSTGRES_PREFIX + each.name(), each));
         applyCommitLevel(next.postgres().synchronousCommit());
       }
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
@@ -155,15 +158,15 @@ final class SettingsReload {
     } catch (SettingsException e) {
       return new Answer.Declined(String.valueOf(e.getMessage()), false);
     } catch (CompletionException e) {
-      // The failed change may have interrupted the wait for the current level.
+      // The failed reload may have interrupted the activation of the current level.
       applyCommitLevel(inForce.now().value(LEVEL));
       return new Answer.Declined(Report.reason(e), false);
     }
   }
 
   /**
-   * Applies the settings to PostgreSQL first, because the decision must not assume that commits
-   * wait for standbys before they do.
+   * Applies the settings to PostgreSQL before telling the coordinator, which must not assume that
+   * commits wait for standbys before they really do.
    */
   private List<PendingSetting> apply(NodeSettings next, Postgres server) {
     PostgresSettings changed =
@@ -200,7 +203,7 @@ final class SettingsReload {
       boolean ofDatabase = key.startsWith("replication.") || key.startsWith("postgres.");
       boolean changeable =
           CHANGEABLE.contains(key)
-              || key.startsWith(SERVER)
+              || key.startsWith(POSTGRES_PREFIX)
               || key.startsWith(WrittenSettings.DELAY)
               || key.startsWith(WrittenSettings.UPSTREAM);
       if (postgres.isEmpty() && ofDatabase) {
@@ -233,7 +236,7 @@ final class SettingsReload {
                         key,
                         file,
                         Result.REFUSED,
-                        "in this database PostgreSQL cannot go below %s"
+                        "PostgreSQL cannot go below %s in this database"
                             .formatted(setting.value()))));
     waitsFor.ifPresent(reason -> changes.add(change(LEVEL, file, Result.WAITS, reason)));
     file.environment().forEach((key, by) -> changes.add(change(key, file, Result.OVERRIDDEN, by)));

@@ -16,13 +16,14 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.concurrent.ExecutionContext;
 
 /**
- * What a member takes from the process in which it runs.
+ * The services that a member gets from the process that it runs in.
  *
- * @param configuration reads the member's configuration again
- * @param libraries the configuration of its actor systems, before Regent's own settings for them
- * @param lane runs its actors in turn with those of other clusters; empty if there are no others
- * @param systemd learns of its changes
- * @param record where its witness writes
+ * @param configuration reloads the member's configuration
+ * @param libraries the base configuration of its actor systems, which Regent's own settings
+ *     override
+ * @param lane runs its actors in a shared arbiter; empty if the member has the process to itself
+ * @param systemd receives its state changes
+ * @param record the storage of its witness record
  */
 record Surroundings(
     Supplier<Config> configuration,
@@ -31,7 +32,7 @@ record Surroundings(
     Systemd systemd,
     KeptRecord record) {
 
-  /** Of a member that has its process for itself. */
+  /** Returns the services for a member that has the process to itself. */
   static Surroundings ofProcess(NodeSettings settings) {
     return new Surroundings(
         SettingsReader::loadOwn,
@@ -42,8 +43,8 @@ record Surroundings(
   }
 
   /**
-   * Of an arbiter that shares its process with those of other clusters. Its configuration cannot
-   * change settings of libraries.
+   * Returns the services for one cluster of a shared arbiter. The cluster's configuration cannot
+   * override library settings.
    */
   static Surroundings shared(ClusterFile cluster, KeptRecord record) {
     return new Surroundings(

@@ -23,17 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes a member's decisions to health checks, metrics, history, hooks and systemd. None of them
- * can delay or change a decision. Health checks see it at once, the others a moment later.
+ * Passes a member's decisions to the health checks, metrics, history, hooks and systemd. None of
+ * these can delay or change a decision. Health checks see a decision immediately, and the others
+ * slightly later.
  */
 final class Watchers implements Coordinator.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(Watchers.class);
 
-  /** The delay, which covers most of a takeover and lets an idle member sleep. */
-  private static final long MOMENT_MILLIS = 100;
+  /** The delay for decisions that change something. Most of a takeover is over by then. */
+  private static final long CHANGE_DELAY_MILLIS = 100;
 
-  /** The delay while nothing changes. */
-  private static final Duration CALM = Duration.ofSeconds(2);
+  /** The delay for routine decisions, which lets an idle member sleep. */
+  private static final Duration ROUTINE_DELAY = Duration.ofSeconds(2);
 
   private final CurrentState state;
   private final Tally tally;
@@ -44,14 +45,16 @@ final class Watchers implements Coordinator.Observer {
   private final LaterObserver others;
 
   Watchers(NodeSettings settings, Rules rules, Surroundings surroundings) {
-    // To wake another thread for each of many clusters would cost more than the work.
+    // A shared arbiter uses the cluster's lane, because waking another thread per cluster would
+    // cost more than the work itself.
     this.thread = surroundings.shared() ? surroundings.lane().get() : new Background(10, () -> {});
-    Executor late = task -> EventLoop.later(CALM, () -> thread.execute(task));
-    // Among many clusters the elections of others may still be under way after a moment.
+    Executor late = task -> EventLoop.later(ROUTINE_DELAY, () -> thread.execute(task));
+    // A shared arbiter always uses the long delay, because other clusters may still be holding
+    // elections.
     Executor soon =
         surroundings.shared()
             ? late
-            : CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, thread);
+            : CompletableFuture.delayedExecutor(CHANGE_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread);
     this.others = new LaterObserver(this::tell, soon, late);
     this.systemd = surroundings.systemd();
     this.state = new CurrentState(rules);
@@ -77,7 +80,7 @@ final class Watchers implements Coordinator.Observer {
     return systemd;
   }
 
-  /** Records a change that no decision shows, such as an operator's order. */
+  /** Records an event that does not result from a decision, such as an operator's command. */
   void record(Change change) {
     LOG.info("{}", change.sentence());
     tally.count(change);
@@ -95,7 +98,7 @@ final class Watchers implements Coordinator.Observer {
       tally.count(event, now);
       changes.decided(before, event, after, now).forEach(change -> tell(change, now));
     } catch (RuntimeException e) { // An error in the history must not stop the node.
-      LOG.error("a change is missing in the history", e);
+      LOG.error("internal error: an event is missing from the history", e);
     }
   }
 
@@ -108,7 +111,7 @@ final class Watchers implements Coordinator.Observer {
     systemd.status(change.sentence());
   }
 
-  /** Waits until the history so far is on the disk, for at most this time. */
+  /** Waits until the history is on disk, or until the timeout expires. */
   void awaitSaved(Duration atMost) {
     CompletableFuture.runAsync(others::tell, thread)
         .completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS)

@@ -117,7 +117,7 @@ final class Offered {
       add(
           "regent node exits",
           find(
-              "static final int (?:CANNOT_START|BROKEN|EXIT_REFUSED|CONFIGURATION) = (\\d+);",
+              "static final int (?:CANNOT_START|EXIT_INTERNAL_ERROR|EXIT_REFUSED|CONFIGURATION) = (\\d+);",
               read(NODE + "java/dev/regent/node/" + source + ".java")));
     }
     for (String source : List.of("ClusterOptions", "WriteCommand", "VerifyCommand")) {

@@ -341,7 +341,7 @@ final class FleetIT {
         .filteredOn(line -> line.primary().isEmpty())
         .extracting(Line::cluster)
         .containsExactly("twice", "wrong");
-    assertThat(now.clusters().getFirst().next()).contains("folder of cluster customer-0");
+    assertThat(now.clusters().getFirst().next()).contains("already used by cluster customer-0");
 
     Files.delete(arbiter.folder().resolve("twice.conf"));
     Files.delete(arbiter.folder().resolve("wrong.conf"));

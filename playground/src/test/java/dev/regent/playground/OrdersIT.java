@@ -102,7 +102,7 @@ final class OrdersIT {
       LOG.info("{}", restarted);
       assertThat(restarted.status()).as("%s", restarted).isZero();
       assertThat(operator.types("restart", "--pending").out())
-          .isEqualTo("no setting waits for a restart\n");
+          .isEqualTo("no setting requires a restart\n");
       trial.nothingLost(load);
 
       Files.writeString(file, before + "regent.timing.leese = 1s\n");

@@ -38,28 +38,28 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The cluster's own certificate authority. Anyone who has its key can create a member. Nodes do not
- * need it; it is used only to create certificates.
+ * The cluster's own certificate authority (CA). Anyone who has its private key can create a member
+ * certificate. The key is needed only to issue certificates, not to run a node.
  */
 public record Authority(X509Certificate certificate, PrivateKey key) {
   private static final String NAME = "authority";
-  private static final int SUFFIX = 4;
+  private static final int SUFFIX_BYTES = 4;
   private static final int SERIAL_BITS = 127;
 
   /** Certificates are valid from one day before their creation, because clocks may differ. */
-  private static final Duration EARLIER = Duration.ofDays(1);
+  private static final Duration BACKDATING = Duration.ofDays(1);
 
-  private static final Duration OWN_TERM = Duration.ofDays(20 * 365);
+  private static final Duration CA_VALIDITY = Duration.ofDays(20 * 365);
 
   /**
-   * Long, because an expired certificate only causes outages; removed members lose their rights
-   * without it.
+   * Member certificates are long-lived, because an expiry would only cause an outage. A removed
+   * member is rejected even while its certificate is valid.
    */
-  private static final Duration MEMBERS_TERM = Duration.ofDays(10 * 365);
+  private static final Duration MEMBER_VALIDITY = Duration.ofDays(10 * 365);
 
-  private static final Duration OPERATORS_TERM = Duration.ofDays(365);
+  private static final Duration OPERATOR_VALIDITY = Duration.ofDays(365);
 
-  /** Reads the authority in this folder, or creates one if there is none. Blocks. */
+  /** Reads the CA from this directory, or creates one if there is none. Blocks. */
   public static Authority in(Path folder, Instant now)
       throws IOException, GeneralSecurityException {
     Path certificate = folder.resolve(NAME + ".crt");
@@ -71,19 +71,20 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     Files.createDirectories(folder);
     Durable.write(key, Pem.text(created.key));
     Durable.write(
-        // Written last, because this file shows that the authority is complete.
+        // The certificate is written last, because its presence marks the CA as complete.
         certificate, Pem.text(created.certificate));
     return created;
   }
 
   static Authority create(Instant now) throws GeneralSecurityException {
     KeyPair pair = pair();
-    byte[] suffix = new byte[SUFFIX]; // Distinguishes the authorities of different clusters.
+    // A random suffix distinguishes the CAs of different clusters.
+    byte[] suffix = new byte[SUFFIX_BYTES];
     new SecureRandom().nextBytes(suffix);
     X500Principal name =
         new X500Principal("CN=Regent authority " + HexFormat.of().formatHex(suffix));
     try {
-      X509v3CertificateBuilder form = form(name, name, pair.getPublic(), now, OWN_TERM);
+      X509v3CertificateBuilder form = form(name, name, pair.getPublic(), now, CA_VALIDITY);
       form.addExtension(
           Extension.authorityKeyIdentifier,
           false,
@@ -98,11 +99,11 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   }
 
   /**
-   * Creates a member's folder with a new key, its certificate and this authority's certificate.
+   * Writes a member's TLS directory: a new private key, its certificate and the CA certificate.
    * Existing files are replaced one by one. Blocks.
    *
-   * @param hosts the member's host as in the configuration, optionally followed by further names
-   *     that clients use for its PostgreSQL, separated by commas
+   * @param hosts a comma-separated list: the member's configured host, then any other names that
+   *     clients use for its PostgreSQL server
    */
   public void issue(Path folder, MemberId member, String hosts, Instant now)
       throws IOException, GeneralSecurityException {
@@ -110,18 +111,22 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     for (String host : hosts.split(",", -1)) {
       names.add(name(host));
     }
-    issue(folder, "CN=" + member.name(), names, now, MEMBERS_TERM);
+    issue(folder, "CN=" + member.name(), names, now, MEMBER_VALIDITY);
   }
 
-  /** Creates the folder of an operator. Members accept its certificate for orders only. */
+  /** Writes an operator's TLS directory. Members accept its certificate only for commands. */
   public void issueOperator(Path folder, MemberId name, Instant now)
       throws IOException, GeneralSecurityException {
     issue(
-        folder, "OU=operator, CN=" + name.name(), List.of(name(name.name())), now, OPERATORS_TERM);
+        folder,
+        "OU=operator, CN=" + name.name(),
+        List.of(name(name.name())),
+        now,
+        OPERATOR_VALIDITY);
   }
 
   private void issue(
-      Path folder, String subject, List<GeneralName> names, Instant now, Duration term)
+      Path folder, String subject, List<GeneralName> names, Instant now, Duration validity)
       throws IOException, GeneralSecurityException {
     KeyPair pair = pair();
     X509v3CertificateBuilder form =
@@ -130,7 +135,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
             new X500Principal(subject),
             pair.getPublic(),
             now,
-            term);
+            validity);
     form.addExtension(
         Extension.authorityKeyIdentifier,
         false,
@@ -153,14 +158,14 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   }
 
   private static X509v3CertificateBuilder form(
-      X500Principal issuer, X500Principal subject, PublicKey key, Instant now, Duration term)
+      X500Principal issuer, X500Principal subject, PublicKey key, Instant now, Duration validity)
       throws IOException, GeneralSecurityException {
     JcaX509v3CertificateBuilder form =
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, new SecureRandom()),
-            Date.from(now.minus(EARLIER)),
-            Date.from(now.plus(term)),
+            Date.from(now.minus(BACKDATING)),
+            Date.from(now.plus(validity)),
             subject,
             key);
     return form.addExtension(
@@ -185,7 +190,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     return generator.generateKeyPair();
   }
 
-  /** Encodes an address as bytes, and anything else as a DNS name. */
+  /** Encodes a host as an IP address if it looks like one, and otherwise as a DNS name. */
   private static GeneralName name(String host) {
     boolean isAddress = host.contains(":") || host.matches("[0-9.]+");
     return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Certificates and private keys as text (RFC 7468). Reading blocks. */
+/** Reads and writes certificates and private keys in PEM format (RFC 7468). Reading blocks. */
 public final class Pem {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN PRIVATE KEY-----(.*?)-----END PRIVATE KEY-----", Pattern.DOTALL);
@@ -25,7 +25,7 @@ public final class Pem {
 
   private Pem() {}
 
-  /** Reads all certificates of a file, at least one. */
+  /** Reads all certificates in a file. Throws if there is none. */
   public static List<X509Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
     List<X509Certificate> certificates =
@@ -35,22 +35,21 @@ public final class Pem {
             .map(X509Certificate.class::cast)
             .toList();
     if (certificates.isEmpty()) {
-      throw new CertificateException(file + " has no certificate");
+      throw new CertificateException(file + " does not contain a certificate");
     }
     return certificates;
   }
 
   /**
-   * Reads a private key in the format PKCS #8 without a password.
+   * Reads an unencrypted PKCS #8 private key.
    *
-   * @param algorithm the algorithm of the public key
+   * @param algorithm the algorithm of the matching public key
    */
   public static PrivateKey privateKey(Path file, String algorithm)
       throws IOException, GeneralSecurityException {
     Matcher key = KEY.matcher(Files.readString(file, StandardCharsets.US_ASCII));
     if (!key.find()) {
-      throw new CertificateException(
-          file + " has no private key in the format PKCS #8 without a password");
+      throw new CertificateException(file + " does not contain an unencrypted PKCS #8 private key");
     }
     return KeyFactory.getInstance(algorithm)
         .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key.group(1))));

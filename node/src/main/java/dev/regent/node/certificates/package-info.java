@@ -1,6 +1,6 @@
 /**
- * Creates the cluster's own authority and its members' certificates. Only a command does that;
- * nodes only read certificates.
+ * Creates the cluster's certificate authority and its members' certificates. Only the command line
+ * tool creates certificates; nodes just read them.
  */
 @NullMarked
 package dev.regent.node.certificates;

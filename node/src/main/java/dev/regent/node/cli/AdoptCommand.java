@@ -9,6 +9,7 @@ import dev.regent.node.cli.command.OwnNode;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.status.ProblemCode;
@@ -21,29 +22,30 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Marks an existing database, so that the node adopts it in place as the cluster's data. */
+/** Marks an existing data directory, so that the node adopts it in place when it starts. */
 @Command(
     name = "adopt",
     description = {
-      "Makes the existing database in this member's data directory the cluster's, without dump "
-          + "and restore.",
+      "Adopts the existing database in this member's data directory, without"
+          + " dump and restore.",
       "New cluster: the first data member adopts the primary's data directory. The others "
           + "start empty, or adopt a standby or a base backup of the same database.",
-      "A restored backup that has a recovery.signal first recovers, as its settings say.",
+      "A restored backup that contains recovery.signal is recovered first, using"
+          + " its recovery settings.",
       "Existing cluster: a member adopts a standby or a base backup of the cluster's database, "
           + "instead of cloning it from the primary."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Run it where the member's node runs, while the node is stopped: docker compose run --rm "
-          + "pg-master adopt.",
-      "It only marks the directory and prints what will change. The node does the rest when it "
-          + "starts.",
-      "Exit status: 0 marked (--dry-run: can be adopted; --undo: as it was before), 1 not."
+      "Run this command on the member's host while its node is stopped.",
+      "The command only marks the directory and prints what will change. The"
+          + " node does the rest when it starts.",
+      "Exit status: 0 marked (with --dry-run: can be adopted; with --undo:"
+          + " restored), 1 failed."
     })
 final class AdoptCommand extends ResultCommand {
-  private static final String KEPT =
+  private static final String NOT_CONFIRMED =
       "not confirmed, so nothing was marked. To keep the rows of an UNLOGGED table, run first: "
           + "alter table … set logged";
 
@@ -53,19 +55,22 @@ final class AdoptCommand extends ResultCommand {
   @Option(
       names = "--stop",
       description =
-          "If its PostgreSQL is running, stop it by a fast shutdown, which disconnects clients.")
+          "If PostgreSQL is running in the directory, stop it with a fast shutdown,"
+              + " which disconnects clients.")
   private boolean stop;
 
   @Option(
       names = "--undo",
       description =
-          "Make the directory what it was before. Possible until clients could write to the cluster.")
+          "Cancel the adoption and restore the directory. This is possible until the"
+              + " cluster accepts writes.")
   private boolean undo;
 
   @Option(
       names = "--empty-unlogged",
       description =
-          "Accept that UNLOGGED tables lose their rows. Without it you are asked, if there are any.")
+          "Accept that UNLOGGED tables lose their rows. Without this option you are"
+              + " asked to confirm if there are any.")
   private boolean emptyUnlogged;
 
   AdoptCommand(Supplier<Config> configuration) {
@@ -81,24 +86,27 @@ final class AdoptCommand extends ResultCommand {
     if (isRunning(settings)) {
       return notDone("the node of %s is running: stop it first".formatted(settings.me().name()));
     }
-    AdoptionRequest marking = marking(settings);
+    AdoptionRequest request = request(settings);
     try {
-      return undo ? undo(marking, settings) : adopt(marking, settings);
+      return undo ? undo(request, settings) : adopt(request, settings);
     } catch (PostgresException | IOException e) {
-      return notDone(String.valueOf(e.getMessage()));
+      return notDone(Failures.describe(e));
     }
   }
 
-  /** Another cluster's member may have the same port on this machine. */
+  /**
+   * Checks the cluster and member name too, because a member of another cluster may be using the
+   * same port.
+   */
   private static boolean isRunning(NodeSettings settings) {
     return new OwnNode(settings)
         .status()
-        .filter(told -> told.cluster().equals(settings.cluster()))
-        .filter(told -> told.answeredBy().equals(settings.me().name().name()))
+        .filter(status -> status.cluster().equals(settings.cluster()))
+        .filter(status -> status.answeredBy().equals(settings.me().name().name()))
         .isPresent();
   }
 
-  private static AdoptionRequest marking(NodeSettings settings) {
+  private static AdoptionRequest request(NodeSettings settings) {
     try {
       return new AdoptionRequest(
           settings.me().name(), settings.postgres(), settings.founder().equals(settings.me()));
@@ -107,33 +115,33 @@ final class AdoptCommand extends ResultCommand {
     }
   }
 
-  private int undo(AdoptionRequest marking, NodeSettings settings) throws Exception {
-    Optional<String> obstacle = marking.unmark();
+  private int undo(AdoptionRequest request, NodeSettings settings) throws Exception {
+    Optional<String> obstacle = request.unmark();
     if (obstacle.isPresent()) {
       return notDone(obstacle.get());
     }
-    say("The directory is as it was before.");
+    say("The directory has been restored.");
     result(settings, false, List.of(), List.of());
     return ExitStatus.OK;
   }
 
-  private int adopt(AdoptionRequest marking, NodeSettings settings) throws Exception {
-    if (marking.isToRecover() && !dryRun) {
-      say("Recovering, as far as the backup's recovery settings say.");
-      marking.recover();
+  private int adopt(AdoptionRequest request, NodeSettings settings) throws Exception {
+    if (request.isToRecover() && !dryRun) {
+      say("Recovering the backup to the target in its recovery settings.");
+      request.recover();
     }
-    AdoptionRequest.Assessment found = marking.look();
+    AdoptionRequest.Assessment found = request.look();
     Names given = Names.NONE;
     if (found.obstacles().isEmpty() && found.server().isPresent() && stop && !dryRun) {
       if (!mayEmpty(found.unlogged())) {
-        return notDone(KEPT);
+        return notDone(NOT_CONFIRMED);
       }
       given = found.unlogged();
       say(
           "Stopping its PostgreSQL (process %d): clients are disconnected."
               .formatted(found.server().getAsLong()));
-      marking.stop();
-      found = marking.look();
+      request.stop();
+      found = request.look();
     }
     say(found.title());
     found.remarks().forEach(remark -> say("  " + remark));
@@ -153,14 +161,14 @@ final class AdoptCommand extends ResultCommand {
         .ifPresent(
             process -> say("  its PostgreSQL (process %d) would be stopped".formatted(process)));
     if (!given.equals(found.unlogged()) && !mayEmpty(found.unlogged())) {
-      return notDone(KEPT);
+      return notDone(NOT_CONFIRMED);
     }
     if (dryRun) {
       say("It can be adopted; nothing was changed.");
       result(settings, false, List.of(), found.remarks());
       return ExitStatus.OK;
     }
-    marking.mark();
+    request.mark();
     say(
         ("Marked: the node of %s adopts the database %s. Until clients can write, "
                 + "regent adopt --undo cancels it.")
@@ -168,7 +176,8 @@ final class AdoptCommand extends ResultCommand {
                 settings.me().name(),
                 settings.founder().equals(settings.me())
                     ? "when it starts, and creates the cluster with it"
-                    : "when it starts, instead of cloning the primary, if it fits the primary's history"));
+                    : "when it starts, instead of cloning the primary, if it matches the"
+                        + " primary's timeline history"));
     result(settings, true, List.of(), found.remarks());
     return ExitStatus.OK;
   }
@@ -187,7 +196,7 @@ final class AdoptCommand extends ResultCommand {
     }
   }
 
-  /** Whether the operator agrees that these tables are emptied. */
+  /** Asks the operator to confirm that these UNLOGGED tables may be emptied. */
   private boolean mayEmpty(Names unlogged) {
     if (unlogged.isEmpty()) {
       return true;
@@ -198,7 +207,7 @@ final class AdoptCommand extends ResultCommand {
       say("  %s [%s]".formatted(sentence, ProblemCode.UNLOGGED_TABLES)); // setup matches the code.
       return true;
     }
-    return Confirmation.ask(spec, sentence + ". Type yes if nobody needs their rows:")
+    return Confirmation.ask(spec, sentence + ". Type yes if you do not need their rows:")
         .equals("yes");
   }
 }

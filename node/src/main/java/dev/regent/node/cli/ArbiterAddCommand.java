@@ -6,6 +6,7 @@ import dev.regent.node.cli.command.Printed;
 import dev.regent.node.fleet.Bundle;
 import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.fleet.ClusterFolder;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -20,36 +21,37 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Gives an arbiter of many clusters one more. */
+/** Adds a cluster to a shared arbiter. */
 @Command(
     name = "add",
     description = {
-      "Gives this machine's arbiter one more cluster; the others do not notice.",
-      "Takes the certificates and the list of members from the bundle, and nothing else: no hook, no "
-          + "folder and no setting of the machine."
+      "Adds a cluster to this host's shared arbiter, without affecting its other" + " clusters.",
+      "Only the certificates and the settings that an arbiter needs are taken"
+          + " from the bundle. Hooks, directories and host settings are ignored."
     },
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit status: 0 added, 1 refused, and nothing was changed; 2 wrong usage."})
+    footer = {"", "Exit status: 0 added, 1 refused (nothing was changed), 2 wrong usage."})
 final class ArbiterAddCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       paramLabel = "BUNDLE",
       description =
-          "What regent setup has made for the cluster's arbiter (arbiter.bundle); - for standard input.")
+          "The bundle that regent setup created for the cluster's arbiter"
+              + " (arbiter.bundle), or - for standard input.")
   private String bundle = "";
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "What the cluster is called here. Default: the cluster's own name")
+      description = "The cluster's name on this arbiter. Default: the cluster's own name")
   private @Nullable String name;
 
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
       defaultValue = ArbiterCommand.FOLDER,
-      description = "The arbiter's folder of clusters. Default: ${DEFAULT-VALUE}")
+      description = "The arbiter's cluster directory. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of(ArbiterCommand.FOLDER);
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -64,11 +66,11 @@ final class ArbiterAddCommand implements Callable<Integer> {
           spec,
           json
               ? JsonNodeFactory.instance.objectNode().put("cluster", added.name())
-              : "%s is added: regent status --all shows it in some seconds"
+              : "%s is added: regent status --all will show it in a few seconds"
                   .formatted(added.name()));
       return ExitStatus.OK;
     } catch (IOException | SettingsException e) {
-      return ExitStatus.notDone(spec, String.valueOf(e.getMessage()));
+      return ExitStatus.notDone(spec, Failures.describe(e));
     }
   }
 }

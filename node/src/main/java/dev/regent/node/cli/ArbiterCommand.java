@@ -3,10 +3,10 @@ package dev.regent.node.cli;
 import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -17,13 +17,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs one arbiter for many clusters. */
+/** Runs a shared arbiter, which serves many clusters in one process. */
 @Command(
     name = "arbiter",
     description = {
-      "Runs the arbiters of many clusters in one process: one for each file NAME.conf in FOLDER.",
-      "Such a file is an ordinary application.conf; the cluster's own will do. Files may come and go "
-          + "while the arbiter runs."
+      "Runs a shared arbiter: one process that serves a cluster for each file"
+          + " NAME.conf in FOLDER.",
+      "Each file is an ordinary application.conf; you can use the cluster's own."
+          + " You can add and remove files while the arbiter is running."
     },
     subcommands = {
       ArbiterAddCommand.class,
@@ -34,12 +35,13 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Certificates and record of a cluster are in FOLDER/NAME/tls and FOLDER/NAME/witness, unless "
-          + "its file names other folders. Each cluster needs ports of its own for its arbiter.",
-      "Exit status: 0 stopped, 1 the folder cannot be used, or another process has it."
+      "A cluster's certificates are in FOLDER/NAME/tls and its witness record is"
+          + " in FOLDER/NAME/witness, unless its file names other directories. Each"
+          + " cluster needs its own ports on the arbiter.",
+      "Exit status: 0 stopped, 1 the directory cannot be used, or another" + " arbiter is using it."
     })
 final class ArbiterCommand implements Callable<Integer> {
-  /** Where clusters are, unless something else is said. */
+  /** The default directory of the clusters' configuration files. */
   static final String FOLDER = "/var/lib/regent/clusters";
 
   private static final int ROOT = 0;
@@ -52,7 +54,9 @@ final class ArbiterCommand implements Callable<Integer> {
       paramLabel = "FOLDER",
       arity = "0..1",
       defaultValue = FOLDER,
-      description = "The folder with a file for each cluster. Default: ${DEFAULT-VALUE}")
+      description =
+          "The directory with a configuration file for each cluster. Default:"
+              + " ${DEFAULT-VALUE}")
   private Path folder = Path.of(FOLDER);
 
   @Option(
@@ -60,8 +64,8 @@ final class ArbiterCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       defaultValue = ArbiterPage.DEFAULT,
       description =
-          "Where all clusters are shown, to everybody who reaches it: a page, /metrics for "
-              + "Prometheus, and what regent status --all asks. Default: ${DEFAULT-VALUE}")
+          "The listen address for the web UI, for /metrics and for regent status"
+              + " --all. There is no authentication. Default: ${DEFAULT-VALUE}")
   private String page = ArbiterPage.DEFAULT;
 
   ArbiterCommand(NodeEntry node) {
@@ -75,17 +79,18 @@ final class ArbiterCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new ParameterException(
-                        spec.commandLine(), "--page %s: HOST:PORT is expected".formatted(page)));
+                        spec.commandLine(), "--page %s: expected HOST:PORT".formatted(page)));
     if (folder.equals(Path.of(FOLDER)) && Files.isWritable(folder.resolveSibling(""))) {
-      OwnerOnly.makeFolder(folder); // In a container's new volume there is nothing.
+      OwnerOnly.makeFolder(folder); // A new container volume does not contain the directory yet.
     }
     if (!Files.isDirectory(folder)) {
-      return ExitStatus.notDone(spec, folder + " is no folder");
+      return ExitStatus.notDone(spec, folder + " is not a directory");
     }
     if (owner(Path.of("/proc/self")) == ROOT && owner(folder) != ROOT) {
       return ExitStatus.notDone(
           spec,
-          "%s belongs to %s, who could not read what root writes there: run this as that user"
+          ("%s belongs to %s, who could not read the files that root would create:"
+                  + " run this command as that user")
               .formatted(folder, Files.getOwner(folder).getName()));
     }
     try {
@@ -93,8 +98,7 @@ final class ArbiterCommand implements Callable<Integer> {
     } catch (BindException e) {
       return ExitStatus.notDone(spec, "--page %s: %s".formatted(page, e.getMessage()));
     } catch (IOException e) {
-      return ExitStatus.notDone(
-          spec, e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()));
+      return ExitStatus.notDone(spec, Failures.describe(e));
     }
   }
 

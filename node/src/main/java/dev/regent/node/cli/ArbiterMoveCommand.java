@@ -11,6 +11,7 @@ import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.fleet.Departures;
 import dev.regent.node.fleet.Destination;
 import dev.regent.node.fleet.RemoteDestination;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,25 +33,31 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Moves clusters from this arbiter to another one. */
+/** Moves clusters from this shared arbiter to another one. */
 @Command(
     name = "move",
     description = {
-      "Moves clusters from this machine's arbiter to another one, one after the other. Each is without "
-          + "its arbiter for a second or two; its clients do not notice.",
-      "A cluster that needs its arbiter at that moment stays, and so does one that does not fit there."
+      "Moves clusters from this host's shared arbiter to another one. Clusters"
+          + " move one at a time, and each is without its arbiter for a second or two,"
+          + " which does not affect clients.",
+      "A cluster is skipped if it currently depends on its arbiter's vote, or if"
+          + " the destination cannot accept it."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Interrupted, it goes on where it was when it is typed again. A cluster never has two arbiters "
-          + "of one name: until then it may have none, and regent status --all says so.",
-      "Members, times, certificates and the witness's record move. Other settings in the cluster's file "
-          + "do not: those are this machine's.",
-      "Exit status: 0 all have moved, 1 some have not; 2 wrong usage."
+      "If the command is interrupted, run it again to resume. A cluster's"
+          + " arbiter never runs in two places, but it may be down until you resume;"
+          + " regent status --all reports that.",
+      "The member list, timeouts, certificates and witness record are moved."
+          + " Other settings in the cluster's file are specific to this host and are"
+          + " not moved.",
+      "Exit status: 0 all clusters were moved, 1 some were not, 2 wrong usage."
     })
 final class ArbiterMoveCommand implements Callable<Integer> {
-  /** As for ssh: somebody's account on a machine, and then a folder there, if any. */
+  /**
+   * Matches an SSH destination of the form {@code [USER@]HOST[:/DIRECTORY]}, and captures the host.
+   */
   private static final Pattern MACHINE = Pattern.compile("(?:[^@/]+@)?([^/@]+?)(?::/.*)?");
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -58,7 +65,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "CLUSTER",
       arity = "0..*",
-      description = "What the clusters are called here.")
+      description = "The clusters' names on this arbiter.")
   private List<String> clusters = List.of();
 
   @Option(names = "--all", description = "Move all clusters of this arbiter.")
@@ -69,29 +76,29 @@ final class ArbiterMoveCommand implements Callable<Integer> {
       required = true,
       paramLabel = "MACHINE",
       description =
-          "Where the other arbiter runs, as ssh knows it: root@HOST, or root@HOST:/FOLDER. Or the folder "
-              + "of another arbiter on this machine: /FOLDER")
+          "The destination: root@HOST or root@HOST:/FOLDER, reached through ssh, or"
+              + " /FOLDER for another arbiter on this host.")
   private String to = "";
 
   @Option(
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Address at which the clusters' members reach the other arbiter. Default: the HOST in --to; "
-              + "on this machine, the present one")
+          "Address at which the clusters' members reach the other arbiter. Default:"
+              + " the HOST in --to; for a move within this host, the current address")
   private @Nullable String host;
 
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
       defaultValue = ArbiterCommand.FOLDER,
-      description = "This arbiter's folder of clusters. Default: ${DEFAULT-VALUE}")
+      description = "This arbiter's cluster directory. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of(ArbiterCommand.FOLDER);
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  /** Has two pipes to the other machine, which the script {@code regent} has made. */
+  /** A directory with two named pipes that the {@code regent} script has connected to SSH. */
   @Option(names = "--pipes", hidden = true)
   private @Nullable Path pipes;
 
@@ -101,14 +108,15 @@ final class ArbiterMoveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (all != clusters.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "which clusters? Name them, or say --all");
+      throw new ParameterException(spec.commandLine(), "specify either cluster names or --all");
     }
     ClusterFolder here = new ClusterFolder(folder.toAbsolutePath().normalize());
     try {
       if (to.startsWith("/")) {
         ClusterFolder there = new ClusterFolder(Path.of(to).normalize());
         if (!Files.isDirectory(there.path()) || Files.isSameFile(here.path(), there.path())) {
-          return ExitStatus.notDone(spec, "--to %s: no folder of another arbiter".formatted(to));
+          return ExitStatus.notDone(
+              spec, "--to %s: not the directory of another arbiter".formatted(to));
         }
         return move(
             here, new Arrivals(there, new LocalArbiter(there, false)), Optional.ofNullable(host));
@@ -116,9 +124,9 @@ final class ArbiterMoveCommand implements Callable<Integer> {
       var machine = MACHINE.matcher(to);
       if (!machine.matches() || pipes == null) {
         throw new ParameterException(
-            spec.commandLine(), "--to %s: root@HOST or /FOLDER is expected".formatted(to));
+            spec.commandLine(), "--to %s: expected root@HOST or /FOLDER".formatted(to));
       }
-      // In the order in which the script opens them.
+      // Opening a named pipe blocks, so this order must match the order in the script.
       try (Writer out = Files.newBufferedWriter(pipes.resolve("out"));
           BufferedReader in = Files.newBufferedReader(pipes.resolve("in"))) {
         String address = host == null ? machine.group(1) : host;
@@ -126,7 +134,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
       }
     } catch (IOException e) {
       return ExitStatus.notDone(
-          spec, "%s. To go on, type the same again".formatted(e.getMessage()));
+          spec, "%s. Run the same command again to resume".formatted(Failures.describe(e)));
     }
   }
 
@@ -140,7 +148,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
     if (!unknown.isEmpty()) {
       return ExitStatus.notDone(
           spec,
-          "no cluster %s; there are %s"
+          "unknown cluster %s; this arbiter has: %s"
               .formatted(
                   String.join(", ", unknown), known.isEmpty() ? "none" : String.join(", ", known)));
     }
@@ -157,18 +165,18 @@ final class ArbiterMoveCommand implements Callable<Integer> {
         String cluster = wanted.get(i);
         String progress = wanted.size() == 1 ? "" : " (%d of %d)".formatted(i + 1, wanted.size());
         if (!known.contains(cluster)) {
-          say("%s is there already%s".formatted(cluster, progress));
+          say("%s is already at the destination%s".formatted(cluster, progress));
         } else if (!move(departures, cluster, progress)) {
           break;
         }
       }
     } finally {
-      tell();
+      printJson();
     }
     return failed.isEmpty() ? ExitStatus.OK : ExitStatus.NOT_DONE;
   }
 
-  /** Returns whether others may follow. */
+  /** Moves one cluster. Returns false if the remaining moves should be skipped. */
   private boolean move(Departures departures, String cluster, String progress)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
@@ -176,7 +184,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
       Optional<String> trouble = departures.move(cluster);
       if (trouble.isPresent()) {
         fail(cluster, trouble.get());
-        return false; // It would be the same with every other one.
+        return false; // The other clusters could not reach the destination either.
       }
       moved.add(cluster);
       say(
@@ -199,7 +207,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
     }
   }
 
-  private void tell() {
+  private void printJson() {
     if (json) {
       ObjectNode result = JsonNodeFactory.instance.objectNode();
       result.set("moved", moved);

@@ -4,6 +4,7 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.fleet.Arrivals;
 import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.fleet.RemoteDestination;
+import dev.regent.node.runtime.Failures;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,11 +18,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The other end of {@link ArbiterMoveCommand}, which starts it by ssh. */
+/** The destination side of {@link ArbiterMoveCommand}. It is started through SSH. */
 @Command(
     name = "receive",
     hidden = true,
-    description = "Takes the clusters that regent arbiter move sends from another machine.",
+    description = "Receives the clusters that regent arbiter move sends from another host.",
     mixinStandardHelpOptions = true)
 final class ArbiterReceiveCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -39,7 +40,7 @@ final class ArbiterReceiveCommand implements Callable<Integer> {
       RemoteDestination.serve(in, out, new Arrivals(clusters, new LocalArbiter(clusters, true)));
       return ExitStatus.OK;
     } catch (IOException e) {
-      return ExitStatus.notDone(spec, e.toString());
+      return ExitStatus.notDone(spec, Failures.describe(e));
     }
   }
 }

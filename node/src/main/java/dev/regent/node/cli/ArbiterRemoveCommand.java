@@ -5,6 +5,7 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.fleet.ClusterFolder;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,26 +16,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Takes a cluster from an arbiter of many. */
+/** Removes a cluster from a shared arbiter. */
 @Command(
     name = "remove",
     description = {
-      "Ends this machine's arbiter of one cluster; the others do not notice.",
-      "The cluster still counts its vote: remove the member there, too (regent remove)."
+      "Removes a cluster from this host's shared arbiter, without affecting its"
+          + " other clusters.",
+      "The cluster still lists the arbiter as a member. Run regent remove in"
+          + " that cluster to remove it there too."
     },
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit status: 0 removed, 1 there is no such cluster; 2 wrong usage."})
+    footer = {"", "Exit status: 0 removed, 1 there is no such cluster, 2 wrong usage."})
 final class ArbiterRemoveCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "NAME", description = "What the cluster is called here.")
+  @Parameters(paramLabel = "NAME", description = "The cluster's name on this arbiter.")
   private String name = "";
 
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
       defaultValue = ArbiterCommand.FOLDER,
-      description = "The arbiter's folder of clusters. Default: ${DEFAULT-VALUE}")
+      description = "The arbiter's cluster directory. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of(ArbiterCommand.FOLDER);
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -47,7 +50,7 @@ final class ArbiterRemoveCommand implements Callable<Integer> {
       if (!clusters.versions().containsKey(name)) {
         return ExitStatus.notDone(
             spec,
-            "no cluster %s; there are %s"
+            "unknown cluster %s; this arbiter has: %s"
                 .formatted(name, String.join(", ", clusters.versions().keySet())));
       }
       Durable.delete(clusters.file(name));
@@ -60,11 +63,11 @@ final class ArbiterRemoveCommand implements Callable<Integer> {
                   .formatted(
                       name,
                       Files.exists(home)
-                          ? "; its certificates and its record are still in " + home
+                          ? "; its certificates and witness record are still in " + home
                           : ""));
       return ExitStatus.OK;
     } catch (IOException e) {
-      return ExitStatus.notDone(spec, e.toString());
+      return ExitStatus.notDone(spec, Failures.describe(e));
     }
   }
 }

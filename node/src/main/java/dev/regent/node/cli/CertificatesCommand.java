@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.certificates.Authority;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,20 +20,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Makes the cluster's own authority, once, and the members' certificates. */
+/**
+ * Issues certificates for members and operators. The first run also creates the cluster's
+ * certificate authority.
+ */
 @Command(
     name = "certificates",
     description = {
-      "Makes the certificates with which members prove to one another who they are.",
-      "The first time it makes the cluster's authority, too: FOLDER/authority.crt and "
-          + "FOLDER/authority.key. Whoever has this key can make a member: keep it off the members."
+      "Creates the TLS certificates with which members authenticate each other.",
+      "The first run also creates the cluster's certificate authority:"
+          + " FOLDER/authority.crt and FOLDER/authority.key. Anyone who has this key"
+          + " can create a member certificate, so do not store it on the members."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Copy each folder FOLDER/NAME to that member, where regent.tls.folder names it "
-          + "(/run/regent/tls). A running member uses replaced files without a restart.",
-      "Exit status: 0 done, 1 not, 2 wrong usage."
+      "Copy each directory FOLDER/NAME to that member's regent.tls.folder (by"
+          + " default /run/regent/tls). A running member uses replaced files without a"
+          + " restart.",
+      "Exit status: 0 done, 1 failed, 2 wrong usage."
     })
 final class CertificatesCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -41,22 +47,25 @@ final class CertificatesCommand implements Callable<Integer> {
       names = "--folder",
       required = true,
       paramLabel = "FOLDER",
-      description = "Where the authority is or will be, and a folder for each member.")
+      description =
+          "The directory for the certificate authority and for one subdirectory per member.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--member",
       paramLabel = "NAME=HOST[,HOST…]",
       description =
-          "A member with its host, as in application.conf, and further names or addresses by which "
-              + "clients know its PostgreSQL; once for each member.")
+          "A member and its host as in application.conf, followed by any other names"
+              + " or addresses that clients use for its PostgreSQL server. Repeat the"
+              + " option for each member.")
   private Map<String, String> members = Map.of();
 
   @Option(
       names = "--operator",
       paramLabel = "NAME",
       description =
-          "A person or a program that gives orders over HTTPS, for a year; once for each.")
+          "A person or program that sends commands over HTTPS. The certificate is"
+              + " valid for one year. Repeat the option for each operator.")
   private List<String> operators = List.of();
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -89,7 +98,7 @@ final class CertificatesCommand implements Callable<Integer> {
       }
       return ExitStatus.OK;
     } catch (IOException | GeneralSecurityException e) {
-      return ExitStatus.notDone(spec, e.toString());
+      return ExitStatus.notDone(spec, Failures.describe(e));
     }
   }
 

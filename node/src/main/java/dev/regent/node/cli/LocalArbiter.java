@@ -15,12 +15,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The process that runs the arbiters of a folder on this machine.
+ * The shared arbiter that serves a cluster directory on this host.
  *
- * @param portsAreFree whether a new cluster's ports have to be free already
+ * @param portsAreFree whether a new cluster's ports must be free before the move. That is not the
+ *     case in a move within one host, where the source still uses them
  */
 record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements Arrivals.Arbiter {
-  private static final Duration REACHED = Duration.ofSeconds(30);
+  private static final Duration REACHABLE_TIMEOUT = Duration.ofSeconds(30);
 
   @Override
   public Optional<String> objection(ClusterFile cluster) {
@@ -28,7 +29,8 @@ record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements Arriv
         .map(FleetStatus::warning)
         .orElse(
             Optional.of(
-                "no arbiter runs for %s: systemctl enable --now regent-arbiter, or regent arbiter %1$s"
+                ("no arbiter is running for %s: start one with systemctl enable --now"
+                        + " regent-arbiter or with regent arbiter %1$s")
                     .formatted(folder.path())))
         .or(() -> portsAreFree ? cluster.portInUse() : Optional.empty());
   }
@@ -48,18 +50,22 @@ record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements Arriv
   public Optional<String> trouble(ClusterFile cluster) {
     String me = cluster.settings().me().name().name();
     try {
-      return new OwnNode(cluster.settings()).await(REACHED, told -> isWell(told, me)).isPresent()
+      return new OwnNode(cluster.settings())
+              .await(REACHABLE_TIMEOUT, told -> isReady(told, me))
+              .isPresent()
           ? Optional.empty()
           : Optional.of(
-              "its arbiter is there, but within %d s no primary has reached it at %s: is a firewall between?"
-                  .formatted(REACHED.toSeconds(), cluster.settings().me().hostInAddress()));
+              ("the arbiter has moved, but after %d s no primary has reached it at %s:"
+                      + " check the firewall between them")
+                  .formatted(
+                      REACHABLE_TIMEOUT.toSeconds(), cluster.settings().me().hostInAddress()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.of("interrupted");
     }
   }
 
-  private static boolean isWell(ClusterStatus told, String me) {
+  private static boolean isReady(ClusterStatus told, String me) {
     return told.servingPrimary().isPresent()
         && told.member(me).filter(MemberRow::ready).isPresent();
   }

@@ -16,12 +16,12 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * What a command's {@code --help} says, as a page for {@code man}.
+ * Renders a command's {@code --help} text as a man page.
  *
  * @see <a href="https://man7.org/linux/man-pages/man7/groff_man.7.html">groff_man(7)</a>
  */
 final class ManualPage {
-  /** What is a section of its own, by the words with which its line in the help begins. */
+  /** Footer lines that start with one of these prefixes become their own section. */
   private static final Map<String, String> SECTIONS =
       Map.of("Environment: ", "ENVIRONMENT", "Exit status: ", "EXIT STATUS");
 
@@ -29,7 +29,7 @@ final class ManualPage {
 
   private ManualPage() {}
 
-  /** By the names of their files. */
+  /** Returns all man pages, by file name. */
   static Map<String, String> all() {
     CommandLine regent = Regent.commandLine((settings, written) -> 0, ConfigFactory::empty);
     Map<String, String> pages = new LinkedHashMap<>();
@@ -66,7 +66,7 @@ final class ManualPage {
     return page.roff.toString();
   }
 
-  /** The first sentence, without its full stop. */
+  /** Returns the first sentence of the command's description, without the period. */
   private static String summary(CommandSpec command) {
     UsageMessageSpec help = command.usageMessage();
     return (help.header().length == 0 ? help.description() : help.header())
@@ -111,7 +111,7 @@ final class ManualPage {
     roff.append('.').append(line).append('\n');
   }
 
-  /** Escapes a line that would be read as a request of the formatter. */
+  /** Appends a line of text, escaped so that roff does not read it as a request. */
   private void text(String line) {
     roff.append("\\&").append(escaped(line)).append('\n');
   }

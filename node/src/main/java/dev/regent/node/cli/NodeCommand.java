@@ -9,15 +9,15 @@ import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 
-/** Runs the member's node, and exits with it. */
+/** Runs the member's node and returns its exit status. */
 @Command(
     name = "node",
     description =
-        "Runs the node of the member that REGENT_MEMBER names, with its PostgreSQL. SIGTERM "
-            + "stops both, after a handover.",
+        "Runs the node and PostgreSQL for the member that REGENT_MEMBER names."
+            + " SIGTERM stops both; a primary switches over first.",
     mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
-  /** For logback.xml, which has it in every line. */
+  /** logback.xml prints this system property in every log line. */
   private static final String MEMBER_PROPERTY = "regent.member";
 
   private final NodeEntry node;

@@ -5,25 +5,25 @@ import dev.regent.node.settings.WrittenSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-/** Runs the node, once the configuration is known to be right. */
+/** Starts the server that a command asks for, after the configuration has been validated. */
 @FunctionalInterface
 public interface NodeEntry {
 
   /**
-   * Runs the node and returns when it has ended; the process ends then.
+   * Runs the node until it stops. The process exits afterwards.
    *
-   * @param written the same settings as they are written: what a later reading is compared with
+   * @param written the same settings in textual form, which a reload compares with the file
    * @return the exit status
-   * @throws dev.regent.node.settings.SettingsException when the configuration does not fit what is
-   *     found here: reported in one line, as any other mistake in it
+   * @throws dev.regent.node.settings.SettingsException if the configuration does not match this
+   *     host. It is reported like any other configuration error
    */
   int run(NodeSettings settings, WrittenSettings written) throws Exception;
 
   /**
-   * Runs the arbiters of many clusters, and returns when the process is to end.
+   * Runs a shared arbiter until it stops.
    *
-   * @param clusters the folder with a file for each cluster
-   * @param page where all of them are shown
+   * @param clusters the directory with a configuration file for each cluster
+   * @param page the listen address of the web UI
    * @return the exit status
    */
   default int runArbiter(Path clusters, InetSocketAddress page) throws Exception {

@@ -7,28 +7,24 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.roles.Passwords;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 
-/** Has the running primary take the passwords that are in the secrets' folder. */
+/** Sets the passwords on the running primary to those in the secrets directory. */
 @Command(
     name = "passwords",
     description = {
-      "Sets the passwords of the roles postgres, replicator, rewind and app to those in the "
-          + "secrets folder.",
-      "Sessions and replication go on. Put the new passwords into that folder on every data "
-          + "member first."
+      "Sets the passwords of the roles postgres, replicator, rewind and app to"
+          + " those in the secrets directory.",
+      "Existing sessions and replication are not interrupted. First put the new"
+          + " passwords into that directory on every data member."
     },
     mixinStandardHelpOptions = true,
-    footer = {
-      "",
-      "Run it on the primary. To replace all passwords: docker compose run --rm secrets renew, "
-          + "then docker compose exec pg-master regent passwords.",
-      "Exit status: 0 done, 1 not."
-    })
+    footer = {"", "Run this command on the primary.", "Exit status: 0 done, 1 failed."})
 final class PasswordsCommand extends ResultCommand {
   PasswordsCommand(Supplier<Config> configuration) {
     super(configuration);
@@ -45,7 +41,7 @@ final class PasswordsCommand extends ResultCommand {
       print(json ? document(outcome) : sentence(outcome));
       return ExitStatus.OK;
     } catch (PostgresException | IOException e) {
-      return notDone(String.valueOf(e.getMessage()));
+      return notDone(Failures.describe(e));
     }
   }
 
@@ -59,11 +55,11 @@ final class PasswordsCommand extends ResultCommand {
   private static String sentence(Passwords.Outcome outcome) {
     String done =
         outcome.changed().isEmpty()
-            ? "Nothing to change: all passwords are those in the secrets folder already."
+            ? "Nothing to change: all passwords already match the secrets directory."
             : "Passwords changed: " + String.join(", ", outcome.changed());
     return outcome.missing().isEmpty()
         ? done
-        : "%s%nNothing was done for roles that do not exist any more: %s"
+        : "%s%nSkipped roles that no longer exist: %s"
             .formatted(done, String.join(", ", outcome.missing()));
   }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The command {@code regent}. Only {@code regent node} starts any of the node's machinery. */
+/** The {@code regent} command and its subcommands. */
 @Command(
     name = "regent",
     description = "Keeps PostgreSQL writable when a node dies, and loses no acknowledged write.",
@@ -40,10 +40,11 @@ import picocli.CommandLine.Model.CommandSpec;
     subcommands = {HelpCommand.class, GenerateCompletion.class},
     footer = {
       "",
-      "Environment: REGENT_MEMBER, name of this member; REGENT_CONFIG, the configuration file; "
-          + "REGENT_LOG_LEVEL, DEBUG, INFO, WARN or ERROR; NO_COLOR, any value turns colours off.",
-      "Exit status: 0 success, 1 no primary serves clients or the command was not carried out, "
-          + "2 wrong usage, 78 wrong configuration."
+      "Environment: REGENT_MEMBER (this member's name), REGENT_CONFIG (the"
+          + " configuration file), REGENT_LOG_LEVEL (DEBUG, INFO, WARN or ERROR),"
+          + " NO_COLOR (any value disables colors).",
+      "Exit status: 0 success, 1 the command failed or no primary accepts"
+          + " clients, 2 wrong usage, 78 invalid configuration."
     })
 public final class Regent {
   private Regent() {}
@@ -73,18 +74,18 @@ public final class Regent {
     commands.put("passwords", () -> new PasswordsCommand(configuration));
     commands.put("certificates", CertificatesCommand::new);
     commands.put("pooler", PoolerCommand::new);
-    commands.put("setup", SetupCommand::words);
+    commands.put("setup", SetupCommand::specification);
     return commands;
   }
 
-  /** The whole command line; the configuration is read when a command needs it. */
+  /** Builds the command line with all subcommands. The configuration is read only when needed. */
   public static CommandLine commandLine(NodeEntry node, Supplier<Config> configuration) {
     return commandLine("", node, configuration);
   }
 
   /**
-   * The command line for these words' first one. If that is a command, no other is added, because
-   * picocli takes long to look at all of them.
+   * Builds the command line for a given first argument. If that argument names a subcommand, only
+   * that one is added, because picocli is slow to inspect all of them.
    */
   public static CommandLine commandLine(
       String first, NodeEntry node, Supplier<Config> configuration) {
@@ -110,13 +111,13 @@ public final class Regent {
             });
   }
 
-  /** Whether that word is one of them. */
+  /** Whether the word names a subcommand. */
   static boolean isCommand(String word) {
     return commands((settings, written) -> ExitStatus.USAGE, ConfigFactory::empty)
         .containsKey(word);
   }
 
-  /** The version of the package that this class is from. */
+  /** Returns Regent's version from the JAR manifest. */
   public static String version() {
     return Optional.ofNullable(Regent.class.getPackage().getImplementationVersion())
         .orElse("(not packaged)");

@@ -6,8 +6,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The words of {@code regent setup}, for help, completion and manual page. A script carries it out,
- * because it deals with the machine's packages and units: {@code machines/src/setup}.
+ * Declares the options of {@code regent setup} for help, shell completion and the man page. The
+ * script {@code machines/src/setup} implements the command, because it manages packages and systemd
+ * units.
  */
 final class SetupCommand implements Callable<Integer> {
   private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
@@ -16,10 +17,11 @@ final class SetupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return ExitStatus.notDone(spec, "only Regent's package and its image can do this");
+    return ExitStatus.notDone(
+        spec, "regent setup is available only in Regent's Debian package and container image");
   }
 
-  static CommandSpec words() {
+  static CommandSpec specification() {
     CommandSpec setup = new SetupCommand().spec;
     setup
         .name("setup")
@@ -27,45 +29,58 @@ final class SetupCommand implements Callable<Integer> {
         .usageMessage()
         .description(
             "Makes this machine a member of a cluster. Run it as root.",
-            "On the first machine, without --join, it makes a bundle for each member and changes nothing"
-                + " else; without options it asks who the members are.",
-            "With --join it checks this machine, and the ways to and from the members that run; then it"
-                + " starts the member of that bundle. The first machine comes last: with it the cluster"
-                + " begins.")
-        .footer("", "Exit status: 0 done, 1 not, 2 wrong usage.");
+            "Without --join, run it on the first machine: it creates a bundle for each"
+                + " member and changes nothing else. Without any options it prompts for the"
+                + " members.",
+            "With --join it checks this machine and the connections to and from the"
+                + " running members, and then starts the bundle's member. Join the first"
+                + " machine last, because that creates the cluster.")
+        .footer("", "Exit status: 0 done, 1 failed, 2 wrong usage.");
     return setup
         .addOption(
             option(
-                "--data", "NAME=HOST", "A member with a database, once for each; first this one."))
-        .addOption(option("--arbiter", "NAME=HOST", "A member that only votes, once for each."))
+                "--data",
+                "NAME=HOST",
+                "A data member. Repeat the option for each one, starting with this machine."))
         .addOption(
             option(
-                "--cluster", "NAME", "Its name, if there are several on the network: else regent."))
+                "--arbiter",
+                "NAME=HOST",
+                "An arbiter, which only votes. Repeat the option for each one."))
+        .addOption(
+            option(
+                "--cluster",
+                "NAME",
+                "The cluster's name, needed if the network has several clusters. Default: regent"))
         .addOption(
             option(
                 "--ports",
                 "PORT,PORT,PORT,PORT",
-                "Of protocol, gossip, status and PostgreSQL, if another cluster is on these machines:"
-                    + " else 7355,7356,7626,5432."))
+                "The ports for the member protocol, gossip, HTTP and PostgreSQL, needed if"
+                    + " these machines also run another cluster. Default: 7355,7356,7626,5432"))
         .addOption(
             option(
                 "--join",
                 "BUNDLE",
-                "Make this machine the member of that bundle; or, by pooler.bundle, run PgBouncer for its"
-                    + " applications."))
+                "Set up this machine as the bundle's member. With pooler.bundle, set up"
+                    + " PgBouncer for this machine's applications instead."))
         .addOption(
             flag(
                 "--empty-unlogged",
-                "With --join: begin with the database that is here even if it has UNLOGGED tables, which"
-                    + " lose their rows."))
+                "With --join: adopt the existing database even if it has UNLOGGED tables,"
+                    + " which lose their rows."))
         .addOption(
             option(
                 "--add",
                 "NAME=HOST",
-                "Where the cluster was made: one more member, and its bundle."))
-        .addOption(option("--role", "ROLE", "With --add: data, which is the default, or arbiter."))
+                "Add a member and create its bundle. Run this on the machine where the"
+                    + " first bundles were created."))
+        .addOption(option("--role", "ROLE", "With --add: data or arbiter. Default: data"))
         .addOption(
-            flag("--undo", "This machine is no member any more, and has its PostgreSQL back."));
+            flag(
+                "--undo",
+                "Stop running this machine as a member, and hand PostgreSQL back to its"
+                    + " own service."));
   }
 
   private static OptionSpec option(String name, String value, String description) {

@@ -19,34 +19,37 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /**
- * Commands that a running node carries out for the script {@code regent}: those that ask nothing
- * back, and end soon. They do what they do in a process of their own, and the node gives them
- * nothing that such a process does not have.
+ * Runs short, non-interactive commands inside the node on behalf of the {@code regent} script,
+ * which saves starting a JVM. The commands behave as they do in their own process and get no extra
+ * privileges.
  *
- * <p>The answer has {@code out} or {@code err} before each line, and ends with {@code exit} and the
- * exit status.
+ * <p>Each line of the response starts with {@code out} or {@code err}. The last line is {@code
+ * exit} and the exit status.
  */
 public final class ShortCommands implements CommandRoutes.Commands {
   private static final Set<String> READING = Set.of("status", "url", "history", "events", "doctor");
   private static final Set<String> ORDERS = Set.of("pause", "resume", "reload");
 
-  /** Orders that are given again until they are in force, by a process that can be interrupted. */
+  /**
+   * Commands that retry until they take effect. If they do not succeed quickly here, the script
+   * runs them in their own process, which the user can interrupt.
+   */
   private static final Set<String> REPEATED = Set.of("pause", "resume");
 
   /** Options with which a command runs until it is interrupted. */
   private static final Set<String> ENDLESS = Set.of("--follow", "--watch");
 
-  private static final int MOST = 2;
+  private static final int MAX_CONCURRENT = 2;
 
   private final Supplier<Config> configuration;
 
-  /** As many as may begin now. Each is given back before its command's answer is. */
-  private final Semaphore free = new Semaphore(MOST);
+  /** Limits the number of concurrent commands. A permit is released before the response is sent. */
+  private final Semaphore free = new Semaphore(MAX_CONCURRENT);
 
   private final Executor threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("command").factory());
 
-  /** Reads this configuration anew for each command. */
+  /** Creates the runner. The configuration is read again for each command. */
   public ShortCommands(Supplier<Config> configuration) {
     this.configuration = configuration;
   }
@@ -63,7 +66,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
         ? CompletableFuture.supplyAsync(
             () -> {
               try {
-                return said(words, terminal);
+                return execute(words, terminal);
               } finally {
                 free.release();
               }
@@ -72,24 +75,25 @@ public final class ShortCommands implements CommandRoutes.Commands {
         : CompletableFuture.completedStage(Optional.empty());
   }
 
-  private Optional<String> said(List<String> words, boolean terminal) {
+  private Optional<String> execute(List<String> words, boolean terminal) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine line =
         Regent.commandLine(
                 words.getFirst(),
-                (settings, written) -> ExitStatus.USAGE, // No node within a node.
+                (settings, written) -> ExitStatus.USAGE, // A node cannot be started from here.
                 configuration)
-            .setExpandAtFiles(false) // Other users of this machine may not read what the node may.
+            // An @file argument would let local users read the node's files.
+            .setExpandAtFiles(false)
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err));
     int status = line.execute(complete(words, terminal).toArray(String[]::new));
-    boolean again =
+    boolean runInOwnProcess =
         status
                 == ExitStatus
-                    .CONFIGURATION // Other users may not be allowed to read its file either.
+                    .CONFIGURATION // The error might quote a file that the caller may not read.
             || (status == ExitStatus.NOT_DONE && REPEATED.contains(words.getFirst()));
-    return again
+    return runInOwnProcess
         ? Optional.empty()
         : Optional.of(
             Stream.concat(marked("out ", out), marked("err ", err))
@@ -97,8 +101,8 @@ public final class ShortCommands implements CommandRoutes.Commands {
   }
 
   /**
-   * With what the command would find out by itself, or do for longer than somebody may wait. Of
-   * what is no command only the first word, for the complaint about it.
+   * Adds the options that running inside the node requires: the caller's color support, and a short
+   * timeout. For an unknown command only the first word is kept, for the error message.
    */
   private static List<String> complete(List<String> words, boolean terminal) {
     return switch (words.getFirst()) {
@@ -108,7 +112,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
     };
   }
 
-  /** Adds this option unless it was typed. */
+  /** Adds an option unless the user has already given it. */
   private static List<String> with(List<String> words, String option, String value) {
     return words.stream().anyMatch(word -> word.startsWith(option))
         ? words

@@ -10,20 +10,23 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * What {@code --help} and {@code --version} print, as files that the build writes: the script
- * {@code regent} shows them without a JVM.
+ * Writes the output of {@code --help} and {@code --version} to files at build time, so that the
+ * {@code regent} script can print it without starting a JVM.
  */
 public final class WrittenHelp {
   private WrittenHelp() {}
 
-  /** Writes {@code man} and {@code help} into that folder, for that version of Regent. */
+  /**
+   * Writes the directories {@code man} and {@code help}. The arguments are their parent directory
+   * and Regent's version.
+   */
   public static void main(String... words) throws IOException {
     Path folder = Path.of(words[0]);
     write(folder.resolve("man"), ManualPage.all());
     write(folder.resolve("help"), texts(words[1]));
   }
 
-  /** By the names of the commands, with the colours of a terminal. */
+  /** Returns the help texts with ANSI colors, by command name. */
   static Map<String, String> texts(String version) {
     CommandLine regent = Regent.commandLine((settings, written) -> 0, ConfigFactory::empty);
     Map<String, String> texts = new LinkedHashMap<>();

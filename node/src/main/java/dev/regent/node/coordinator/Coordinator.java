@@ -55,11 +55,11 @@ public final class Coordinator {
   @FunctionalInterface
   public interface Actors {
     /**
-     * Spawns sensors and actuators as the coordinator's children.
+     * Spawns the sensors and actuators as the coordinator's children.
      *
-     * @param events takes the sensors' reports
-     * @return passes each effect to the responsible actuator. It must not block, because that
-     *     delays all decisions
+     * @param events receives the sensors' reports
+     * @return a consumer that passes each effect to its actuator. It must not block, because that
+     *     would delay all decisions
      */
     Consumer<Effect.ToActuator> spawn(ActorContext<Command> context, ActorRef<Event> events);
   }
@@ -68,7 +68,7 @@ public final class Coordinator {
   @FunctionalInterface
   public interface Observer {
     /**
-     * Must neither block nor throw, because that delays all decisions.
+     * Called for each decision. It must not block or throw, because it runs in the coordinator.
      *
      * @param now monotonic nanoseconds
      */

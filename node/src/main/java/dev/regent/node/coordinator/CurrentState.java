@@ -21,7 +21,10 @@ public final class CurrentState implements Coordinator.Observer {
     state = after;
   }
 
-  /** Whether poolers may send clients here: it serves them, and is not about to hand over. */
+  /**
+   * Whether poolers may send clients here: the member accepts clients and is not about to hand
+   * over.
+   */
   public boolean admitsPoolers() {
     boolean pause = state.phase() instanceof HandingOver handover && handover.asksPoolersToPause();
     return !pause && observe().serves();
@@ -33,8 +36,8 @@ public final class CurrentState implements Coordinator.Observer {
   }
 
   /**
-   * Describes the member at this moment. An expired lease does not count, even if its end was not
-   * reported yet.
+   * Describes the member's current state. An expired lease counts as expired even if the
+   * coordinator has not processed that yet.
    */
   public Observation observe() {
     return Observation.of(rules, state, System.nanoTime());

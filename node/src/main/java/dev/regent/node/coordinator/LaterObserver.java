@@ -8,17 +8,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Passes all decisions to another observer, in their order but later and on another thread, so that
- * slow observers do not delay a takeover.
+ * Passes all decisions to another observer in order, but later and on another thread, so that a
+ * slow observer cannot delay a takeover.
  */
 public final class LaterObserver implements Coordinator.Observer {
-  /** Enough for minutes of decisions. Further ones are dropped. */
-  private static final int MOST_WAITING = 10_000;
+  /** The queue holds several minutes of decisions. When it is full, new ones are dropped. */
+  private static final int MAX_QUEUED = 10_000;
 
   private final Coordinator.Observer observer;
   private final Executor soon;
   private final Executor late;
-  private final BlockingQueue<Decision> waiting = new LinkedBlockingQueue<>(MOST_WAITING);
+  private final BlockingQueue<Decision> waiting = new LinkedBlockingQueue<>(MAX_QUEUED);
   private final AtomicBoolean dueSoon = new AtomicBoolean();
   private final AtomicBoolean dueLate = new AtomicBoolean();
 
@@ -27,9 +27,9 @@ public final class LaterObserver implements Coordinator.Observer {
   /**
    * Wraps an observer that may be slow.
    *
-   * @param soon runs the tasks one after the other
-   * @param late does so on the same thread, for decisions that changed nothing. An idle member has
-   *     several a second
+   * @param soon runs tasks one at a time after a short delay
+   * @param late runs tasks on the same thread after a longer delay. It is used for routine
+   *     decisions, which an idle member makes several times a second
    */
   public LaterObserver(Coordinator.Observer observer, Executor soon, Executor late) {
     this.observer = observer;
@@ -64,7 +64,7 @@ public final class LaterObserver implements Coordinator.Observer {
     tell();
   }
 
-  /** Passes on the decisions that wait. Must be called on the thread of the executors. */
+  /** Delivers the queued decisions. Must be called on the executors' thread. */
   public void tell() {
     dueSoon.set(false);
     for (Decision next = waiting.poll(); next != null; next = waiting.poll()) {

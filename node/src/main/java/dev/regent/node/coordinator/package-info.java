@@ -1,4 +1,7 @@
-/** The one actor that holds the state: asks the decision, and hands its effects on. */
+/**
+ * The actor that holds the member's state. It passes each event to the failover policy and
+ * dispatches the resulting effects.
+ */
 @NullMarked
 package dev.regent.node.coordinator;
 

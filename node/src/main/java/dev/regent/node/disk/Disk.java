@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * File operations whose effect may be lost in a power failure, completely or in part, unless it was
- * forced to disk. {@link Durable} combines them into durable operations. All methods block.
+ * Basic file operations. A power failure can undo any of them, fully or in part, until it has been
+ * forced to disk. {@link Durable} combines them into crash-safe operations. All methods block.
  */
 public interface Disk {
 
@@ -17,18 +17,18 @@ public interface Disk {
   byte[] read(Path file) throws IOException;
 
   /**
-   * Creates a folder and its parents if they do not exist. Throws {@link
-   * java.nio.file.AccessDeniedException} if this process may not write to it.
+   * Creates a directory and any missing parents. Throws {@link java.nio.file.AccessDeniedException}
+   * if this process cannot write to it.
    */
   void createFolder(Path folder) throws IOException;
 
-  /** Replaces a file or an empty folder atomically. */
+  /** Atomically replaces a file or an empty directory. */
   void rename(Path from, Path to) throws IOException;
 
-  /** Deletes a file if it exists. Returns whether it did. */
+  /** Deletes a file. Returns false if it did not exist. */
   boolean delete(Path file) throws IOException;
 
-  /** Forces a folder's list of names to disk. */
+  /** Forces a directory's entries to disk (fsync). */
   void force(Path folder) throws IOException;
 
   /** A file that is being written. */
@@ -36,8 +36,8 @@ public interface Disk {
     void write(byte[] content) throws IOException;
 
     /**
-     * Forces the content to disk. If that fails the content is lost: the kernel drops what it could
-     * not write, and a second call would succeed without writing it.
+     * Forces the content to disk (fsync). Never retry after a failure: the kernel drops the pages
+     * that it could not write, so a second call would succeed without writing them.
      */
     void force() throws IOException;
   }

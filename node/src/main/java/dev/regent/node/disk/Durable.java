@@ -22,8 +22,8 @@ public final class Durable {
   private Durable() {}
 
   /**
-   * Replaces a file, readable by its owner only. A crash leaves either the complete old file or the
-   * complete new one.
+   * Replaces a file with one that only its owner can read. A crash leaves either the complete old
+   * file or the complete new one.
    */
   public static void write(Path file, String content) throws IOException {
     write(file, content.getBytes(StandardCharsets.UTF_8));
@@ -35,8 +35,8 @@ public final class Durable {
   }
 
   /**
-   * Replaces a file on this disk. After a failure it has the old content, or the new content that
-   * may not be on disk yet.
+   * Replaces a file on the given disk. After a failure the file has either the old content or the
+   * new content, and the new content may not be durable.
    */
   public static void write(Disk disk, Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
@@ -63,13 +63,13 @@ public final class Durable {
     }
   }
 
-  /** Creates a folder and forces its name to disk, so that files in it can be durable. */
+  /** Creates a directory and syncs its parent, so that the directory itself survives a crash. */
   public static void createFolder(Disk disk, Path folder) throws IOException {
     disk.createFolder(folder);
     disk.force(folderOf(folder));
   }
 
-  /** Renames within one file system, replacing a file or an empty folder. */
+  /** Renames within one file system, replacing a file or an empty directory. */
   public static void rename(Path from, Path to) throws IOException {
     LOCAL.rename(from, to);
     LOCAL.force(folderOf(to));
@@ -85,7 +85,7 @@ public final class Durable {
     }
   }
 
-  /** Deletes a folder and its content if it exists. Links are not followed. */
+  /** Deletes a directory and its contents, if it exists. Symbolic links are not followed. */
   public static void deleteTree(Path root) throws IOException {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -113,12 +113,12 @@ public final class Durable {
     LOCAL.force(folderOf(root));
   }
 
-  /** Forces a folder's list of names to disk, so that new files in it survive a crash. */
+  /** Forces a directory's entries to disk, so that new files in it survive a crash. */
   public static void syncFolder(Path folder) throws IOException {
     LOCAL.force(folder);
   }
 
-  /** Forces a folder and its content to disk that was written without this class. */
+  /** Forces a directory tree to disk. Use it for files that were written without this class. */
   public static void syncTree(Path root) throws IOException {
     List<Path> all;
     try (Stream<Path> paths = Files.walk(root)) {
@@ -136,7 +136,7 @@ public final class Durable {
     LOCAL.force(folderOf(root));
   }
 
-  /** The total size of all files in a folder, in bytes. */
+  /** Returns the total size in bytes of all files in a directory tree. */
   public static long sizeOf(Path root) throws IOException {
     try (Stream<Path> paths = Files.walk(root)) {
       return paths.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** The machine's own disk. */
+/** The real file system. */
 public final class LocalDisk implements Disk {
 
   @Override

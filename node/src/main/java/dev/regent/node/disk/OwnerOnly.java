@@ -9,14 +9,14 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Creates files and folders that only their owner can read, as PostgreSQL requires. */
+/** Creates files and directories that only their owner can read, as PostgreSQL requires. */
 public final class OwnerOnly {
   private static final FileAttribute<?> FOLDER = mode("rwx------");
   private static final FileAttribute<?> FILE = mode("rw-------");
 
   private OwnerOnly() {}
 
-  /** Creates a folder if it does not exist. */
+  /** Creates a directory if it does not exist. */
   public static void makeFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       Files.createDirectory(folder, FOLDER);

@@ -12,22 +12,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The format of the text files that Regent keeps. All have format 1 today, which is not marked. A
- * file of a later format begins with the format's number and the first version of Regent that reads
- * it: {@code regent-format 2 0.3}. The witness's record is marked differently.
+ * Checks the format of the text files that Regent stores. All of them currently have format 1,
+ * which has no marker. A file in a later format starts with the format number and the first version
+ * of Regent that can read it, as in {@code regent-format 2 0.3}. The witness record has its own
+ * marker.
  */
 public final class StoredFormat {
-  private static final Pattern LATER = Pattern.compile("regent-format (\\d+) (\\S+)");
+  private static final Pattern FORMAT_MARKER = Pattern.compile("regent-format (\\d+) (\\S+)");
 
-  /** A longer first line cannot be a format mark. */
-  private static final int LONGEST = 100;
+  /** A format marker is never longer than this. */
+  private static final int MAX_MARKER_LENGTH = 100;
 
   private StoredFormat() {}
 
   /**
-   * Checks that this version can read these files. Changes nothing. @throws IllegalStateException
-   * if one of them has a later format. Nothing may be written then, because that would destroy the
-   * file for the later version
+   * Checks that this version can read these files, without changing them.
+   *
+   * @throws IllegalStateException if a file has a later format. The caller must not write to the
+   *     file then, because the later version would lose its contents
    */
   public static void verify(List<Path> files) {
     for (Path file : files) {
@@ -43,13 +45,14 @@ public final class StoredFormat {
 
   private static Optional<Matcher> later(Path file) {
     if (!Files.isReadable(file)) {
-      return Optional.empty(); // The file is missing, or its reader will report the problem.
+      // Either the file does not exist, or the code that reads it will report the error.
+      return Optional.empty();
     }
     try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-      char[] start = new char[LONGEST];
+      char[] start = new char[MAX_MARKER_LENGTH];
       int length = Math.max(0, reader.read(start));
       String line = new String(start, 0, length).lines().findFirst().orElse("");
-      return Optional.of(LATER.matcher(line)).filter(Matcher::matches);
+      return Optional.of(FORMAT_MARKER.matcher(line)).filter(Matcher::matches);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }

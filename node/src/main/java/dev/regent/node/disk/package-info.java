@@ -1,6 +1,6 @@
 /**
- * Writes files that survive a power failure, such as the witness's record (S2) and marks before a
- * promotion (S8).
+ * Writes files so that they survive a power failure, such as the witness record (S2) and the marker
+ * that precedes a promotion (S8).
  */
 @NullMarked
 package dev.regent.node.disk;

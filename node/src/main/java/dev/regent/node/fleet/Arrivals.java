@@ -2,6 +2,7 @@ package dev.regent.node.fleet;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,11 +14,14 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Clusters that move to the arbiter of this folder. What has arrived is renamed to its place as a
- * whole, so an interruption leaves none or all of it.
+ * The receiving side of {@code regent arbiter move}. A cluster's files are collected in a staging
+ * directory and then renamed, so an interrupted move delivers either all of them or none.
  */
 public final class Arrivals implements Destination {
-  /** One folder for each move that is not over; it is there once everything has arrived. */
+  /**
+   * Holds one subdirectory per unfinished move. A subdirectory gets its final name once all files
+   * of the move have arrived.
+   */
   private static final String MOVES = ".moves";
 
   private static final String IDENTITY = "identity";
@@ -29,12 +33,14 @@ public final class Arrivals implements Destination {
   private final ClusterFolder folder;
   private final Arbiter arbiter;
 
-  /** The process that runs the arbiters of the folder. */
+  /** The shared arbiter process that serves the cluster directory. */
   public interface Arbiter {
-    /** Why it cannot take this cluster; empty if it can. */
+    /** Returns the reason why the arbiter cannot accept this cluster, or empty if it can. */
     Optional<String> objection(ClusterFile cluster);
 
-    /** Waits until the members reach the cluster's arbiter; else returns what is wrong. */
+    /**
+     * Waits until the members can reach the cluster's arbiter. Returns the problem if they cannot.
+     */
     Optional<String> trouble(ClusterFile cluster);
   }
 
@@ -56,7 +62,7 @@ public final class Arrivals implements Destination {
   @Override
   public boolean prepare(Move move) throws IOException {
     if (Files.isDirectory(arrived(move))) {
-      settle(move);
+      install(move);
       return true;
     }
     Path draft = draft(move);
@@ -80,19 +86,20 @@ public final class Arrivals implements Destination {
     try {
       return folder.conflictOf(cluster);
     } catch (IOException e) {
-      return Optional.of(e.toString());
+      return Optional.of(Failures.describe(e));
     }
   }
 
-  /** Why the name cannot be used; empty if it can. */
+  /** Returns the reason why the cluster's name is not available, or empty if it is. */
   private Optional<String> taken(Move move) throws IOException {
     if (folder.versions().containsKey(move.cluster())) {
-      return Optional.of("there is a cluster %s already".formatted(move.cluster()));
+      return Optional.of("a cluster named %s already exists".formatted(move.cluster()));
     }
     Path home = folder.home(move.cluster());
     return Files.exists(home.resolve("witness"))
         ? Optional.of(
-            "%s has the record of an arbiter that was here before: move that folder away"
+            ("%s contains the witness record of an earlier arbiter: move that directory"
+                    + " elsewhere")
                 .formatted(home))
         : Optional.empty();
   }
@@ -109,7 +116,7 @@ public final class Arrivals implements Destination {
       OwnerOnly.makeFolder(home);
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         if (!FILE.matcher(file.getKey()).matches()) {
-          throw new SettingsException("not expected: " + file.getKey());
+          throw new SettingsException("unexpected file in the move: " + file.getKey());
         }
         Path path = home.resolve(file.getKey());
         OwnerOnly.makeFolder(path.resolveSibling(""));
@@ -119,11 +126,11 @@ public final class Arrivals implements Destination {
       Durable.syncTree(draft);
       Durable.rename(draft, arrived(move));
     }
-    settle(move);
+    install(move);
   }
 
-  /** Puts what has arrived to its place, and so has the arbiter begin. Can be repeated. */
-  private void settle(Move move) throws IOException {
+  /** Moves the received files into place, which makes the arbiter start. Idempotent. */
+  private void install(Move move) throws IOException {
     Path home = arrived(move).resolve(HOME);
     if (Files.exists(home)) {
       Durable.deleteTree(folder.home(move.cluster()));
@@ -137,7 +144,8 @@ public final class Arrivals implements Destination {
 
   @Override
   public Optional<String> trouble(Move move) {
-    return Files.exists(folder.file(move.cluster())) // Else it has moved on.
+    // The file is missing if the cluster has moved again since.
+    return Files.exists(folder.file(move.cluster()))
         ? arbiter.trouble(folder.read(move.cluster()))
         : Optional.empty();
   }
@@ -158,10 +166,10 @@ public final class Arrivals implements Destination {
     return moves().resolve(checked(move).id());
   }
 
-  /** It comes from another machine. */
+  /** Validates a move, because it comes from another host and its fields are used in paths. */
   private static Move checked(Move move) {
     if (!ID.matcher(move.id()).matches() || !ClusterFolder.isName(move.cluster())) {
-      throw new SettingsException("no cluster is called " + move.cluster());
+      throw new SettingsException("invalid move ID or cluster name: " + move.cluster());
     }
     return move;
   }

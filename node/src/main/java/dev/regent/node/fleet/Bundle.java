@@ -23,16 +23,16 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster's arbiter needs, as {@code regent setup} packs it: a compressed tar archive. It
- * may come from a customer, so only the expected files are read, and only what concerns an arbiter
- * is taken from them.
+ * The compressed tar archive in which {@code regent setup} packs an arbiter's configuration and
+ * certificates. The archive is untrusted, so only the expected files are read and only the settings
+ * that apply to an arbiter are used.
  *
- * @param files by their paths in the archive
+ * @param files the contents, by path in the archive
  */
 public record Bundle(Map<String, byte[]> files) {
   private static final String CONFIGURATION = "application.conf";
 
-  /** Which member the configuration is for. */
+  /** The file that names the member that the bundle is for. */
   private static final String MACHINE = "machine.conf";
 
   private static final String TLS = "tls/";
@@ -45,11 +45,10 @@ public record Bundle(Map<String, byte[]> files) {
   private static final int SIZE_LENGTH = 12;
   private static final int NAME_LENGTH = 100;
   private static final int TYPE_AT = 156;
-  private static final int LARGEST = 1 << 20;
-  private static final int MOST = 1000;
+  private static final int MAX_FILE_BYTES = 1 << 20;
+  private static final int MAX_ENTRIES = 1000;
   private static final int OCTAL = 8;
 
-  /** Copies the map. */
   public Bundle {
     files = Map.copyOf(files);
   }
@@ -57,16 +56,16 @@ public record Bundle(Map<String, byte[]> files) {
   /**
    * Reads an archive.
    *
-   * @throws IOException also if it is none
+   * @throws IOException if it cannot be read or is not a compressed tar archive
    */
   public static Bundle read(InputStream archive) throws IOException {
     Map<String, byte[]> files = new HashMap<>();
     try (GZIPInputStream in = new GZIPInputStream(archive)) {
       byte[] header = in.readNBytes(BLOCK);
-      for (int i = 0; i < MOST && header.length == BLOCK && header[0] != 0; i++) {
+      for (int i = 0; i < MAX_ENTRIES && header.length == BLOCK && header[0] != 0; i++) {
         String path = text(header, 0, NAME_LENGTH).replaceFirst("^\\./", "");
         long size = size(header);
-        if (header[TYPE_AT] == '0' && isExpected(path) && size <= LARGEST) {
+        if (header[TYPE_AT] == '0' && isExpected(path) && size <= MAX_FILE_BYTES) {
           files.put(path, in.readNBytes((int) size));
         } else {
           in.skipNBytes(size);
@@ -88,7 +87,7 @@ public record Bundle(Map<String, byte[]> files) {
     try {
       return Long.parseLong(text(header, SIZE_AT, SIZE_LENGTH).strip(), OCTAL);
     } catch (NumberFormatException e) {
-      throw new IOException("this is no bundle of regent setup", e);
+      throw new IOException("not a bundle from regent setup", e);
     }
   }
 
@@ -101,26 +100,29 @@ public record Bundle(Map<String, byte[]> files) {
   }
 
   /**
-   * Puts the cluster into an arbiter's folder. If that fails, nothing has changed there.
+   * Adds the cluster to a shared arbiter's directory. A failure leaves that directory unchanged.
    *
-   * @param name what the cluster is called there; its own name if it is null
-   * @throws SettingsException if it is not for an arbiter, or does not fit to the other clusters
+   * @param name the name to use in that directory, or null to use the cluster's own name
+   * @throws SettingsException if the bundle is not for an arbiter or conflicts with another cluster
    */
   public ClusterFile unpack(ClusterFolder folder, @Nullable String name) throws IOException {
     Config config = configuration();
     String called = name == null ? config.getString("regent.cluster") : name;
     if (!ClusterFolder.isName(called)) {
       throw new SettingsException(
-          "--name %s: A-Z, a-z, 0-9, '.', '_' and '-' are expected".formatted(called));
+          "--name %s: use only A-Z, a-z, 0-9, '.', '_' and '-'".formatted(called));
     }
     if (folder.versions().containsKey(called)) {
       throw new SettingsException(
-          "there is a cluster %s already: choose another name (--name)".formatted(called));
+          "a cluster named %s already exists: choose another name with --name".formatted(called));
     }
     Optional<String> moving = Optional.ofNullable(folder.moving().get(called));
-    if (moving.isPresent()) { // It may have arrived: two would vote under one name.
+    // The cluster may already run at the destination, and two arbiters must never vote as the same
+    // member.
+    if (moving.isPresent()) {
       throw new SettingsException(
-          "%s is on its way to %2$s: finish that first (regent arbiter move %1$s --to %2$s)"
+          ("%s is being moved to %2$s: complete that move first with regent arbiter"
+                  + " move %1$s --to %2$s")
               .formatted(called, moving.get()));
     }
     Path home = folder.home(called);
@@ -154,7 +156,9 @@ public record Bundle(Map<String, byte[]> files) {
     OwnerOnly.makeFolder(home.resolve("tls"));
     for (String file : CERTIFICATES) {
       byte[] content = files.get(TLS + file);
-      if (content != null) { // Without any, members communicate unencrypted, or the start fails.
+      // A bundle may have no certificates. The arbiter then runs without TLS, or fails to start if
+      // TLS is required.
+      if (content != null) {
         Durable.write(home.resolve("tls").resolve(file), content);
       }
     }
@@ -171,7 +175,7 @@ public record Bundle(Map<String, byte[]> files) {
   private Config parse(String file) {
     byte[] content = files.get(file);
     if (content == null) {
-      throw new SettingsException("this is no bundle of regent setup: it has no " + file);
+      throw new SettingsException("not a bundle from regent setup: it does not contain " + file);
     }
     return ConfigFactory.parseString(
         new String(content, StandardCharsets.UTF_8),

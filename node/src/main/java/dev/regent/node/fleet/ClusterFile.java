@@ -16,26 +16,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The configuration of a cluster whose arbiter runs beside those of other clusters.
+ * The configuration of one cluster of a shared arbiter.
  *
- * @param name the file's name without {@code .conf}, by which operators know the cluster
- * @param home where its certificates and its record are, unless the file names other folders
+ * @param name the file name without {@code .conf}, which operators use to refer to the cluster
+ * @param home the default parent directory of the cluster's certificates and witness record
  */
 public record ClusterFile(String name, Path file, Path home, Config config, NodeSettings settings) {
-  /** Addresses that include every other one. */
-  private static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::", "[::]");
+  /** Wildcard addresses, which conflict with every other listen address. */
+  private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
   /**
-   * Reads a cluster's file.
+   * Reads a cluster's configuration file.
    *
-   * @throws SettingsException if it has a mistake, or is for a data member
+   * @throws SettingsException if the file is invalid or configures a data member
    */
   static ClusterFile read(String name, Path file, Path home) {
     Config config = SettingsReader.loadArbiter(file, home);
     NodeSettings settings = SettingsReader.read(config);
     if (settings.me().role() == Role.DATA) {
       throw new SettingsException(
-          "%s is a data member: its node runs beside its PostgreSQL (regent node); an arbiter is expected"
+          ("%s is a data member, not an arbiter: run it with regent node on its"
+                  + " PostgreSQL host")
               .formatted(settings.me().name()));
     }
     return new ClusterFile(name, file, home, config, settings);
@@ -50,14 +51,14 @@ public record ClusterFile(String name, Path file, Path home, Config config, Node
     return SettingsReader.loadArbiter(file, home);
   }
 
-  /** Why both cannot run in the same process; empty if they can. */
+  /** Returns the reason why the two clusters cannot share a process, or empty if they can. */
   public Optional<String> conflictWith(ClusterFile other) {
     Map<String, Path> theirs = other.folders();
     for (Map.Entry<String, Path> folder : folders().entrySet()) {
       for (Map.Entry<String, Path> another : theirs.entrySet()) {
         if (folder.getValue().equals(another.getValue())) {
           return Optional.of(
-              "%s = %s is the folder of cluster %s (%s): each cluster needs its own"
+              "%s = %s is already used by cluster %s (%s): give each cluster its own directory"
                   .formatted(folder.getKey(), folder.getValue(), other.name, another.getKey()));
         }
       }
@@ -67,14 +68,15 @@ public record ClusterFile(String name, Path file, Path home, Config config, Node
       String use = taken.get(port.getKey());
       if (use != null && overlap(address(port.getValue()), other.address(use))) {
         return Optional.of(
-            "%s %d is used by cluster %s (%s): give its arbiter other ports in the list of members"
+            ("%s %d is used by cluster %s (%s): assign other ports to the arbiter in"
+                    + " the member list")
                 .formatted(port.getValue(), port.getKey(), other.name, use));
       }
     }
     return Optional.empty();
   }
 
-  /** A port of this arbiter that another program on this machine has; empty if there is none. */
+  /** Tries to bind this arbiter's ports. Returns the first error, or empty if all are free. */
   public Optional<String> portInUse() {
     for (Map.Entry<Integer, String> port : ports().entrySet()) {
       try (ServerSocket socket = new ServerSocket()) {
@@ -105,7 +107,7 @@ public record ClusterFile(String name, Path file, Path home, Config config, Node
     return ports;
   }
 
-  /** The address on which the port listens that is used for this. */
+  /** Returns the listen address of the port with this setting name. */
   private String address(String use) {
     return use.equals("management-port")
         ? settings.management().host()
@@ -113,6 +115,8 @@ public record ClusterFile(String name, Path file, Path home, Config config, Node
   }
 
   private static boolean overlap(String one, String other) {
-    return one.equals(other) || EVERY_ADDRESS.contains(one) || EVERY_ADDRESS.contains(other);
+    return one.equals(other)
+        || WILDCARD_ADDRESSES.contains(one)
+        || WILDCARD_ADDRESSES.contains(other);
   }
 }

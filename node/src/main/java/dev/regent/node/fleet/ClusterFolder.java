@@ -13,26 +13,26 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The folder with a file {@code NAME.conf} for each cluster.
+ * A shared arbiter's directory, which contains a file {@code NAME.conf} for each cluster.
  *
- * @param path of the folder
+ * @param path the location of the directory
  */
 public record ClusterFolder(Path path) {
-  private static final String END = ".conf";
+  private static final String SUFFIX = ".conf";
   private static final String MOVING = ".moving";
 
-  /** Whether a cluster can be called so here. */
+  /** Whether the text is a valid cluster name in this directory. */
   public static boolean isName(String text) {
     return text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
   }
 
   /**
-   * Which files there are, by the clusters' names. The value changes when a file is changed or
-   * replaced.
+   * Returns a fingerprint of each cluster's file, by cluster name. A fingerprint changes when the
+   * file is modified or replaced.
    */
   public SortedMap<String, Map<String, Object>> versions() throws IOException {
     SortedMap<String, Map<String, Object>> versions = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*" + END)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*" + SUFFIX)) {
       for (Path file : files) {
         String name = file.getFileName().toString().replaceFirst("\\.conf$", "");
         if (isName(name) && Files.isRegularFile(file)) {
@@ -44,15 +44,17 @@ public record ClusterFolder(Path path) {
   }
 
   /**
-   * Reads the file of a cluster.
+   * Reads a cluster's configuration file.
    *
-   * @throws SettingsException if it has a mistake, or is for a data member
+   * @throws SettingsException if the file is invalid or configures a data member
    */
   public ClusterFile read(String cluster) {
     return ClusterFile.read(cluster, file(cluster), home(cluster));
   }
 
-  /** Why this cluster does not fit to the others in the folder; empty if it does. */
+  /**
+   * Returns the first conflict between this cluster and those in the directory, if there is one.
+   */
   Optional<String> conflictOf(ClusterFile added) throws IOException {
     return versions().keySet().stream()
         .flatMap(other -> conflict(added, other).stream())
@@ -62,42 +64,46 @@ public record ClusterFolder(Path path) {
   private Optional<String> conflict(ClusterFile added, String other) {
     try {
       return added.conflictWith(read(other));
-    } catch (SettingsException e) { // It does not run either, and its own line says why.
+      // A cluster with an invalid file does not run, and the overview reports its error.
+    } catch (SettingsException e) {
       return Optional.empty();
     }
   }
 
-  /** The file in which the process that runs the arbiters says where its page is. */
+  /** The file in which the shared arbiter stores the address of its web UI. */
   public Path page() {
     return path.resolve(".page");
   }
 
-  /** The folder in which the process that runs the arbiters has their newest records. */
+  /** The directory of the shared arbiter's journal, which holds the newest witness records. */
   public Path journal() {
     return path.resolve(".journal");
   }
 
-  /** The folder of the {@link RecordLock} that the process holds that runs the arbiters. */
+  /** The directory of the {@link RecordLock} that the shared arbiter holds while it runs. */
   public Path lock() {
     return path.resolve(".lock");
   }
 
-  /** The witnesses' folders that are at their usual place, those of removed clusters too. */
+  /**
+   * Returns the witness directories at their default locations, including those of removed
+   * clusters.
+   */
   public List<Path> witnesses() throws IOException {
     try (Stream<Path> homes = Files.list(path)) {
       return homes.map(home -> home.resolve("witness")).filter(Files::isDirectory).toList();
     }
   }
 
-  /** The file of that cluster. */
+  /** The configuration file of a cluster. */
   public Path file(String cluster) {
-    return path.resolve(cluster + END);
+    return path.resolve(cluster + SUFFIX);
   }
 
-  /** The clusters whose move to another arbiter was interrupted, and where each is moving. */
+  /** Returns the destination of each cluster whose move was interrupted, by cluster name. */
   public SortedMap<String, String> moving() throws IOException {
     SortedMap<String, String> moving = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*" + END + MOVING)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*" + SUFFIX + MOVING)) {
       for (Path file : files) {
         String name = file.getFileName().toString().replaceFirst("\\.conf\\.moving$", "");
         if (isName(name) && !Files.exists(file(name)) && Files.exists(departure(name))) {
@@ -108,17 +114,17 @@ public record ClusterFolder(Path path) {
     return moving;
   }
 
-  /** The file that says where a cluster is moving. */
+  /** The file that records the destination of a cluster that is moving. */
   Path departure(String cluster) {
     return path.resolve(cluster + MOVING);
   }
 
-  /** The configuration of a cluster whose arbiter has ended here, to move. */
+  /** The name that a cluster's configuration file gets when its arbiter is stopped for a move. */
   Path departed(String cluster) {
-    return path.resolve(cluster + END + MOVING);
+    return path.resolve(cluster + SUFFIX + MOVING);
   }
 
-  /** The folder with the cluster's certificates and record, unless its file names others. */
+  /** The default parent directory of a cluster's certificates and witness record. */
   public Path home(String cluster) {
     return path.resolve(cluster);
   }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Says where a cluster is moving, in a file that is there until it has arrived.
+ * The destination of a cluster that is moving. It is stored in a file until the move completes.
  *
- * @param id that of the {@link Move}
+ * @param id the ID of the {@link Move}
  * @param to the identity of the destination
- * @param where the destination as the operator calls it
+ * @param where the destination as the operator typed it
  */
 record Departure(String id, String to, String where) {
   private static final ObjectMapper JSON = new ObjectMapper();

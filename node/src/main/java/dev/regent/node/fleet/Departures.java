@@ -23,17 +23,19 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Moves clusters from the arbiter of this folder to another one. A cluster's arbiter ends here for
- * good before its record leaves (S2): an interruption leaves it in one place, or in none until the
- * same move goes on.
+ * The sending side of {@code regent arbiter move}. A cluster's arbiter stops here permanently
+ * before its witness record is sent (S2). After an interruption the arbiter therefore runs in at
+ * most one place, and repeating the command completes the move.
  */
 public final class Departures {
   private static final String MEMBERS = "regent.members";
 
-  /** An arbiter says goodbye to the others before it ends, and its disk may be slow. */
-  private static final Duration ENDED = Duration.ofMinutes(1);
+  /**
+   * How long an arbiter may take to stop. It has to leave gossip first, and its disk may be slow.
+   */
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final ClusterFolder folder;
   private final Destination destination;
@@ -41,12 +43,12 @@ public final class Departures {
   private final Optional<String> host;
   private final Consent consent;
 
-  /** Asks a cluster before its arbiter ends here. */
+  /** Asks a cluster for permission before its arbiter is stopped here. */
   public interface Consent {
     /**
-     * Has the cluster record where its arbiter will be.
+     * Asks the cluster to record the arbiter's new address.
      *
-     * @return why the arbiter has to stay; empty if it may go
+     * @return the reason why the arbiter must stay, or empty if it may move
      */
     Optional<String> ask(ClusterFile cluster, String host) throws InterruptedException;
   }
@@ -54,8 +56,9 @@ public final class Departures {
   /**
    * Prepares moves to one destination.
    *
-   * @param where the destination as the operator calls it
-   * @param host at which members reach arbiters there; empty if it stays the same
+   * @param where the destination as the operator typed it
+   * @param host the address at which members reach the destination, or empty to keep the current
+   *     address
    */
   public Departures(
       ClusterFolder folder,
@@ -71,11 +74,13 @@ public final class Departures {
   }
 
   /**
-   * Moves a cluster, or goes on with a move that was interrupted. Blocks.
+   * Moves a cluster, or resumes an interrupted move. Blocks.
    *
-   * @return what keeps its members from reaching the arbiter there; empty if all is well
-   * @throws SettingsException if it cannot move; if its arbiter runs here, it still does
-   * @throws IOException if the destination or a disk fails; the same move may go on later
+   * @return the reason why the members cannot reach the arbiter at the destination, or empty on
+   *     success
+   * @throws SettingsException if the move is rejected; an arbiter that was running here keeps
+   *     running
+   * @throws IOException if the destination or a disk fails; the move can be resumed later
    */
   public Optional<String> move(String cluster) throws IOException, InterruptedException {
     String identity = destination.about().identity();
@@ -85,9 +90,11 @@ public final class Departures {
             ? new Departure(UUID.randomUUID().toString(), identity, where)
             : Departure.read(folder.departure(cluster));
     if (!departure.to().equals(identity)) {
-      // It may have arrived there: two would vote under one name.
+      // The cluster may already run at the first destination, and two arbiters must never vote as
+      // the same member.
       throw new SettingsException(
-          "it is on its way to %1$s: finish that first (--to %1$s)".formatted(departure.where()));
+          "the cluster is being moved to %1$s: complete that move first with --to %1$s"
+              .formatted(departure.where()));
     }
     ClusterFile file =
         ClusterFile.read(
@@ -106,7 +113,7 @@ public final class Departures {
         departure.write(folder.departure(cluster));
         Durable.rename(folder.file(cluster), folder.departed(cluster));
       }
-      RecordLock ended = awaitEnd(file);
+      RecordLock ended = awaitStop(file);
       try {
         KeptRecord.complete(witness, folder.journal());
         destination.receive(move, files(file));
@@ -119,21 +126,22 @@ public final class Departures {
     return destination.trouble(move);
   }
 
-  private static RecordLock awaitEnd(ClusterFile file) throws IOException, InterruptedException {
-    long until = System.nanoTime() + ENDED.toNanos();
+  private static RecordLock awaitStop(ClusterFile file) throws IOException, InterruptedException {
+    long until = System.nanoTime() + STOP_TIMEOUT.toNanos();
     Optional<RecordLock> lock = RecordLock.take(file.settings().witnessDirectory());
     while (lock.isEmpty()) {
       if (System.nanoTime() > until) {
         throw new IOException(
-            "its arbiter does not end here: stop the process, then repeat this command");
+            "the cluster's arbiter did not stop on this host: stop the arbiter"
+                + " process, then run this command again");
       }
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
       lock = RecordLock.take(file.settings().witnessDirectory());
     }
     return lock.get();
   }
 
-  /** What the other arbiter needs, with the address that it will have. */
+  /** Returns the cluster's configuration for the destination, with the arbiter's new address. */
   private String configuration(ClusterFile file) {
     Config part = SettingsReader.ofArbiter(file.config());
     Member me = file.settings().me();
@@ -145,7 +153,8 @@ public final class Departures {
         part.withValue(MEMBERS, ConfigValueFactory.fromIterable(members))
             .withValue("regent.member", ConfigValueFactory.fromAnyRef(me.name().name()));
     for (String listening : List.of("regent.listen", "regent.management.host")) {
-      // Arbiters may have the same ports on addresses of their own.
+      // Keep a specific listen address, because clusters may use the same ports on different
+      // addresses.
       String address = file.config().getString(listening);
       if (host.isEmpty() || address.equals(me.host())) {
         part = part.withValue(listening, ConfigValueFactory.fromAnyRef(host.orElse(address)));
@@ -183,7 +192,7 @@ public final class Departures {
     }
   }
 
-  /** Deletes what must not be used here again: the record, and the key. */
+  /** Deletes the witness record and the private key, which must never be used here again. */
   private void clean(ClusterFile file) throws IOException {
     Path witness = file.settings().witnessDirectory();
     if (Files.isDirectory(witness)) {

@@ -7,18 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An arbiter to which clusters move. All methods block, can be repeated, and throw a {@link
- * SettingsException} if a cluster is refused, so that others may still move.
+ * A shared arbiter that receives clusters. All methods block and are idempotent. They throw {@link
+ * SettingsException} to reject one cluster, in which case other clusters can still be moved.
  */
 public interface Destination {
   /**
-   * What can be said before anything moves.
+   * Describes the destination.
    *
-   * @param identity of the folder, which stays the same
-   * @param clusters the names that are in use there
+   * @param identity a permanent, unique ID of its directory
+   * @param clusters the cluster names that are in use there
    */
   record About(String identity, List<String> clusters) {
-    /** Copies the list. */
     public About {
       clusters = List.copyOf(clusters);
     }
@@ -27,22 +26,27 @@ public interface Destination {
   About about() throws IOException;
 
   /**
-   * Checks whether the cluster fits.
+   * Checks that the destination can accept the cluster.
    *
-   * @return whether it has arrived there already
+   * @return true if the cluster has already arrived there
    */
   boolean prepare(Move move) throws IOException;
 
   /**
-   * Begins with the cluster. Only for a cluster whose arbiter has ended here for good (S2).
+   * Installs and starts the cluster's arbiter. The arbiter must already have stopped permanently at
+   * the source (S2).
    *
-   * @param files certificates and the witness's record, by their paths below the cluster's folder
+   * @param files the certificates and the witness record, by path relative to the cluster's
+   *     directory
    */
   void receive(Move move, Map<String, byte[]> files) throws IOException;
 
-  /** Waits until the cluster's members reach its arbiter there; else returns what is wrong. */
+  /**
+   * Waits until the members can reach the arbiter at the destination. Returns the problem if they
+   * cannot.
+   */
   Optional<String> trouble(Move move) throws IOException;
 
-  /** Forgets that the cluster has arrived by this move, because it is over. */
+  /** Deletes the destination's record of this move after the move has completed. */
   void forget(Move move) throws IOException;
 }

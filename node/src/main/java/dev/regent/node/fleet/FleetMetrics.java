@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** All clusters of an arbiter in numbers, for one Prometheus target. */
+/** The Prometheus metrics of all clusters of a shared arbiter, served as one target. */
 final class FleetMetrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ExpositionFormats formats = ExpositionFormats.init();
@@ -40,7 +40,7 @@ final class FleetMetrics {
         line -> (double) line.epoch());
     GaugeWithCallback.builder()
         .name("regent_cluster_state")
-        .help("1 for the worst that is known of the cluster: good, warning, unknown or bad.")
+        .help("1 for the cluster's current state: good, warning, unknown or bad.")
         .labelNames("cluster", "tone")
         .callback(
             gauge ->
@@ -73,17 +73,17 @@ final class FleetMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("regent_arbiter_busy_ratio")
-        .help("How much of its time the thread works that all clusters share.")
+        .help("Utilization of the event loop that all clusters share, from 0 to 1.")
         .callback(gauge -> gauge.call(load.busy()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("regent_arbiter_memory_ratio")
-        .help("How much of the heap is in use after a garbage collection.")
+        .help("Fraction of the heap in use after the last garbage collection.")
         .callback(gauge -> gauge.call(load.memory()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("regent_arbiter_room_clusters")
-        .help("For how many more clusters there is room, about.")
+        .help("Estimated number of additional clusters that this arbiter can serve.")
         .callback(gauge -> status.get().room().ifPresent(room -> gauge.call(room.clusters())))
         .register(registry);
     ProcessMetrics.builder().register(registry);
@@ -105,10 +105,10 @@ final class FleetMetrics {
         .register(registry);
   }
 
-  /** A page of metrics. */
+  /** The response to a scrape. */
   record Page(String contentType, String content) {}
 
-  /** In the format that the header {@code Accept} asks for. */
+  /** Renders the metrics in the format that the {@code Accept} header requests. */
   Page scrape(String accept) throws IOException {
     ExpositionFormatWriter writer = formats.findWriter(accept);
     ByteArrayOutputStream content = new ByteArrayOutputStream();

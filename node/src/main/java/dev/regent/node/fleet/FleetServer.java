@@ -16,14 +16,14 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Shows all clusters of an arbiter: a page, {@code /regent/clusters} and {@code /metrics}. It takes
- * no orders; those go to the clusters themselves.
+ * The read-only HTTP server of a shared arbiter. It serves the web UI, {@code /regent/clusters} and
+ * {@code /metrics}. Commands go to the individual clusters instead.
  */
 public final class FleetServer implements AutoCloseable {
   private static final ObjectMapper JSON = PlainJson.mapper();
   private static final String HTML = "text/html; charset=utf-8";
 
-  /** What is served from the folder {@code page}, by its path. */
+  /** The content type of each static file, by URL path. */
   private static final Map<String, String> FILES =
       Map.of(
           "/", HTML,
@@ -32,13 +32,15 @@ public final class FleetServer implements AutoCloseable {
           "/page/icon.svg", "image/svg+xml");
 
   /**
-   * An address, or a name without a domain. A web site whose owner had its name point here is
-   * called otherwise, and must not read what this machine's operator may.
+   * Matches a {@code Host} header that is an IP address or an unqualified name. Rejecting other
+   * names prevents DNS rebinding, by which a website could read this server through an operator's
+   * browser.
    */
-  private static final Pattern NEAR = Pattern.compile("(\\[.*]|[\\d.]+|[^.:]+)(:\\d+)?");
+  private static final Pattern LOCAL_HOST_HEADER =
+      Pattern.compile("(\\[.*]|[\\d.]+|[^.:]+)(:\\d+)?");
 
   static {
-    // Whoever connects says within seconds what it wants, and takes the answer.
+    // Limit how long and how many clients can hold a connection.
     System.setProperty("sun.net.httpserver.maxReqTime", "10");
     System.setProperty("sun.net.httpserver.maxRspTime", "10");
     System.setProperty("jdk.httpserver.maxConnections", "200");
@@ -68,7 +70,7 @@ public final class FleetServer implements AutoCloseable {
     return fleet;
   }
 
-  /** The port that is open. */
+  /** Returns the port that the server listens on. */
   public int port() {
     return server.getAddress().getPort();
   }
@@ -82,9 +84,13 @@ public final class FleetServer implements AutoCloseable {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       if (!exchange.getRequestMethod().equals("GET")) {
-        send(exchange, 405, "text/plain", text("This is for reading only.\n"));
-      } else if (!isNear(exchange)) {
-        send(exchange, 403, "text/plain", text("Open this page by the machine's address.\n"));
+        send(exchange, 405, "text/plain", text("This server is read-only.\n"));
+      } else if (!hasLocalHostHeader(exchange)) {
+        send(
+            exchange,
+            403,
+            "text/plain",
+            text("Use the host's IP address or unqualified name in the URL.\n"));
       } else if (path.equals("/regent/clusters")) {
         send(exchange, 200, "application/json", text(json()));
       } else if (path.equals("/metrics")) {
@@ -99,9 +105,9 @@ public final class FleetServer implements AutoCloseable {
     }
   }
 
-  private static boolean isNear(HttpExchange exchange) {
+  private static boolean hasLocalHostHeader(HttpExchange exchange) {
     return Optional.ofNullable(exchange.getRequestHeaders().getFirst("Host"))
-        .filter(host -> !NEAR.matcher(host).matches())
+        .filter(host -> !LOCAL_HOST_HEADER.matcher(host).matches())
         .isEmpty();
   }
 

@@ -11,17 +11,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Says in one line how a cluster is, in the words of its own status. */
+/** Summarizes a cluster's status as one line of the shared arbiter's overview. */
 public final class Lines {
-  /** Those that need an operator come first. */
+  /** Sorts the clusters that need attention first. */
   public static final Comparator<Line> WORST_FIRST =
       Comparator.comparing(Line::tone).reversed().thenComparing(Line::cluster);
 
   private Lines() {}
 
-  /** The line of a cluster with this status. */
+  /** Summarizes a cluster whose arbiter is running. */
   public static Line of(String cluster, String page, ClusterStatus status) {
-    List<SummaryLine> summary = status.summary(); // Primary, commits, and who is next or what now.
+    // The summary lists the primary, then commit safety, then the successor or the next step.
+    List<SummaryLine> summary = status.summary();
     Tone worst =
         summary.stream().map(SummaryLine::tone).max(Comparator.naturalOrder()).orElse(Tone.UNKNOWN);
     return new Line(
@@ -41,14 +42,14 @@ public final class Lines {
             .findFirst());
   }
 
-  /** The line of a cluster whose arbiter does not run. */
+  /** Summarizes a cluster whose arbiter is not running. */
   public static Line withoutArbiter(String cluster, String reason) {
     return new Line(
         cluster,
         Tone.BAD,
         Optional.empty(),
         LegacyText.COMMITS_UNKNOWN,
-        "its arbiter does not run: " + reason,
+        "its arbiter is not running: " + reason,
         "",
         0,
         Tone.UNKNOWN,

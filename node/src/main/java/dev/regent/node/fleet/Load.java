@@ -17,80 +17,90 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * How much of what all clusters share is in use, and how many more clusters fit. An arbiter that
- * has too much to do answers late, so it says so before.
+ * Measures a shared arbiter's resource usage and estimates how many more clusters it can serve. An
+ * overloaded arbiter answers late, so operators need a warning before that happens.
  */
 public final class Load {
-  /** A start takes a moment's work; only what lasts for a minute counts. */
-  private static final int LASTING = 6;
+  /**
+   * An overload counts only after this many consecutive samples, about a minute. Starting clusters
+   * causes brief peaks.
+   */
+  private static final int SUSTAINED_SAMPLES = 6;
 
   private static final double MEBIBYTE = 1 << 20;
-  private static final double PAGE = 4096;
+  private static final double PAGE_BYTES = 4096;
   private static final double THOUSANDTHS = 1000;
 
   private static final UnixOperatingSystemMXBean SYSTEM =
       (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  private final LongSupplier worked;
-  private long lastWorked;
+  private final LongSupplier cpuNanos;
+  private long lastCpuNanos;
   private long lastAt;
   private int measured;
-  private int inExcess;
+  private int overloadedSamples;
   private volatile double busy;
-  private volatile double usuallyBusy;
+  private volatile double averageBusy;
 
   /**
-   * Begins to measure.
+   * Starts measuring.
    *
-   * @param worked the processor time of the shared thread so far, in nanoseconds
+   * @param cpuNanos returns the event loop's total CPU time in nanoseconds
    */
-  public Load(LongSupplier worked) {
-    this.worked = worked;
-    this.lastWorked = worked.getAsLong();
+  public Load(LongSupplier cpuNanos) {
+    this.cpuNanos = cpuNanos;
+    this.lastCpuNanos = cpuNanos.getAsLong();
     this.lastAt = System.nanoTime();
   }
 
-  /** Measures the time since the last call, which should be some seconds ago. */
+  /** Takes a sample that covers the time since the last call. Call it every few seconds. */
   public synchronized void measure() {
     long now = System.nanoTime();
-    long work = worked.getAsLong();
-    busy = Math.clamp((double) (work - lastWorked) / Math.max(1, now - lastAt), 0, 1);
+    long work = cpuNanos.getAsLong();
+    busy = Math.clamp((double) (work - lastCpuNanos) / Math.max(1, now - lastAt), 0, 1);
     measured++;
-    usuallyBusy += (busy - usuallyBusy) / Math.min(measured, LASTING);
-    lastWorked = work;
+    averageBusy += (busy - averageBusy) / Math.min(measured, SUSTAINED_SAMPLES);
+    lastCpuNanos = work;
     lastAt = now;
-    inExcess = excess(uses(busy)).isPresent() ? inExcess + 1 : 0;
+    overloadedSamples = excess(uses(busy)).isPresent() ? overloadedSamples + 1 : 0;
   }
 
-  /** The share of its time that the shared thread works. */
+  /** Returns the event loop's utilization, from 0 to 1. */
   double busy() {
     return busy;
   }
 
-  /** The share of the heap that was in use after the last garbage collection. */
+  /** Returns the fraction of the heap that was in use after the last garbage collection. */
   double memory() {
     return heap().share();
   }
 
-  /** Why no more clusters fit; empty if some do. */
+  /** Describes a sustained overload, or returns empty if there is capacity for more clusters. */
   public synchronized Optional<String> excess() {
-    return inExcess < LASTING ? Optional.empty() : excess(uses(busy));
+    return overloadedSamples < SUSTAINED_SAMPLES ? Optional.empty() : excess(uses(busy));
   }
 
-  /** Why one more cluster than these cannot even start; empty if it can. */
+  /**
+   * Returns the reason why the process's limits do not allow more than this many clusters, or empty
+   * if they do.
+   */
   public static Optional<String> excessOf(int clusters) {
     Room most = Resource.atMost(limits());
     return clusters < most.clusters()
         ? Optional.empty()
-        : Optional.of(most.first().excess() + " (%d fit)".formatted(most.clusters()));
+        : Optional.of(
+            most.first().excess() + " (the limit is %d clusters)".formatted(most.clusters()));
   }
 
-  /** How many more clusters fit beside these; empty in the first minute, when many may start. */
+  /**
+   * Estimates how many more clusters the arbiter can serve. Returns empty during the first minute,
+   * when startup distorts the measurements.
+   */
   public synchronized Optional<FleetStatus.Room> room(int clusters) {
-    if (measured < LASTING) {
+    if (measured < SUSTAINED_SAMPLES) {
       return Optional.empty();
     }
-    Room room = Resource.room(uses(usuallyBusy), clusters);
+    Room room = Resource.room(uses(averageBusy), clusters);
     return Optional.of(new FleetStatus.Room(Math.max(0, room.clusters()), room.first().words()));
   }
 
@@ -139,11 +149,11 @@ public final class Load {
     return new Use(used / MEBIBYTE, Runtime.getRuntime().maxMemory() / MEBIBYTE);
   }
 
-  /** By the second number in {@code /proc/self/statm}: proc_pid_statm(5). */
+  /** Returns the resident set size in MiB, from the second field of {@code /proc/self/statm}. */
   private static double resident() {
     try {
       String[] numbers = Files.readString(Path.of("/proc/self/statm")).split(" ", -1);
-      return Long.parseLong(numbers[1]) * PAGE / MEBIBYTE;
+      return Long.parseLong(numbers[1]) * PAGE_BYTES / MEBIBYTE;
     } catch (IOException | NumberFormatException e) {
       return 0;
     }

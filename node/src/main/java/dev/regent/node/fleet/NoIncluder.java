@@ -10,7 +10,9 @@ import com.typesafe.config.ConfigObject;
 import java.io.File;
 import java.net.URL;
 
-/** Leaves out what a configuration includes, so that a stranger's reads no file of this machine. */
+/**
+ * Ignores {@code include} directives, so that an untrusted configuration cannot read local files.
+ */
 final class NoIncluder
     implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL, ConfigIncluderClasspath {
   private static final ConfigObject NOTHING = ConfigFactory.empty().root();

@@ -11,14 +11,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Held by whoever uses the record of an arbiter's witness, so that nobody else does at the same
- * time (S2). The kernel frees it with the process.
+ * An exclusive lock on an arbiter's witness record, so that only one arbiter uses the record at a
+ * time (S2). The kernel releases the lock when the process exits.
  */
 public final class RecordLock implements AutoCloseable {
   /** The file that is locked. Its content does not matter. */
   static final String FILE = "arbiter.lock";
 
-  /** By this process. To close another channel of such a file would free its lock: fcntl(2). */
+  /**
+   * The files that this process has locked. They must not be opened again, because closing any
+   * descriptor of a file releases its lock; see fcntl(2).
+   */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path file;
@@ -30,10 +33,10 @@ public final class RecordLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock.
+   * Tries to take the lock.
    *
-   * @param witness the folder with the record; created if there is none
-   * @return empty while somebody else has it
+   * @param witness the directory of the witness record, which is created if necessary
+   * @return empty if this or another process already holds the lock
    */
   public static Optional<RecordLock> take(Path witness) throws IOException {
     Path file = Files.createDirectories(witness).toRealPath().resolve(FILE);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedReader;
 import java.io.EOFException;
@@ -15,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An arbiter's folder on another machine, where {@link #serve} runs. Both speak by lines of JSON
- * through whatever connects them; it has to keep secrets and to know who is at its ends.
+ * A destination on another host, where {@link #serve} runs. The two sides exchange lines of JSON.
+ * The connection between them, such as SSH, must provide encryption and authentication.
  */
 public final class RemoteDestination implements Destination {
   private static final ObjectMapper JSON =
@@ -25,15 +26,17 @@ public final class RemoteDestination implements Destination {
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
 
-  /** A login may print something before the command runs. */
-  private static final String BEGINNING = "{\"regent\":";
+  /**
+   * Every protocol line starts with this prefix. Other lines, such as a login banner, are ignored.
+   */
+  private static final String LINE_PREFIX = "{\"regent\":";
 
   private static final Move NO_MOVE = new Move("", "", "");
 
   private final BufferedReader in;
   private final Writer out;
 
-  /** Speaks to the other end. */
+  /** Creates a client that uses these streams to talk to the destination. */
   public RemoteDestination(BufferedReader in, Writer out) {
     this.in = in;
     this.out = out;
@@ -50,10 +53,10 @@ public final class RemoteDestination implements Destination {
   private record Question(Step regent, Move move, Map<String, byte[]> files) {}
 
   /**
-   * The answer to a question.
+   * The destination's response.
    *
-   * @param regent {@code done}, {@code refused} or {@code failed}
-   * @param text why, or what is wrong
+   * @param regent the result: {@code done}, {@code refused} or {@code failed}
+   * @param text the reason or the problem, if there is one
    */
   private record Answer(
       String regent, Optional<String> text, boolean arrived, String identity, List<String> names) {
@@ -90,16 +93,18 @@ public final class RemoteDestination implements Destination {
 
   private Answer ask(Step step, Move move, Map<String, byte[]> files) throws IOException {
     send(out, new Question(step, move, files));
-    Answer answer = JSON.readValue(next(in).orElseThrow(RemoteDestination::silence), Answer.class);
+    Answer answer =
+        JSON.readValue(next(in).orElseThrow(RemoteDestination::connectionClosed), Answer.class);
     return switch (answer.regent()) {
       case "done" -> answer;
       case "refused" -> throw new SettingsException(answer.text().orElse(""));
-      default -> throw new IOException(answer.text().orElse("the other arbiter's machine failed"));
+      default ->
+          throw new IOException(answer.text().orElse("the command failed on the destination host"));
     };
   }
 
-  private static EOFException silence() {
-    return new EOFException("the connection to the other arbiter's machine has ended");
+  private static EOFException connectionClosed() {
+    return new EOFException("the connection to the destination host was closed");
   }
 
   private static void send(Writer out, Object line) throws IOException {
@@ -110,13 +115,13 @@ public final class RemoteDestination implements Destination {
 
   private static Optional<String> next(BufferedReader in) throws IOException {
     String line = in.readLine();
-    while (line != null && !line.startsWith(BEGINNING)) {
+    while (line != null && !line.startsWith(LINE_PREFIX)) {
       line = in.readLine();
     }
     return Optional.ofNullable(line);
   }
 
-  /** Answers for this destination until the other end has nothing more to ask. Blocks. */
+  /** Handles requests for this destination until the input ends. Blocks. */
   public static void serve(BufferedReader in, Writer out, Destination destination)
       throws IOException {
     Optional<String> line = next(in);
@@ -132,9 +137,10 @@ public final class RemoteDestination implements Destination {
     } catch (SettingsException e) {
       return Answer.of("refused", Optional.of(String.valueOf(e.getMessage())));
     } catch (JsonProcessingException e) {
-      return Answer.of("failed", Optional.of("it has another version of Regent"));
+      return Answer.of(
+          "failed", Optional.of("the destination runs an incompatible version of Regent"));
     } catch (IOException e) {
-      return Answer.of("failed", Optional.of(e.toString()));
+      return Answer.of("failed", Optional.of(Failures.describe(e)));
     }
   }
 

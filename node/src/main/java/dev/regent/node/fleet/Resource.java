@@ -5,36 +5,31 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the clusters of an arbiter share. An arbiter that has too little of any of them answers
- * late, or ends.
+ * A resource that the clusters of a shared arbiter compete for. When one runs out, the arbiter
+ * answers late or crashes.
  */
 enum Resource {
-  /** The thread that runs the actors of all clusters, in thousandths of its time. */
-  TIME("processor time", 8, 0.2, 0.6, "give some of them to another arbiter"),
+  /** CPU time of the event loop that runs all clusters' actors, in thousandths of a core. */
+  TIME("processor time", 8, 0.2, 0.6, "move some clusters to another arbiter"),
 
-  /** The heap after a garbage collection, in MiB. Beyond its share, collections take longer. */
+  /** Heap in use after a garbage collection, in MiB. Above the threshold, collections slow down. */
   HEAP(
       "memory of the Java process",
       22,
       0.7,
       0.8,
-      "give the process more (-Xmx), or some of them to another arbiter"),
+      "raise -Xmx, or move some clusters to another arbiter"),
 
-  /** The whole process's share of the machine or the container, in MiB. */
+  /** Resident memory of the process in MiB, compared with the memory of the host or container. */
   MEMORY(
       "memory of the machine",
       200,
       1.2,
       0.8,
-      "give the machine more, or some of them to another arbiter"),
+      "add memory, or move some clusters to another arbiter"),
 
-  /** Open files and connections. */
-  FILES(
-      "open files",
-      110,
-      16,
-      0.9,
-      "allow the process more (LimitNOFILE), or give some of them to another arbiter");
+  /** File descriptors, including sockets. */
+  FILES("open files", 110, 16, 0.9, "raise LimitNOFILE, or move some clusters to another arbiter");
 
   private final String words;
   private final int base;
@@ -45,9 +40,9 @@ enum Resource {
   /**
    * Describes a resource.
    *
-   * @param base how much a process without clusters uses
-   * @param each how much a cluster uses at least; {@code bench/fleet} measures both
-   * @param most the share that may be in use
+   * @param base the usage of a process without clusters
+   * @param each the minimum usage per cluster; {@code bench/fleet} measures this and {@code base}
+   * @param most the highest acceptable utilization, from 0 to 1
    */
   Resource(String words, int base, double each, double most, String remedy) {
     this.words = words;
@@ -58,9 +53,9 @@ enum Resource {
   }
 
   /**
-   * How much of a resource is in use.
+   * The usage of a resource.
    *
-   * @param all how much there is; 0 if that is unknown
+   * @param all the total amount, or 0 if it is unknown
    */
   record Use(double used, double all) {
     double share() {
@@ -69,10 +64,10 @@ enum Resource {
   }
 
   /**
-   * For how many more clusters something is left.
+   * The remaining capacity.
    *
-   * @param clusters may be negative
-   * @param first what they run out of first
+   * @param clusters how many more clusters fit; negative if the arbiter is overloaded
+   * @param first the resource that will run out first
    */
   record Room(int clusters, Resource first) {}
 
@@ -80,16 +75,16 @@ enum Resource {
     return use.share() > most;
   }
 
-  /** Why no more clusters fit. */
+  /** Returns the message for an arbiter that is running out of this resource. */
   String excess() {
-    return "its clusters use most of the %s: %s".formatted(words, remedy);
+    return "the clusters use most of the %s: %s".formatted(words, remedy);
   }
 
   String words() {
     return words;
   }
 
-  /** Estimates the room from what the present clusters use, which is more if they are busy. */
+  /** Estimates how many more clusters fit, assuming that they use as much as the current ones. */
   private int room(Use use, int clusters) {
     if (use.all() <= 0) {
       return Integer.MAX_VALUE;
@@ -98,7 +93,7 @@ enum Resource {
     return (int) Math.floor((most * use.all() - Math.max(use.used(), base)) / one);
   }
 
-  /** The room that all resources leave. */
+  /** Returns the remaining capacity, as limited by the scarcest resource. */
   static Room room(Map<Resource, Use> uses, int clusters) {
     return uses.entrySet().stream()
         .map(use -> new Room(use.getKey().room(use.getValue(), clusters), use.getKey()))
@@ -107,8 +102,8 @@ enum Resource {
   }
 
   /**
-   * How many clusters a process can have that is about to start them, by what does not depend on
-   * their work.
+   * Returns the maximum number of clusters that the process's limits allow. CPU time is ignored,
+   * because it depends on how busy the clusters are.
    */
   static Room atMost(Map<Resource, Double> limits) {
     return Stream.of(HEAP, MEMORY, FILES)

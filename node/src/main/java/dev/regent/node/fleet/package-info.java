@@ -1,4 +1,7 @@
-/** Many clusters with one arbiter process: which ones, whether they fit together, how they are. */
+/**
+ * The shared arbiter, one process that is the arbiter of many clusters: their configuration,
+ * conflicts between them, their status, and moves to another host.
+ */
 @NullMarked
 package dev.regent.node.fleet;
 

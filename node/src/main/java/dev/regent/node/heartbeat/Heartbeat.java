@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Sends the primary's heartbeats, and reports the lease that they renew. The lease begins when the
- * newest heartbeat that a majority acknowledged was sent (S10).
+ * Sends the primary's heartbeats and reports each renewal of the lease. The lease starts at the
+ * send time of the newest heartbeat that a majority has acknowledged (S10).
  */
 public final class Heartbeat {
 
@@ -32,7 +32,9 @@ public final class Heartbeat {
 
   private enum Tick implements Command {
     DUE,
-    /** The data members do not renew the lease by themselves, so it needs the arbiters. */
+    /**
+     * A heartbeat that skipped the arbiters has not reached a majority, so they must be asked too.
+     */
     UNANSWERED
   }
 
@@ -152,12 +154,12 @@ public final class Heartbeat {
         PendingHeartbeats.Counted counted =
             pending.acknowledged(acked.sequence(), reply.from(), order.voters());
         counted
-            .earnedFrom()
+            .leaseStart()
             .ifPresent(
                 sentAt ->
                     coordinator.tell(
                         new Event.LeaseExtended(order.epoch(), sentAt + lease.toNanos())));
-        if (counted.earnedFrom().isPresent() && acked.sequence() == pending.sequence()) {
+        if (counted.leaseStart().isPresent() && acked.sequence() == pending.sequence()) {
           timers.cancel(Tick.UNANSWERED);
         }
         WitnessLiveness heard = liveness.heard(reply.from(), System.nanoTime());
@@ -174,7 +176,7 @@ public final class Heartbeat {
     };
   }
 
-  /** Sends one to those that need it. */
+  /** Sends the next periodic heartbeat, which may skip the arbiters. */
   private PendingHeartbeats sendNext(Effect.SendHeartbeats order, PendingHeartbeats pending) {
     Set<MemberId> all = peers.members();
     Set<MemberId> to = pending.recipients(all, peers.arbiters(), order.voters());

@@ -26,10 +26,10 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
   }
 
   /**
-   * The result of an acknowledgement. If it completed a majority, {@code earnedFrom} is the time at
-   * which that heartbeat was sent, when the lease begins (S10).
+   * The result of an acknowledgement. If it completed a majority, {@code leaseStart} is the time at
+   * which that heartbeat was sent (S10).
    */
-  record Counted(PendingHeartbeats pending, Optional<Long> earnedFrom) {}
+  record Counted(PendingHeartbeats pending, Optional<Long> leaseStart) {}
 
   PendingHeartbeats {
     open = List.copyOf(open);
@@ -45,9 +45,9 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
   }
 
   /**
-   * Who gets the next heartbeat. Each costs an arbiter a moment's work, and one arbiter may have
-   * many clusters. So when all members have acknowledged the newest one, arbiters are left out of
-   * the next, if the others are a majority without them.
+   * Returns the recipients of the next heartbeat. Arbiters are skipped if all members acknowledged
+   * the last one and the data members alone form a majority. That halves the load on a shared
+   * arbiter.
    */
   Set<MemberId> recipients(Set<MemberId> members, List<MemberId> arbiters, Voters voters) {
     boolean all = !open.isEmpty() && open.getLast().acknowledged().containsAll(members);
@@ -64,24 +64,24 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
   }
 
   /**
-   * Counts an acknowledgement for the heartbeat that it answers, even if newer ones were sent
-   * since.
+   * Counts an acknowledgement toward the heartbeat that it answers, even if newer heartbeats have
+   * been sent since.
    */
   Counted acknowledged(long answered, MemberId from, Voters voters) {
     List<PendingHeartbeat> left = new ArrayList<>();
-    Optional<Long> earnedFrom = Optional.empty();
+    Optional<Long> leaseStart = Optional.empty();
     for (PendingHeartbeat heartbeat : open) {
       PendingHeartbeat counted =
           heartbeat.sequence() == answered ? heartbeat.acknowledgedBy(from) : heartbeat;
-      boolean earns =
+      boolean completesMajority =
           voters.hasMajority(counted.acknowledged())
               && !voters.hasMajority(heartbeat.acknowledged());
-      if (earns) {
-        earnedFrom = Optional.of(heartbeat.sentAt());
+      if (completesMajority) {
+        leaseStart = Optional.of(heartbeat.sentAt());
         left.clear(); // Older heartbeats cannot extend the lease any more.
       }
       left.add(counted);
     }
-    return new Counted(new PendingHeartbeats(left, sequence), earnedFrom);
+    return new Counted(new PendingHeartbeats(left, sequence), leaseStart);
   }
 }

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which witnesses acknowledge heartbeats. Immutable.
+ * Tracks which witnesses acknowledge heartbeats. Immutable.
  *
- * @param heard when each witness last acknowledged one, or when this member became primary if it
- *     has not yet
- * @param now the time for which this holds
+ * @param heard the time of each witness's last acknowledgement. A witness that has not answered yet
+ *     gets a time just over one lease before tracking began
+ * @param now the time of this snapshot
  */
 record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone, long now) {
 
@@ -24,7 +24,7 @@ record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone,
   }
 
   /**
-   * The state of a new primary, whose witnesses still have time to answer.
+   * Returns the state of a new primary, whose witnesses have not answered yet.
    *
    * @param gone how long a voter may be silent before it can lose its vote
    */
@@ -43,7 +43,7 @@ record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone,
   }
 
   /**
-   * Adapts to a new member list. A new member has time to answer from now on; a removed one is
+   * Adapts to a new member list. A new member's timeout starts now, and a removed member is
    * dropped.
    */
   WitnessLiveness among(Collection<MemberId> members) {

@@ -1,5 +1,6 @@
 /**
- * The primary's heartbeat: tells every witness that it is alive, and counts who acknowledged (S10).
+ * The primary's heartbeats, which tell the witnesses that it is alive. Their acknowledgements renew
+ * its lease (S10).
  */
 @NullMarked
 package dev.regent.node.heartbeat;

@@ -1,5 +1,6 @@
 package dev.regent.node.hooks;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Unprivileged;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,13 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs an operator's command for a change. */
+/** Runs a hook that is a shell command. */
 final class CommandHook {
   private CommandHook() {}
 
   /**
-   * Runs the command in a shell, with the change as a line on its standard input. Kills it at the
-   * deadline. Returns why it failed; empty if it succeeded.
+   * Runs the command in a shell and writes the event to its standard input as one line of JSON. The
+   * command is killed at the deadline. Returns the error, or an empty string on success.
    */
   static String run(String command, String json, Duration deadline) {
     try {
@@ -32,14 +33,16 @@ final class CommandHook {
       process.destroyForcibly();
       return "killed after %d ms".formatted(deadline.toMillis());
     } catch (IOException e) {
-      return e.toString();
+      return Failures.describe(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";
     }
   }
 
-  /** Writes the change. It fits into a pipe's buffer, so this does not wait for the command. */
+  /**
+   * Writes the event. It fits into the pipe's buffer, so the write does not wait for the command.
+   */
   private static void write(Process process, String line) {
     try (OutputStream input = process.getOutputStream()) {
       input.write(line.getBytes(StandardCharsets.UTF_8));

@@ -13,12 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an operator's hook for each change of its kind, one after the other. Hooks delay neither the
- * node nor hooks of other kinds. A failed hook is recorded as a change.
+ * Runs the configured hook for each event in the history. Hooks for the same kind of event run one
+ * at a time; they never delay the node or the hooks for other kinds. A failed hook is itself
+ * recorded in the history.
  */
 public final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
-  private static final int MOST_WAITING = 100;
+  private static final int MAX_QUEUED = 100;
 
   private final Map<String, Hook> hooks;
   private final Duration deadline;
@@ -35,21 +36,23 @@ public final class Hooks {
   }
 
   /**
-   * A hook of an operator.
+   * A configured hook.
    *
-   * @param target a command or an address
+   * @param target a shell command or a URL
    */
   private record Hook(String target, Executor runner) {}
 
   private static Executor runner(String kind) {
     return new Background(
-        MOST_WAITING,
+        MAX_QUEUED,
         () ->
             LOG.warn(
-                "a hook for {} is skipped, because {} are already waiting", kind, MOST_WAITING));
+                "skipped the hook for {}, because {} earlier events are still waiting for it",
+                kind,
+                MAX_QUEUED));
   }
 
-  /** Runs the configured hooks for each change that is added to the history from now on. */
+  /** Runs the configured hooks for every event that is added to the history from now on. */
   public static void follow(History history, NodeSettings.Hooks settings) {
     if (!settings.hooks().isEmpty()) {
       Hooks hooks = new Hooks(settings, history);

@@ -1,5 +1,6 @@
 package dev.regent.node.hooks;
 
+import dev.regent.node.runtime.Failures;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,11 +11,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Posts a change to an HTTP address. */
+/** Runs a hook that is a URL, by posting the event to it. */
 final class HttpHook {
   private HttpHook() {}
 
-  /** Blocks until the deadline at most. Returns why it failed; empty if it succeeded. */
+  /**
+   * Posts the event, blocking no longer than the deadline. Returns the error, or an empty string on
+   * success.
+   */
   static String post(String address, String json, Duration deadline) {
     HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     try {
@@ -26,16 +30,16 @@ final class HttpHook {
       int status =
           client
               .sendAsync(request, BodyHandlers.discarding())
-              // The deadline includes the answer's body.
+              // Unlike a request timeout, this deadline also covers the response body.
               .get(deadline.toMillis(), TimeUnit.MILLISECONDS)
               .statusCode();
       return status / 100 == 2 ? "" : "HTTP status " + status;
     } catch (TimeoutException e) {
       return "no complete answer within %d ms".formatted(deadline.toMillis());
     } catch (ExecutionException e) {
-      return String.valueOf(e.getCause());
+      return Failures.describe(e);
     } catch (IllegalArgumentException e) {
-      return e.toString();
+      return Failures.describe(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";

@@ -9,28 +9,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies systemd, if it has started this process, when the member is ready, changes or stops.
- * Never blocks the caller. Runs {@code systemd-notify}, because the JDK cannot send datagrams to
- * Unix sockets.
+ * Tells systemd when the member is ready, changes its state or stops. Never blocks the caller. It
+ * runs {@code systemd-notify}, because the JDK cannot send datagrams to Unix sockets.
  */
 public final class Systemd {
   private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
-  private static final int MOST_WAITING = 10;
+  private static final int MAX_QUEUED = 10;
   private static final long DEADLINE_SECONDS = 10;
 
   private final boolean isStartedBySystemd;
-  private final Executor thread = new Background(MOST_WAITING, () -> {});
+  private final Executor thread = new Background(MAX_QUEUED, () -> {});
 
   private Systemd(boolean isStartedBySystemd) {
     this.isStartedBySystemd = isStartedBySystemd;
   }
 
-  /** Notifies the systemd that started this process, if any. */
+  /** Returns a notifier for this process. It does nothing unless systemd started the process. */
   public static Systemd ofProcess() {
     return new Systemd(System.getenv("NOTIFY_SOCKET") != null);
   }
 
-  /** Notifies nobody, because this member is one of several in its process. */
+  /** Returns a notifier that does nothing, for a member that shares its process with others. */
   public static Systemd none() {
     return new Systemd(false);
   }

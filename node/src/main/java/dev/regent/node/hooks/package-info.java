@@ -1,4 +1,4 @@
-/** Reports changes to an operator's commands and HTTP addresses, and to systemd. */
+/** Reports events to the operator's hooks (shell commands and URLs) and to systemd. */
 @NullMarked
 package dev.regent.node.hooks;
 

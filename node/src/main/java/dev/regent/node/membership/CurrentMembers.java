@@ -12,22 +12,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The current members: those of this node's configuration until a cluster state names others.
- * Thread-safe. Read the list again for each step, because it may change.
+ * The current member list. It comes from this node's configuration until a cluster state replaces
+ * it. Thread-safe. The list can change at any time, so callers must not cache it.
  */
 public final class CurrentMembers {
   private final Member me;
   private final MemberList configured;
 
   /**
-   * All members so far. A former member's address may still be needed, to block connections to it
-   * or to clone its data.
+   * Current and former members. A former member's address may still be needed to block connections
+   * to it or to clone its data.
    */
   private final Map<MemberId, Member> ever = new ConcurrentHashMap<>();
 
   /**
-   * The members that reported that they do not connect from reserved ports, because of an older
-   * version or another kind of fence.
+   * The members whose PostgreSQL does not connect from reserved ports, because they run an older
+   * version of Regent or use another kind of fence.
    */
   private final Set<MemberId> withoutReservedPorts = ConcurrentHashMap.newKeySet();
 
@@ -35,7 +35,7 @@ public final class CurrentMembers {
 
   private volatile MemberList now;
 
-  /** Begins with the members of the configuration. */
+  /** Starts with the member list from the configuration. */
   public CurrentMembers(Member me, MemberList configured) {
     this.me = me;
     this.configured = configured;
@@ -71,14 +71,14 @@ public final class CurrentMembers {
     return now;
   }
 
-  /** Every member's name, in order. */
+  /** Returns the names of all members, in the order of the member list. */
   public Set<MemberId> members() {
     return new LinkedHashSet<>(now.names());
   }
 
   /**
-   * The members in this member's site, itself included. Only these form a gossip ring, so that a
-   * cut line to another site changes nothing.
+   * Returns the members in this member's site, including itself. Each site has its own gossip ring,
+   * so a failed network link between sites does not affect gossip.
    */
   public MemberList inMySite() {
     String mine = now.member(me.name()).orElse(me).site();
@@ -86,7 +86,7 @@ public final class CurrentMembers {
         now.members().stream().filter(member -> member.site().equals(mine)).toList());
   }
 
-  /** Every member but this one. */
+  /** Returns all members except this one. */
   public List<Member> others() {
     return now.members().stream().filter(member -> !member.name().equals(me.name())).toList();
   }
@@ -97,8 +97,8 @@ public final class CurrentMembers {
   }
 
   /**
-   * Whether the member's PostgreSQL connects from reserved ports, as far as known. All other
-   * connections from its machine then count as client connections.
+   * Whether the member's PostgreSQL is believed to connect from reserved ports. If it does, the
+   * fence treats all other connections from that host as client connections.
    */
   public boolean usesReservedPorts(Member member) {
     return !withoutReservedPorts.contains(member.name());
@@ -117,7 +117,7 @@ public final class CurrentMembers {
     onPorts = listener;
   }
 
-  /** The member, or its last known data if it was removed; empty if it never was a member. */
+  /** Looks up a current or former member. Returns empty if the name was never a member. */
   public Optional<Member> member(MemberId member) {
     return Optional.ofNullable(ever.get(member));
   }

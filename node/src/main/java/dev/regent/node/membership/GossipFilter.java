@@ -12,35 +12,36 @@ import org.apache.pekko.cluster.protobuf.msg.ClusterMessages;
 import org.apache.pekko.remote.ContainerFormats.SelectionEnvelope;
 
 /**
- * Tells gossip as members send it from what Pekko must not even read where many clusters share a
- * process: it would unpack a message to any size, and load what a configuration in it includes.
+ * Rejects unsafe gossip messages before a shared arbiter deserializes them. Pekko would decompress
+ * a message to any size, and would follow {@code include} directives in a configuration that a
+ * message carries.
  */
 final class GossipFilter {
-  /** The numbers of Pekko's serializers for gossip, and for a message to an actor's path. */
-  private static final int GOSSIP = 5;
+  /** Pekko's serializer IDs for gossip messages and for messages sent to an actor selection. */
+  private static final int GOSSIP_SERIALIZER = 5;
 
-  private static final int SELECTION = 6;
+  private static final int SELECTION_SERIALIZER = 6;
 
-  /** The gossip of 25 members has some kilobytes. */
-  private static final int MOST_UNPACKED = 1 << 16;
+  /** The limit on decompressed gossip. The gossip of 25 members takes only a few kilobytes. */
+  private static final int MAX_DECOMPRESSED_BYTES = 1 << 16;
 
   private GossipFilter() {}
 
   static boolean admits(int serializer, String manifest, byte[] message) {
     try {
-      if (serializer == SELECTION) {
+      if (serializer == SELECTION_SERIALIZER) {
         SelectionEnvelope to = SelectionEnvelope.parseFrom(message);
-        return to.getSerializerId() == GOSSIP
+        return to.getSerializerId() == GOSSIP_SERIALIZER
             && isHarmless(
                 to.getMessageManifest().toStringUtf8(), to.getEnclosedMessage().toByteArray());
       }
-      return serializer == GOSSIP && isHarmless(manifest, message);
+      return serializer == GOSSIP_SERIALIZER && isHarmless(manifest, message);
     } catch (IOException | ConfigException e) {
       return false;
     }
   }
 
-  /** The manifests are those of Pekko's {@code ClusterMessageSerializer}. */
+  /** Checks a message by its manifest, as defined in Pekko's {@code ClusterMessageSerializer}. */
   private static boolean isHarmless(String manifest, byte[] message) throws IOException {
     return switch (manifest) {
       case "HB", "HBR", "GS", "J", "IJN", "L", "D", "EC" -> true;
@@ -58,13 +59,13 @@ final class GossipFilter {
     };
   }
 
-  private static boolean isSmall(byte[] packed) throws IOException {
-    try (InputStream unpacked = new GZIPInputStream(new ByteArrayInputStream(packed))) {
-      return unpacked.skip(MOST_UNPACKED) < MOST_UNPACKED;
+  private static boolean isSmall(byte[] compressed) throws IOException {
+    try (InputStream decompressed = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
+      return decompressed.skip(MAX_DECOMPRESSED_BYTES) < MAX_DECOMPRESSED_BYTES;
     }
   }
 
-  /** JSON includes nothing. Throws if it is something else. */
+  /** Accepts only JSON, which has no {@code include} directive. Throws for any other syntax. */
   private static boolean isJson(String configuration) {
     ConfigParseOptions json = ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
     return configuration.isEmpty() || ConfigFactory.parseString(configuration, json).isResolved();

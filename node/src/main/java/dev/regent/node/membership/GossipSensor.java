@@ -19,21 +19,24 @@ import org.apache.pekko.cluster.typed.Subscribe;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /**
- * Reports what this node's failure detector observes in the gossip ring, at once and at each
- * change, and whether the ring has expelled this node. Other classes decide what follows from that.
+ * Reports which members this node's failure detector can reach, and whether the gossip ring has
+ * expelled this node. It sends a report at each change and makes no decisions.
  */
 final class GossipSensor {
 
   /**
-   * A report, with the generation of the ring system. Reports of older generations are outdated.
+   * A report from one ring system. The generation lets the receiver ignore reports from a ring
+   * system that has been replaced.
    */
   sealed interface Report {
     long generation();
   }
 
   /**
+   * The current state of the ring.
+   *
    * @param welcomed whether a ring has accepted this node
-   * @param up whether this node is up in the ring, not only accepted
+   * @param up whether this node has also reached the status "up" in that ring
    */
   record Seen(
       long generation, boolean welcomed, boolean up, Set<MemberId> reached, Set<MemberId> lost)
@@ -43,10 +46,10 @@ final class GossipSensor {
     }
   }
 
-  /** This ring system was expelled from its ring, and has to be replaced. */
+  /** The ring has expelled this ring system, which must now be replaced. */
   record Expelled(long generation, String reason) implements Report {}
 
-  /** What Pekko reports. */
+  /** An event from Pekko's cluster extension. */
   sealed interface Event {}
 
   private record Changed(Member member) implements Event {}
@@ -146,7 +149,7 @@ final class GossipSensor {
     if (!now.equals(last)) {
       to.tell(now);
     }
-    ringCleaner.tell(new RingCleaner.Look(view));
+    ringCleaner.tell(new RingCleaner.ViewChanged(view));
     return in(view, now);
   }
 }

@@ -12,16 +12,17 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 
 /**
- * The state of the gossip ring, as this node sees it.
+ * The state of the gossip ring as this node sees it. An incarnation is one run of a member's ring
+ * system.
  *
  * @param self this node's incarnation
  * @param statuses the status of every incarnation in the ring
- * @param missing which failure detectors have lost which incarnations
+ * @param missing which incarnations each failure detector considers unreachable
  */
 record GossipView(
     UniqueAddress self, Map<UniqueAddress, MemberStatus> statuses, Set<Missing> missing) {
 
-  /** The failure detector of the observer has lost the subject. */
+  /** The observer's failure detector considers the subject unreachable. */
   record Missing(UniqueAddress observer, UniqueAddress subject) {}
 
   GossipView {
@@ -66,16 +67,14 @@ record GossipView(
     return missing.contains(new Missing(observer, subject));
   }
 
-  /**
-   * The incarnations that are up and reachable by this node's failure detector, its own included.
-   */
+  /** Returns the incarnations that are up and that this node can reach, including its own. */
   Set<UniqueAddress> heard() {
     return statuses.keySet().stream()
         .filter(incarnation -> isUp(incarnation) && !isMissing(self, incarnation))
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The members among the reachable incarnations. */
+  /** Returns the members that have a reachable incarnation. */
   Set<MemberId> reached(RingMembers ringMembers) {
     return heard().stream()
         .flatMap(incarnation -> ringMembers.at(incarnation.address()).stream())
@@ -83,11 +82,11 @@ record GossipView(
   }
 
   /**
-   * The members that this node's failure detector has lost. A lost member counts as lost until an
-   * incarnation of it is up and reachable again, even if it is marked as down or removed meanwhile.
-   * A member that leaves the ring properly is not lost.
+   * Returns the members that this node's failure detector has lost. A member stays lost until one
+   * of its incarnations is up and reachable again, even if the ring marks it as down or removes it
+   * in the meantime. A member that leaves the ring gracefully is not lost.
    *
-   * @param before the members that were lost before
+   * @param before the previous result
    */
   Set<MemberId> lost(Set<MemberId> before, RingMembers ringMembers) {
     Set<MemberId> lost = new TreeSet<>(before);
@@ -102,8 +101,8 @@ record GossipView(
   }
 
   /**
-   * The incarnations that no reachable node can reach any more. A single broken link is not enough
-   * for that.
+   * Returns the incarnations that are unreachable from every node that this node can reach. A
+   * single failed network link therefore does not put an incarnation in this set.
    */
   Set<UniqueAddress> unheard() {
     Set<UniqueAddress> observers = heard();

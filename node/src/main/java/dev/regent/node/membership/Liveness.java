@@ -8,20 +8,20 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Informs the failure detectors of the gossip ring about a primary's heartbeats and its
- * resignation.
- */
+/** Passes a primary's heartbeats and its resignation to the gossip ring's failure detectors. */
 public final class Liveness {
   private final RingMembers ringMembers;
   private final ActorSystem<?> node;
   private final boolean mayTakeOver;
   private volatile Optional<ActorSystem<?>> ring = Optional.empty();
-  private Cancellable look = Cancellable.alreadyCancelled();
+  private Cancellable check = Cancellable.alreadyCancelled();
 
   /**
-   * @param node the system that lives as long as the node, unlike that of a ring
-   * @param mayTakeOver whether this member needs to know at once that a primary is silent
+   * Creates an instance that is not attached to a ring system yet.
+   *
+   * @param node the control system, which outlives every ring system
+   * @param mayTakeOver whether this member can be promoted, and so must notice a silent primary
+   *     immediately
    */
   public Liveness(CurrentMembers currentMembers, ActorSystem<?> node, boolean mayTakeOver) {
     this.ringMembers = new RingMembers(currentMembers);
@@ -29,33 +29,33 @@ public final class Liveness {
     this.mayTakeOver = mayTakeOver;
   }
 
-  /** Reports to this ring system from now on. */
+  /** Attaches this instance to a new ring system. */
   public void in(ActorSystem<?> system) {
     ring = Optional.of(system);
   }
 
-  /** Evaluates a request from a member. */
+  /** Updates the sender's failure detector if the request is a heartbeat or a resignation. */
   public void heard(MemberId from, Request request) {
     if (request instanceof Request.Heartbeat heartbeat) {
-      // An arbiter gets every second one only.
+      // An arbiter receives only every second heartbeat.
       long lease = mayTakeOver ? heartbeat.leaseNanos() : 2 * heartbeat.leaseNanos();
       detector(from, it -> it.heartbeat(lease, System.nanoTime()));
       if (mayTakeOver) {
-        lookAfter(heartbeat.leaseNanos() / 4 * 3);
+        scheduleCheck(heartbeat.leaseNanos() / 4 * 3);
       }
     } else if (request instanceof Request.Resign) {
       detector(from, it -> it.resigned(System.nanoTime()));
     }
   }
 
-  /** Has the ring notice at once that no further heartbeat has come. */
-  private synchronized void lookAfter(long silenceNanos) {
-    look.cancel();
-    look =
+  /** Schedules a reachability check for the moment at which the next heartbeat is overdue. */
+  private synchronized void scheduleCheck(long silenceNanos) {
+    check.cancel();
+    check =
         node.scheduler()
             .scheduleOnce(
                 Duration.ofNanos(silenceNanos),
-                () -> ring.ifPresent(RingScheduler::look),
+                () -> ring.ifPresent(RingScheduler::checkNow),
                 node.executionContext());
   }
 

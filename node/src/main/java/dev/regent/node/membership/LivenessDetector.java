@@ -13,9 +13,9 @@ import org.apache.pekko.remote.FailureDetector;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * The failure detector of the gossip ring; Pekko creates one for each other member. Members answer
- * the ring every few seconds, which is too slow to notice a primary's failure. So a primary is also
- * expected to send its heartbeats to the witnesses, several times a second.
+ * The failure detector of the gossip ring. Pekko creates one for each other member. Gossip
+ * heartbeats are seconds apart, which is too slow for a failover, so this detector also expects the
+ * lease heartbeats that a primary sends several times a second.
  */
 public final class LivenessDetector implements FailureDetector {
   private final long timeout;
@@ -24,10 +24,10 @@ public final class LivenessDetector implements FailureDetector {
   private long answeredAt;
   private long heartbeatAt;
 
-  /** How long a primary may be silent; 0 for any other member. */
+  /** How long the member may be silent if it is the primary; 0 for any other member. */
   private long heartbeatTimeout;
 
-  /** Called by Pekko, which finds this class by its name. */
+  /** Pekko calls this constructor by reflection. */
   public LivenessDetector(Config config, EventStream events) {
     this(
         config
@@ -39,7 +39,7 @@ public final class LivenessDetector implements FailureDetector {
     this.timeout = timeout.toNanos();
   }
 
-  /** The detector of a member in this ring; empty if the member is not monitored yet. */
+  /** Returns a member's detector in this ring, or empty if the member is not monitored yet. */
   static Optional<LivenessDetector> of(ActorSystem<?> ring, Address member) {
     return Cluster.get(Adapter.toClassic(ring)).failureDetector()
             instanceof DefaultFailureDetectorRegistry<Address> all
@@ -56,8 +56,8 @@ public final class LivenessDetector implements FailureDetector {
     if (!monitoring) {
       return true;
     }
-    // A member that answers the ring long after its last heartbeat is alive, but no longer the
-    // primary.
+    // A member that answers gossip long after its last lease heartbeat is alive, but is no longer
+    // the primary.
     boolean primary = heartbeatTimeout > 0 && answeredAt - heartbeatAt < heartbeatTimeout;
     return primary ? now - heartbeatAt < heartbeatTimeout : now - answeredAt < timeout;
   }
@@ -67,7 +67,7 @@ public final class LivenessDetector implements FailureDetector {
     return monitoring;
   }
 
-  /** The member answered the ring. */
+  /** Records that the member answered a gossip heartbeat. */
   @Override
   public void heartbeat() {
     answered(System.nanoTime());
@@ -79,15 +79,15 @@ public final class LivenessDetector implements FailureDetector {
   }
 
   /**
-   * The member sent a heartbeat as a primary. It counts as unavailable if no other follows within
-   * three quarters of the lease.
+   * Records a lease heartbeat from the primary. The member becomes unavailable unless the next one
+   * arrives within three quarters of the lease.
    */
   synchronized void heartbeat(long leaseNanos, long now) {
     heartbeatAt = now;
     heartbeatTimeout = leaseNanos / 4 * 3;
   }
 
-  /** The member has resigned as primary, so no more heartbeats are expected. */
+  /** Records that the member has resigned as primary, so no more lease heartbeats are expected. */
   synchronized void resigned(long now) {
     heartbeatTimeout = 0;
     answeredAt = now;

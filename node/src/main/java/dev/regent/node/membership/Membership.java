@@ -5,6 +5,7 @@ import dev.regent.node.membership.RingPolicy.Standing;
 import dev.regent.node.membership.RingPolicy.Transition;
 import dev.regent.node.membership.RingSystem.Blueprint;
 import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -28,22 +29,21 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps this node in the members' gossip ring, and reports what the node's failure detector
- * observes there.
+ * Keeps this node in the gossip ring and reports which members its failure detector has lost.
  *
- * <p>This actor of the control system owns the ring system, and replaces it when its membership has
- * ended. {@link RingPolicy} decides when, and which ring to join.
+ * <p>This actor runs in the control system. It owns the ring system and replaces it whenever the
+ * node has to join a ring again. {@link RingPolicy} decides when to do that and which ring to join.
  */
 public final class Membership extends AbstractMatchingBehavior<Membership.Command> {
-  private static final Duration ANSWER = Duration.ofSeconds(1);
-  private static final Duration ENTRY = Duration.ofSeconds(10);
-  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   public sealed interface Command {}
 
   /**
-   * Leaves the ring before the node stops. The answer is sent after two seconds at the latest; then
-   * the ring system and this actor stop.
+   * Leaves the ring before the node stops. The reply is sent within two seconds, and then the ring
+   * system and this actor stop.
    */
   public record Leave(ActorRef<Done> replyTo) implements Command {}
 
@@ -73,12 +73,12 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
   private Standing standing = new RingPolicy.Renewing();
   private long round;
   private GossipSensor.Seen seen = GossipSensor.Seen.nothing(0);
-  private Set<MemberId> toldLost = Set.of();
+  private Set<MemberId> reportedLost = Set.of();
 
   private Membership(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      Duration courtesy,
+      Duration startDelay,
       Blueprint blueprint,
       Witnesses witnesses,
       RingListener listener) {
@@ -95,24 +95,24 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
             context.messageAdapter(GossipSensor.Report.class, Reported::new),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
     context.setLoggerName(Membership.class);
-    listener.ring(0); // The witness may still report a ring from before a restart of this actor.
-    listener.lost(toldLost);
+    // If this actor was restarted, the witness may still be reporting the previous ring.
+    listener.ring(0);
+    listener.lost(reportedLost);
     awaitStart(
         systems.start(
             new CompletableFuture<Done>()
-                .completeOnTimeout(Done.done(), courtesy.toMillis(), TimeUnit.MILLISECONDS)));
+                .completeOnTimeout(Done.done(), startDelay.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
   /**
-   * Creates the actor, which looks for the ring.
+   * Creates the actor, which joins or forms a ring.
    *
-   * @param courtesy the delay before it begins, to leave the processor to more urgent work
+   * @param startDelay how long to wait first, so that more urgent work gets the CPU
    * @param downAfter how long a member may be unreachable before it is removed from the ring
-   * @param currentMembers the members, which may change
    */
   public static Behavior<Command> create(
       ActorSystems systems,
-      Duration courtesy,
+      Duration startDelay,
       Duration downAfter,
       CurrentMembers currentMembers,
       Witnesses witnesses,
@@ -124,7 +124,8 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
                 timers -> {
                   Config node = context.getSystem().settings().config();
                   Blueprint blueprint = new Blueprint(ringMembers, downAfter, systems, node);
-                  return new Membership(context, timers, courtesy, blueprint, witnesses, listener);
+                  return new Membership(
+                      context, timers, startDelay, blueprint, witnesses, listener);
                 }));
   }
 
@@ -137,8 +138,8 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
       }
       case Started(RingSystem system) -> started(system);
       case StartFailed(Throwable failure) -> {
-        getContext().getLog().warn("gossip does not start, trying again: {}", failure.toString());
-        timers.startSingleTimer(Tick.START, RETRY);
+        getContext().getLog().warn("cannot start gossip, retrying: {}", Failures.describe(failure));
+        timers.startSingleTimer(Tick.START, RETRY_DELAY);
         yield this;
       }
       case Reported(GossipSensor.Report report) when report.generation() != systems.generation() ->
@@ -148,7 +149,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
       case Reported(GossipSensor.Seen now) -> {
         boolean entered = now.up() && !seen.up();
         seen = now;
-        yield entered ? on(new RingPolicy.Entered()) : tell();
+        yield entered ? on(new RingPolicy.Entered()) : reportLost();
       }
       case Tick.ASK -> {
         if (!policy.isWhole(standing, seen.reached())) {
@@ -168,7 +169,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
     };
   }
 
-  /** Stops without leaving the ring. To the others it looks as if the node was killed. */
+  /** Stops without leaving the ring, so the other members see this node as crashed. */
   @Override
   public Behavior<Command> onSignal(Signal signal) {
     if (signal instanceof PostStop || signal instanceof PreRestart) {
@@ -183,14 +184,14 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
     standing = transition.next();
     if (standing.ring() != before) {
       if (standing.ring() != 0) {
-        // The reason for leaving a ring is logged when gossip is restarted.
+        // Leaving a ring is logged elsewhere, together with the reason.
         getContext()
             .getLog()
             .info("watching the other members by gossip (ring {})", standing.ring());
       }
       listener.ring(standing.ring());
     }
-    tell();
+    reportLost();
     perform(transition.move());
     return this;
   }
@@ -202,7 +203,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
       case RingPolicy.Claim(long number) ->
           getContext()
               .pipeToSelf(
-                  witnesses.claim(number, ANSWER),
+                  witnesses.claim(number, ANSWER_TIMEOUT),
                   (answers, failure) -> new Claimed(number, failure == null ? answers : Map.of()));
       case RingPolicy.Form form -> enter(RingSystem::form);
       case RingPolicy.Join(List<MemberId> through) ->
@@ -217,7 +218,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
   }
 
   private void askAfter(Duration after) {
-    round++; // Answers to earlier requests no longer count.
+    round++; // A new round discards the answers to earlier requests.
     if (after.isZero()) {
       ask();
     } else {
@@ -230,13 +231,13 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
     long asked = round;
     getContext()
         .pipeToSelf(
-            witnesses.inquire(ANSWER),
+            witnesses.inquire(ANSWER_TIMEOUT),
             (answers, failure) -> new Answered(asked, failure == null ? answers : Map.of()));
   }
 
   private void enter(Consumer<RingSystem> way) {
     systems.ready().ifPresent(way);
-    timers.startSingleTimer(Tick.ENTRY_OVERDUE, ENTRY);
+    timers.startSingleTimer(Tick.ENTRY_OVERDUE, JOIN_TIMEOUT);
   }
 
   private void renew(String reason) {
@@ -245,7 +246,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
     timers.cancelAll();
     awaitStart(systems.renew());
     seen = GossipSensor.Seen.nothing(systems.generation());
-    tell();
+    reportLost();
   }
 
   private void awaitStart(CompletionStage<RingSystem> starting) {
@@ -261,7 +262,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
         .pipeToSelf(
             system.whenTerminated(),
             (done, failure) ->
-                new Reported(new GossipSensor.Expelled(current, "its actor system ended")));
+                new Reported(new GossipSensor.Expelled(current, "its actor system terminated")));
     systems.started(system);
     return on(new RingPolicy.Renewed());
   }
@@ -272,16 +273,16 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
       listener.ring(0);
     }
     standing = new RingPolicy.Renewing();
-    tell();
+    reportLost();
     // The ring system is terminated when this actor stops.
     systems.leave().thenAccept(replyTo::tell);
     return Behaviors.stopped();
   }
 
-  private Behavior<Command> tell() {
+  private Behavior<Command> reportLost() {
     Set<MemberId> lost = standing.ring() == 0 ? Set.of() : seen.lost();
-    if (!lost.equals(toldLost)) {
-      toldLost = lost;
+    if (!lost.equals(reportedLost)) {
+      reportedLost = lost;
       listener.lost(lost);
     }
     return this;

@@ -8,17 +8,16 @@ import org.apache.pekko.cluster.Reachability;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Reads from Pekko's gossip which failure detectors have lost which nodes.
+ * Reads from Pekko's gossip which nodes each failure detector considers unreachable.
  *
- * <p>This is the only class that uses {@link Reachability}, which is internal to Pekko, though
- * Pekko Management uses it too. The public events are not sufficient: they do not say which node
- * has lost a member. After a single broken link they report both of its ends as unreachable to
- * every node.
+ * <p>This is the only class that uses {@link Reachability}, which is internal to Pekko (Pekko
+ * Management uses it too). The public events do not name the observer: after a single network link
+ * fails, they report both of its ends as unreachable to every node.
  */
 final class ReachabilityTable {
   private ReachabilityTable() {}
 
-  /** All records of unreachable or terminated nodes. */
+  /** Returns every observation of an unreachable or terminated node. */
   static Set<Missing> missing(ReachabilityChanged event) {
     return CollectionConverters.asJava(event.reachability().records()).stream()
         .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))

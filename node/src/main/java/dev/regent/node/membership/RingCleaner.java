@@ -13,15 +13,15 @@ import org.apache.pekko.cluster.typed.ClusterCommand;
 import org.apache.pekko.cluster.typed.Down;
 
 /**
- * Marks a member as down in the gossip ring when no node has reached it for long, because no node
- * can join the ring before that. This concerns gossip only: the cluster state still lists the
- * member.
+ * Marks a member as down in the gossip ring after it has been unreachable from all nodes for a long
+ * time, because an unreachable member keeps other nodes from joining. This affects only gossip: the
+ * cluster state still lists the member.
  */
 final class RingCleaner {
 
   sealed interface Command {}
 
-  record Look(GossipView view) implements Command {}
+  record ViewChanged(GossipView view) implements Command {}
 
   private record Due(UniqueAddress incarnation) implements Command {}
 
@@ -64,7 +64,7 @@ final class RingCleaner {
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
-              case Look(GossipView view) -> {
+              case ViewChanged(GossipView view) -> {
                 Set<UniqueAddress> now = toDown(view, ringMembers);
                 toDown.stream().filter(one -> !now.contains(one)).forEach(timers::cancel);
                 now.stream()
@@ -76,8 +76,8 @@ final class RingCleaner {
                 context
                     .getLog()
                     .warn(
-                        "{} was unreachable from all members for {} s: removed from gossip"
-                            + " until it is back",
+                        "{} was unreachable from all members for {} s: removed from gossip until"
+                            + " it is back",
                         incarnation.address(),
                         downAfter.toSeconds());
                 ring.tell(new Down(incarnation.address()));
@@ -87,8 +87,8 @@ final class RingCleaner {
   }
 
   /**
-   * The incarnations that this node should mark as down if they stay unreachable. Only the first
-   * reachable member does that, and only in a ring that reaches a majority.
+   * Returns the incarnations that this node should mark as down if they stay unreachable. Only the
+   * first reachable member in the member list does this, and only if it can reach a majority.
    */
   static Set<UniqueAddress> toDown(GossipView view, RingMembers ringMembers) {
     var reached = view.reached(ringMembers);

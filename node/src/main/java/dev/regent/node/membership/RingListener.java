@@ -5,25 +5,26 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Receives the reports of {@link Membership}. Its actor makes one call at a time. The methods must
- * neither block nor throw, because that delays the next report.
+ * Receives the reports of {@link Membership}, one call at a time. The methods run in that actor, so
+ * they must not block or throw.
  */
 public interface RingListener {
 
   /**
-   * The members that this node's failure detector has lost, at every change. Empty while this node
-   * is not in a ring.
+   * Called whenever the set of members that the failure detector has lost changes. The set is empty
+   * while this node is not in a ring.
    */
   void lost(Set<MemberId> members);
 
   /**
-   * This node has joined this ring; 0 if it has left one. Its witness informs the other members.
+   * Called with the number of the ring that this node has joined, or with 0 when it has left. The
+   * witness passes the number on to other members.
    */
   void ring(long number);
 
-  /** A ring system has started, and has not joined a ring yet. */
+  /** Called when a ring system has started, before it joins a ring. */
   void started(ActorSystem<?> ring);
 
-  /** The ring system is about to stop. */
+  /** Called when the ring system is about to stop. */
   void stopping();
 }

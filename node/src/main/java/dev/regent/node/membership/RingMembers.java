@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.Address;
 
-/** The current members of this member's site in order, and their addresses in the gossip ring. */
+/** The members of this member's site, in list order, and their addresses in the gossip ring. */
 record RingMembers(CurrentMembers currentMembers) {
   /** The name of every ring system. Pekko connects only systems with the same name. */
   static final String SYSTEM = "ring";
@@ -20,19 +20,22 @@ record RingMembers(CurrentMembers currentMembers) {
     return currentMembers.inMySite().names();
   }
 
-  /** Whether these are a majority of the site's members, not only of those in the ring (S1). */
+  /**
+   * Whether the given members are a majority of the whole site, including members that are not in
+   * the ring (S1).
+   */
   boolean isMajority(Collection<MemberId> some) {
     List<MemberId> members = members();
     return some.stream().filter(members::contains).distinct().count() > members.size() / 2;
   }
 
-  /** The first of these members, in the order of the member list. */
+  /** Returns the given member that comes first in the member list. */
   Optional<MemberId> first(Collection<MemberId> some) {
     return members().stream().filter(some::contains).findFirst();
   }
 
   /**
-   * How many members come before this one in the list; all of them if this node is not a member.
+   * Returns this node's index in the member list, or the size of the list if it is not a member.
    */
   int position() {
     List<MemberId> members = members();
@@ -47,7 +50,7 @@ record RingMembers(CurrentMembers currentMembers) {
         .findFirst();
   }
 
-  /** The address of this member; empty if it is not a member. */
+  /** Returns a member's address in the ring, or empty if it is not a member of this site. */
   Optional<Address> addressOf(MemberId member) {
     return currentMembers.inMySite().member(member).map(RingMembers::addressOf);
   }

@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  */
 record RingPolicy(RingMembers ringMembers) {
   /**
-   * How much longer each member waits than the one before it in the list, so that the others notice
-   * a ring that is being formed.
+   * Each member waits this much longer than its predecessor in the member list before it forms a
+   * ring. That gives it time to notice a ring that another member is forming.
    */
   static final Duration STAGGER = Duration.ofMillis(300);
 
-  static final Duration AGAIN = Duration.ofSeconds(1);
-  static final Duration FORMING = Duration.ofSeconds(2);
-  static final Duration WATCH = Duration.ofSeconds(2);
+  static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  static final Duration FORMING_DELAY = Duration.ofSeconds(2);
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * The number of {@link #WATCH} rounds after which a separated node changes its ring; longer than
-   * a repaired link or a join needs.
+   * A separated node leaves its ring after this many checks. That is longer than gossip needs to
+   * recover from a network outage or to complete a join.
    */
   static final int SEPARATED_ROUNDS = 8;
 
@@ -42,26 +42,28 @@ record RingPolicy(RingMembers ringMembers) {
     }
   }
 
-  /** The ring system is being replaced. Everything else waits for that. */
+  /** The ring system is being replaced, and all other events are ignored until it is ready. */
   record Renewing() implements Standing {}
 
   /**
-   * The node is in no ring, and asks the witnesses for one.
+   * The node is in no ring, and asks the witnesses whether one exists.
    *
-   * @param promised the highest number that was granted, according to the last round; empty before
-   *     the first one
+   * @param promised the highest ring number that any witness had granted in the last round; empty
+   *     before the first round
    */
   record Outside(OptionalLong promised) implements Standing {}
 
-  /** The witnesses are asked to grant the number of a new ring. */
+  /** The node has asked the witnesses to grant it this number for a new ring. */
   record Claiming(long number) implements Standing {}
 
   /** The node is forming or joining this ring. */
   record Entering(long number) implements Standing {}
 
   /**
-   * @param separatedRounds for how many rounds some member has answered requests, but was not in
-   *     this ring
+   * The node is in a ring.
+   *
+   * @param separatedRounds the number of consecutive checks in which the ring had only a minority
+   *     while a member outside the ring answered
    */
   record Inside(long ring, int separatedRounds) implements Standing {}
 
@@ -71,8 +73,10 @@ record RingPolicy(RingMembers ringMembers) {
   record Renewed() implements Event {}
 
   /**
-   * @param answers the answers of the witnesses, this node's own included
-   * @param reached the members that this node reaches by gossip, itself included
+   * The witnesses have answered an inquiry.
+   *
+   * @param answers their answers, including that of this node's own witness
+   * @param reached the members that this node reaches by gossip, including itself
    */
   record Heard(Map<MemberId, Answer.Known> answers, Set<MemberId> reached) implements Event {}
 
@@ -118,16 +122,16 @@ record RingPolicy(RingMembers ringMembers) {
       case Step(Renewing s, Renewed e) -> ask(Duration.ZERO);
       case Step(Renewing s, Event e) -> new Transition(s, new Nothing());
       case Step(Standing s, Expelled e) ->
-          renew("the other members' gossip has dropped this node: " + e.reason());
+          renew("this node was expelled from the gossip ring: " + e.reason());
 
       case Step(Outside s, Heard e) when highest(e) > 0 -> join(e);
       // Without a majority no claim can succeed.
       case Step(Outside s, Heard e) when !ringMembers.isMajority(e.answers().keySet()) ->
-          ask(AGAIN);
+          ask(RETRY_DELAY);
       case Step(Outside s, Heard e) when s.promised().isEmpty() -> again(promised(e), stagger());
       // Another member has claimed a number meanwhile, and is about to form its ring.
       case Step(Outside s, Heard e) when promised(e) > s.promised().getAsLong() ->
-          again(promised(e), FORMING.plus(stagger()));
+          again(promised(e), FORMING_DELAY.plus(stagger()));
       case Step(Outside s, Heard e) -> {
         long number = s.promised().getAsLong() + 1;
         yield new Transition(new Claiming(number), new Claim(number));
@@ -135,7 +139,7 @@ record RingPolicy(RingMembers ringMembers) {
 
       case Step(Claiming s, Claimed e) when ringMembers.isMajority(granting(s.number(), e)) ->
           new Transition(new Entering(s.number()), new Form());
-      case Step(Claiming s, Claimed e) -> ask(AGAIN.plus(stagger()));
+      case Step(Claiming s, Claimed e) -> ask(RETRY_DELAY.plus(stagger()));
 
       case Step(Entering s, Entered e) -> stay(s.number(), 0);
       case Step(Entering s, Overdue e) when e.welcomed() ->
@@ -149,7 +153,7 @@ record RingPolicy(RingMembers ringMembers) {
       case Step(Inside s, Heard e)
           when isSeparated(e) && s.separatedRounds() + 1 >= SEPARATED_ROUNDS ->
           renew(
-              "ring %d has only %s, while %s answer messages"
+              "ring %d contains only %s, although %s are reachable"
                   .formatted(s.ring(), e.reached(), e.answers().keySet()));
       case Step(Inside s, Heard e) -> stay(s.ring(), isSeparated(e) ? s.separatedRounds() + 1 : 0);
 
@@ -157,7 +161,7 @@ record RingPolicy(RingMembers ringMembers) {
     };
   }
 
-  /** Whether all members are in this node's ring, so that there can be no other. */
+  /** Whether all members are in this node's ring, in which case no other ring can exist. */
   boolean isWhole(Standing standing, Set<MemberId> reached) {
     return standing instanceof Inside(long ring, int separatedRounds)
         && separatedRounds == 0
@@ -182,12 +186,12 @@ record RingPolicy(RingMembers ringMembers) {
   }
 
   private static Transition stay(long ring, int separatedRounds) {
-    return new Transition(new Inside(ring, separatedRounds), new Ask(WATCH));
+    return new Transition(new Inside(ring, separatedRounds), new Ask(CHECK_INTERVAL));
   }
 
   /**
-   * Joins the newest ring through its other members. A node that joins itself would form a new
-   * ring.
+   * Joins the newest ring through its other members. This node is left out of the seed nodes,
+   * because joining itself would form a new ring.
    */
   private Transition join(Heard heard) {
     long ring = highest(heard);
@@ -197,8 +201,8 @@ record RingPolicy(RingMembers ringMembers) {
             .filter(member -> isIn(ring, heard.answers().get(member)))
             .toList();
     return through.isEmpty()
-        // Only this node's own witness still reports that ring, and will soon be updated.
-        ? ask(AGAIN)
+        // Only this node's own witness still reports that ring, and its report is out of date.
+        ? ask(RETRY_DELAY)
         : new Transition(new Entering(ring), new Join(through));
   }
 
@@ -223,8 +227,8 @@ record RingPolicy(RingMembers ringMembers) {
   }
 
   /**
-   * Whether this node's ring reaches only a minority, while members outside of it answer. In the
-   * ring of a majority the node stays, because the others will join it.
+   * Whether this node's ring contains only a minority while members outside the ring answer. A node
+   * in the majority's ring stays there, because the other nodes will join it.
    */
   private boolean isSeparated(Heard heard) {
     return !ringMembers.isMajority(heard.reached())

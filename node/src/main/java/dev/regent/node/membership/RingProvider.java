@@ -11,11 +11,14 @@ import org.apache.pekko.cluster.ClusterActorRefProvider;
 import org.apache.pekko.event.EventStream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a ring system a {@link SharedTransport} in place of Pekko's own. */
+/**
+ * An actor reference provider that makes a ring system use {@link SharedTransport} instead of
+ * Pekko's Artery transport.
+ */
 public final class RingProvider extends ClusterActorRefProvider {
   private volatile @Nullable SharedTransport transport;
 
-  /** Called by Pekko, by the class's name in the configuration. */
+  /** Pekko calls this constructor by reflection. */
   public RingProvider(
       String name, ActorSystem.Settings settings, EventStream events, DynamicAccess classes) {
     super(name, settings, events, classes);
@@ -26,7 +29,8 @@ public final class RingProvider extends ClusterActorRefProvider {
     local().init(system);
     transport = new SharedTransport(system, this, GossipFilter::admits);
     transport().start();
-    createRemoteWatcher(system); // It starts the gossip, and quarantines whom the ring removes.
+    // The watcher starts gossip and quarantines the nodes that the ring removes.
+    createRemoteWatcher(system);
   }
 
   @Override
@@ -34,7 +38,7 @@ public final class RingProvider extends ClusterActorRefProvider {
     return Objects.requireNonNull(transport);
   }
 
-  /** Nobody may have actors started here. */
+  /** Disables remote deployment of actors. */
   @Override
   public InternalActorRef remoteDaemon() {
     return deadLetters();

@@ -10,29 +10,32 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.event.LoggingAdapter;
 
 /**
- * Runs the gossip ring's timers: at the configured pace while something changes in the ring, and
- * every two seconds after that.
+ * Runs the gossip ring's timers. They run at their configured intervals while the ring is changing,
+ * and at most every two seconds while it is stable, which saves CPU time.
  */
 public final class RingScheduler extends LoopScheduler {
-  private static final long CALM_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long STABLE_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** How long the ring may need to agree after its last visible change. */
-  private static final long CHANGE_NANOS = Duration.ofSeconds(10).toNanos();
+  /** How long gossip may need to converge after the last observed change. */
+  private static final long CONVERGENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private volatile long changedAt = System.nanoTime();
 
-  /** Called by Pekko, by the class's name in the configuration. */
+  /** Pekko calls this constructor by reflection. */
   public RingScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
     super(config, log, threads);
   }
 
-  /** Keeps the configured pace for a while. Runs nothing early: many changes mean much to do. */
+  /**
+   * Switches to the configured intervals for a while. Pending timers do not fire early, because
+   * that would add load during a burst of changes.
+   */
   static void changed(ActorSystem<?> ring) {
     of(ring).ifPresent(scheduler -> scheduler.changedAt = System.nanoTime());
   }
 
-  /** Has this member look at once whether others have fallen silent. */
-  static void look(ActorSystem<?> ring) {
+  /** Runs the repeated tasks now, so that the ring notices a silent member immediately. */
+  static void checkNow(ActorSystem<?> ring) {
     of(ring).ifPresent(LoopScheduler::runRepeated);
   }
 
@@ -48,7 +51,7 @@ public final class RingScheduler extends LoopScheduler {
   }
 
   long pause(long configuredNanos, long now) {
-    boolean changing = now - changedAt < CHANGE_NANOS;
-    return changing ? configuredNanos : Math.max(configuredNanos, CALM_NANOS);
+    boolean changing = now - changedAt < CONVERGENCE_NANOS;
+    return changing ? configuredNanos : Math.max(configuredNanos, STABLE_INTERVAL_NANOS);
   }
 }

@@ -18,14 +18,14 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /**
- * The actor system for gossip. It can join a single ring and leave it once; after that it has to be
- * replaced.
+ * The actor system for gossip. Pekko lets it join a ring only once, so it must be replaced after it
+ * has left.
  */
 final class RingSystem {
   /** How long leaving the ring may take. */
-  static final Duration FAREWELL = Duration.ofSeconds(2);
+  static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
 
-  private enum Farewell implements CoordinatedShutdown.Reason {
+  private enum ShutdownReason implements CoordinatedShutdown.Reason {
     LEAVING
   }
 
@@ -39,7 +39,7 @@ final class RingSystem {
   record Blueprint(
       RingMembers ringMembers, Duration downAfter, ActorSystems systems, Config node) {}
 
-  /** Blocks for up to a second. Throws when the port is taken. */
+  /** Starts a ring system. Blocks for up to a second, and throws if the port is in use. */
   static RingSystem start(
       Blueprint blueprint, long generation, ActorRef<GossipSensor.Report> reports) {
     return new RingSystem(
@@ -83,29 +83,26 @@ final class RingSystem {
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
   }
 
-  /** Joins the ring of these members, and keeps trying. A later call replaces an earlier one. */
+  /** Keeps trying to join the ring of these members. A later call replaces an earlier one. */
   void join(List<Address> others) {
     Cluster.get(system).manager().tell(new JoinSeedNodes(others));
   }
 
-  /**
-   * Leaves the ring. The result is complete after {@link #FAREWELL} at the latest, even if that did
-   * not succeed.
-   */
+  /** Leaves the ring. The result completes within {@link #LEAVE_TIMEOUT}, even if leaving fails. */
   CompletionStage<Done> leave() {
     if (whenTerminated().toCompletableFuture().isDone()) {
       return whenTerminated();
     }
     return CoordinatedShutdown.get(system)
-        .runAll(Farewell.LEAVING)
+        .runAll(ShutdownReason.LEAVING)
         .toCompletableFuture()
-        .completeOnTimeout(Done.done(), FAREWELL.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(Done.done(), LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(failure -> Done.done());
   }
 
   /**
-   * Stops the system at once, without informing the other members. The result is complete when its
-   * port is free. Idempotent.
+   * Stops the system immediately, without informing the other members. The result completes when
+   * the port is free. Idempotent.
    */
   CompletionStage<Done> terminate() {
     return ActorSystems.terminate(system);

@@ -10,8 +10,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Starts and replaces this node's ring system. All use the same port, so the next one starts when
- * the previous one has ended. Not thread-safe; results are completed on other threads.
+ * Starts and replaces this node's ring system. Successive systems use the same port, so each one
+ * starts only after its predecessor has terminated. Not thread-safe; results complete on other
+ * threads.
  */
 final class RingSystems {
   private final Blueprint blueprint;
@@ -34,7 +35,7 @@ final class RingSystems {
     this.blocking = blocking;
   }
 
-  /** The number of the current ring system. Reports of earlier ones are outdated. */
+  /** Returns the sequence number of the current ring system, which identifies its reports. */
   long generation() {
     return generation;
   }
@@ -61,23 +62,23 @@ final class RingSystems {
   CompletionStage<RingSystem> renew() {
     generation++;
     ready = Optional.empty();
-    return start(newest.thenCompose(this::sendAway).thenCompose(RingSystem::terminate));
+    return start(newest.thenCompose(this::leaveRing).thenCompose(RingSystem::terminate));
   }
 
-  /** Leaves the ring before the node stops. The caller then calls {@link #terminate}. */
+  /** Leaves the ring before the node stops. The caller must call {@link #terminate} afterwards. */
   CompletionStage<Done> leave() {
-    newest = newest.thenCompose(this::sendAway);
+    newest = newest.thenCompose(this::leaveRing);
     return newest
         .handle((system, failure) -> Done.done())
         .toCompletableFuture()
-        .completeOnTimeout(Done.done(), RingSystem.FAREWELL.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(Done.done(), RingSystem.LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   void terminate() {
     newest.thenAccept(RingSystem::terminate);
   }
 
-  private CompletionStage<RingSystem> sendAway(RingSystem system) {
+  private CompletionStage<RingSystem> leaveRing(RingSystem system) {
     listener.stopping();
     return system.leave().thenApply(left -> system);
   }

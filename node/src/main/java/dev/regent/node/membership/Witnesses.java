@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 /**
  * Sends requests to the witnesses of all members, including this node's own.
  *
- * <p>No method blocks, because actors call them. Each result is complete at the deadline at the
- * latest, with the answers that have arrived. A failed result counts as no answers.
+ * <p>Actors call these methods, so they never block. Each result completes by the deadline with the
+ * answers that have arrived. Callers treat a failed result as having no answers.
  */
 public interface Witnesses {
 
-  /** Asks all witnesses what they know. */
+  /** Asks all witnesses for their current state. */
   CompletionStage<Map<MemberId, Answer.Known>> inquire(Duration deadline);
 
   /** Asks all witnesses to grant this node the ring with this number. */

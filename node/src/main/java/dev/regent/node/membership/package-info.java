@@ -1,6 +1,6 @@
 /**
- * The gossip ring: in which ring this node is, and which members its own failure detector has lost.
- * Gossip can only suspect (S3); nothing here decides anything about PostgreSQL.
+ * The gossip ring: which ring this node is in, and which members its failure detector has lost.
+ * Gossip only raises suspicion (S3); this package makes no decisions about PostgreSQL.
  */
 @NullMarked
 package dev.regent.node.membership;

@@ -18,11 +18,11 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Sends requests and answers to the other members. Messages go to an actor's path and not to one
- * incarnation of the actor, so they arrive after restarts, and without a common gossip ring.
+ * Sends requests and answers to other members. Messages are addressed by actor path, so they still
+ * arrive after the recipient has restarted, and they do not depend on the gossip ring.
  */
 public final class Peers {
-  /** The path of the actor that takes requests, below {@code /user}. */
+  /** The path of the actor that receives requests, relative to {@code /user}. */
   public static final String REQUEST_ROUTER = "coordinator/request-router";
 
   private final ActorSystem<?> system;
@@ -32,10 +32,10 @@ public final class Peers {
   private final Map<String, ActorRef<Envelope>> addresses = new ConcurrentHashMap<>();
 
   /**
-   * Follows changes of the member list.
+   * Creates a sender that always uses the current member list.
    *
-   * @param reservedPorts whether this member connects from reserved ports; the others learn that
-   *     from each {@link Reply}
+   * @param reservedPorts whether this member connects from reserved ports; each {@link Reply} tells
+   *     the other members
    */
   public Peers(
       ActorSystem<?> system,
@@ -48,7 +48,7 @@ public final class Peers {
     this.reservedPorts = reservedPorts;
   }
 
-  /** Sends a request without waiting. The caller has to repeat a lost request. */
+  /** Sends a request without waiting. Delivery is not guaranteed, so the caller must retry. */
   public void send(MemberId to, Request request, long nonce, ActorRef<Reply> replyTo) {
     if (isKnown(to)) {
       currentMembers
@@ -73,14 +73,14 @@ public final class Peers {
   }
 
   /**
-   * Whether this is a member, or this node itself. A node that is not a member still sends requests
-   * to itself.
+   * Whether the name is a member or this node. A node that is not a member still sends requests to
+   * itself.
    */
   private boolean isKnown(MemberId member) {
     return member.equals(currentMembers.me()) || currentMembers.memberList().contains(member);
   }
 
-  /** Whether the request comes from a member of this cluster that may send it (S1). */
+  /** Whether the sender is a member of this cluster and its role allows this request (S1). */
   public boolean isOurs(Envelope envelope) {
     return envelope.cluster().equals(cluster) && isKnown(envelope.from()) && !exceedsRole(envelope);
   }
@@ -123,7 +123,7 @@ public final class Peers {
     return currentMembers.memberList().names(Role.ARBITER);
   }
 
-  /** Every member but this one. */
+  /** Returns all members except this one. */
   public Set<MemberId> others() {
     Set<MemberId> others = currentMembers.members();
     others.remove(currentMembers.me());

@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Requests that the coordinator answers later. Their number is limited; the sender of a dropped
- * request repeats it. Thread-safe.
+ * Holds the requests that the coordinator will answer later. At the limit the oldest request is
+ * dropped, and its sender retries. Thread-safe.
  */
 public final class PendingReplies {
-  private static final int MOST = 64;
+  private static final int MAX_PENDING = 64;
 
   private final Peers peers;
   private final Map<Long, Envelope> open = new LinkedHashMap<>();
@@ -21,7 +21,7 @@ public final class PendingReplies {
   }
 
   synchronized long open(Envelope envelope) {
-    if (open.size() >= MOST) {
+    if (open.size() >= MAX_PENDING) {
       open.remove(open.keySet().iterator().next());
     }
     open.put(++last, envelope);

@@ -14,7 +14,7 @@ final class RejectedSenders {
     this.peers = peers;
   }
 
-  void say(Logger log, Envelope envelope) {
+  void report(Logger log, Envelope envelope) {
     if (!logged.isDue(envelope.from(), System.nanoTime())) {
       return;
     }

@@ -29,9 +29,9 @@ public final class RequestRouter {
   @FunctionalInterface
   public interface ToWitness {
     /**
-     * Must not block.
+     * Passes on one request. Must not block.
      *
-     * @param reply takes the answer, if there is one
+     * @param reply receives the answer, if there is one
      */
     void ask(MemberId from, Request.ToWitness request, Consumer<Answer> reply);
   }
@@ -69,7 +69,7 @@ public final class RequestRouter {
                   route(envelope, peers, recipients);
                 } else {
                   recipients.rejected().run();
-                  refused.say(context.getLog(), envelope);
+                  refused.report(context.getLog(), envelope);
                   peers.answer(
                       envelope,
                       new Answer.Refused(

@@ -21,12 +21,12 @@ public final class RetryingRequest {
   private RetryingRequest() {}
 
   /**
-   * The delay before those that have not answered are asked again. It doubles each time: they may
-   * be too busy to answer sooner.
+   * The delay before the first retry. It doubles with each retry, because the recipients may be
+   * overloaded.
    */
-  static final Duration AGAIN = Duration.ofMillis(60);
+  static final Duration FIRST_DELAY = Duration.ofMillis(60);
 
-  private static final Duration LONGEST = AGAIN.multipliedBy(8);
+  private static final Duration MAX_DELAY = FIRST_DELAY.multipliedBy(8);
 
   public sealed interface Command {}
 
@@ -59,17 +59,19 @@ public final class RetryingRequest {
             switch (command) {
               case Send(Effect.Ask next) -> {
                 send(next, next.to(), peers, replyTo);
-                askAgain(AGAIN, timers);
+                askAgain(FIRST_DELAY, timers);
                 yield in(Optional.of(next), next.to(), peers, replyTo, timers, coordinator);
               }
               case Again late when waiting.isEmpty() -> Behaviors.same();
               case Again(Duration after) -> {
                 Set<MemberId> due = new HashSet<>(waiting);
-                if (after.equals(AGAIN)) { // One that many clusters ask at once needs longer.
+                // Skip arbiters in the first retry. A shared arbiter is slow when many clusters ask
+                // at once.
+                if (after.equals(FIRST_DELAY)) {
                   peers.arbiters().forEach(due::remove);
                 }
                 question.ifPresent(asked -> send(asked, due, peers, replyTo));
-                askAgain(after.equals(LONGEST) ? LONGEST : after.multipliedBy(2), timers);
+                askAgain(after.equals(MAX_DELAY) ? MAX_DELAY : after.multipliedBy(2), timers);
                 yield Behaviors.same();
               }
               case Replied(Reply reply)

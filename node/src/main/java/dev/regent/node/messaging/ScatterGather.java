@@ -25,7 +25,7 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
   public sealed interface Command {}
 
   /**
-   * Sends a request. The result is complete when all members have answered or the deadline has
+   * Sends a request. The result completes when all members have answered or the deadline has
    * passed.
    */
   public record Send(
@@ -37,11 +37,11 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
 
   private record Replied(Reply reply) implements Command {}
 
-  private record Over(long nonce) implements Command {}
+  private record TimedOut(long nonce) implements Command {}
 
   private record Open(
       Set<MemberId> members,
-      Map<MemberId, Answer> sofar,
+      Map<MemberId, Answer> received,
       CompletableFuture<Map<MemberId, Answer>> answers) {}
 
   private final Peers peers;
@@ -63,10 +63,7 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
         context -> Behaviors.withTimers(timers -> new ScatterGather(peers, context, timers)));
   }
 
-  /**
-   * Sends a request through the actor. Members that do not answer within the time are missing in
-   * the result.
-   */
+  /** Sends a request through the actor. The result omits members that do not answer in time. */
   public static CompletionStage<Map<MemberId, Answer>> ask(
       ActorRef<Command> actor, Set<MemberId> members, Request request, Duration within) {
     CompletableFuture<Map<MemberId, Answer>> answers = new CompletableFuture<>();
@@ -85,24 +82,24 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
         long nonce = ++nonces;
         open.put(nonce, new Open(members, new HashMap<>(), answers));
         members.forEach(member -> peers.send(member, request, nonce, replyTo));
-        timers.startSingleTimer(nonce, new Over(nonce), within);
+        timers.startSingleTimer(nonce, new TimedOut(nonce), within);
         closeIfComplete(nonce);
       }
       case Replied(Reply reply) -> {
         Open request = open.get(reply.nonce());
         if (request != null && peers.isOurs(reply)) {
-          request.sofar().put(reply.from(), reply.answer());
+          request.received().put(reply.from(), reply.answer());
           closeIfComplete(reply.nonce());
         }
       }
-      case Over(long nonce) -> close(nonce);
+      case TimedOut(long nonce) -> close(nonce);
     }
     return this;
   }
 
   private void closeIfComplete(long nonce) {
     Open request = open.get(nonce);
-    if (request != null && request.sofar().keySet().containsAll(request.members())) {
+    if (request != null && request.received().keySet().containsAll(request.members())) {
       timers.cancel(nonce);
       close(nonce);
     }
@@ -111,7 +108,7 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
   private void close(long nonce) {
     Open request = open.remove(nonce);
     if (request != null) {
-      request.answers().complete(Map.copyOf(request.sofar()));
+      request.answers().complete(Map.copyOf(request.received()));
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Requests between members: sent to fixed addresses, checked on arrival, routed to the part of the
- * node that answers them.
+ * Sends requests between members, checks the sender of each request, and routes it to the part of
+ * the node that answers it.
  */
 @NullMarked
 package dev.regent.node.messaging;

@@ -22,22 +22,24 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Starts this member's actor systems on the shared thread, at the member's address.
+ * Starts this member's actor systems on the event loop and binds them to the member's address.
  *
  * @param tls encrypts messages to other members; empty for plain text
  * @param thread runs the actors
- * @param foremost overrides the settings of both systems
+ * @param overrides settings that take precedence in both the control system and the ring system
  */
 public record ActorSystems(
-    Member me, Optional<SSLEngineProvider> tls, ExecutionContext thread, Config foremost) {
+    Member me, Optional<SSLEngineProvider> tls, ExecutionContext thread, Config overrides) {
 
-  /** After this time all messages are sent. Pekko's own timeout for that is shorter. */
-  private static final Duration FLUSHED = Duration.ofMillis(500);
+  /**
+   * How long a terminating system gets to flush its messages. Pekko's own flush timeout is shorter.
+   */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(500);
 
   /** The actors that own a system's sockets. */
-  private static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
+  static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
 
-  /** The actor systems of a process's only member. */
+  /** Creates the factory for a member that has the process to itself. */
   public ActorSystems(Member me, Optional<SSLEngineProvider> tls) {
     this(me, tls, EventLoop.context(), ConfigFactory.empty());
   }
@@ -52,13 +54,13 @@ public record ActorSystems(
                 me.hostInAddress(),
                 "pekko.remote.artery.canonical.port",
                 port))
-        .withFallback(foremost)
+        .withFallback(overrides)
         .withFallback(resource(file))
         .withFallback(node)
         .resolve();
   }
 
-  /** The content of a resource file. */
+  /** Parses a configuration file on the class path. */
   public static Config resource(String file) {
     return ConfigFactory.parseResources(
         ActorSystems.class.getClassLoader(),
@@ -66,7 +68,7 @@ public record ActorSystems(
         ConfigParseOptions.defaults().setAllowMissing(false));
   }
 
-  /** Blocks for up to a second. Throws when the port is taken. */
+  /** Starts an actor system. Blocks for up to a second, and throws if the port is in use. */
   public <T> ActorSystem<T> start(Behavior<T> guardian, String name, Config config) {
     ActorSystemSetup setup =
         ActorSystemSetup.create(BootstrapSetup.create(config).withDefaultExecutionContext(thread));
@@ -78,21 +80,21 @@ public record ActorSystems(
   }
 
   /**
-   * Stops a system without informing other members. The result is complete when its port is free.
+   * Stops a system without informing other members. The result completes when the port is free.
    * Idempotent.
    */
   public static CompletionStage<Done> terminate(ActorSystem<?> system) {
     system.terminate();
-    cutLater(system);
+    abortConnectionsLater(system);
     return system.getWhenTerminated();
   }
 
   /**
-   * Closes connections that would delay the shutdown: Pekko waits for TLS streams that only the
-   * other side can close, which does not know that it should.
+   * Closes connections that delay the shutdown. Pekko waits for the peer to close its TLS streams,
+   * but the peer does not know that this system is terminating.
    */
-  private static void cutLater(ActorSystem<?> system) {
-    CompletableFuture.delayedExecutor(FLUSHED.toMillis(), TimeUnit.MILLISECONDS)
+  private static void abortConnectionsLater(ActorSystem<?> system) {
+    CompletableFuture.delayedExecutor(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .execute(
             () -> {
               if (!system.getWhenTerminated().toCompletableFuture().isDone()) {
@@ -100,7 +102,7 @@ public record ActorSystems(
                 classic
                     .actorSelection(CONNECTIONS)
                     .tell(PoisonPill.getInstance(), classic.deadLetters());
-                cutLater(system);
+                abortConnectionsLater(system);
               }
             });
   }

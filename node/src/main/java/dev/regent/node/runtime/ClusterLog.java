@@ -6,23 +6,23 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.MDC;
 
 /**
- * Has log lines name the cluster that they are about, where one process runs the arbiters of many.
+ * Adds the cluster's name to the log lines of a shared arbiter.
  *
- * @param cluster the name; empty in a process with a single member
+ * @param cluster the cluster's name; empty in a process that runs a single member
  */
 public record ClusterLog(String cluster) {
-  /** The name in logback.xml. */
+  /** The MDC key that logback.xml refers to. */
   private static final String KEY = "cluster";
 
   private static final ThreadLocal<ClusterLog> CURRENT =
       ThreadLocal.withInitial(() -> new ClusterLog(""));
 
-  /** The cluster that the current thread logs about. */
+  /** Returns the cluster that the current thread is working for. */
   public static ClusterLog current() {
     return CURRENT.get();
   }
 
-  /** Has a task log under the cluster's name. */
+  /** Wraps a task so that its log lines carry this cluster's name. */
   public Runnable wrap(Runnable task) {
     return cluster.isEmpty()
         ? task
@@ -37,7 +37,10 @@ public record ClusterLog(String cluster) {
         };
   }
 
-  /** Gives each line the name anew, since an actor that has logged empties its thread's MDC. */
+  /**
+   * Sets the MDC entry again for every log line, because Pekko clears the MDC after an actor has
+   * logged.
+   */
   public static final class Mark extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent line) {

@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs tasks that wait for a disk. A few threads do them in turn, since a thread for each of a
- * thousand would cost more than the writes. A task that has waited long gets a thread of its own:
- * those before it may hang on another disk.
+ * Runs tasks that block on disk I/O. They share a small pool, because a thread for each of a
+ * thousand clusters would cost more than the writes. A task that has been queued too long gets its
+ * own thread, because the tasks ahead of it may be stuck on another disk.
  */
 public final class DiskThreads {
   static final int FEW = 32;
 
-  private static final Duration LONG = Duration.ofMillis(500);
+  private static final Duration MAX_QUEUE_TIME = Duration.ofMillis(500);
 
   private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().name("disk").factory();
 
@@ -29,7 +29,7 @@ public final class DiskThreads {
 
   private DiskThreads() {}
 
-  /** Has the task run after this time, however busy the actors are. */
+  /** Runs the task after the delay, even if the event loop is busy. */
   public static void after(Duration delay, Runnable task) {
     if (delay.isZero()) {
       execute(task);
@@ -49,7 +49,7 @@ public final class DiskThreads {
         };
     POOL.execute(once);
     EventLoop.later(
-        LONG,
+        MAX_QUEUE_TIME,
         () -> {
           if (!taken.get()) {
             THREADS.newThread(once).start();

@@ -12,31 +12,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Timers of repeated tasks, which may fire somewhat early when the thread is awake anyway. An idle
- * node spends most of its processor time on waking up, and on code that has left the processor's
- * caches. Tasks that run one after the other share both, so a few heartbeats a second carry all
- * others.
+ * Coalesces the timers of repeated tasks: a timer may fire slightly early if the event loop is
+ * already awake. An idle node spends most of its CPU time on wakeups and cache misses, so running
+ * the other periodic tasks together with the heartbeats saves most of that time.
  */
 final class EarlyTimers {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyTimers.class);
 
-  /** Shorter delays are exact. */
-  private static final long SHORTEST_NANOS = 200_000_000;
+  /** Timers with a shorter delay are not coalesced. */
+  private static final long MIN_COALESCED_NANOS = 200_000_000;
 
-  /** Tasks that may begin within the same step share one timer of the thread. */
-  private static final long STEP_NANOS = SHORTEST_NANOS / 20;
+  /** Due times are rounded to this step, so that tasks can share a timer. */
+  private static final long STEP_NANOS = MIN_COALESCED_NANOS / 20;
 
   private final ScheduledExecutorService thread;
   private final long origin = System.nanoTime();
 
-  /** By the time from which they may run. All times count from the origin. */
+  /**
+   * The batches, by the earliest time at which they may run. Times are relative to {@link #origin}.
+   */
   private final NavigableMap<Long, Batch> waiting = new TreeMap<>();
 
   EarlyTimers(ScheduledExecutorService thread) {
     this.thread = thread;
   }
 
-  /** Tasks that run together. Nobody changes it once it has left {@link #waiting}. */
+  /** Tasks that run together. A batch is not modified after its removal from {@link #waiting}. */
   private static final class Batch {
     private final List<Runnable> tasks = new ArrayList<>();
     private long latest = Long.MAX_VALUE;
@@ -50,13 +51,13 @@ final class EarlyTimers {
   }
 
   /**
-   * Runs a task between four fifths of this time and a twentieth more than it.
+   * Runs a task after 80% to 105% of the delay.
    *
    * @param task must not block
-   * @return cancels the timer
+   * @return an action that cancels the timer
    */
   Runnable schedule(long delayNanos, Runnable task) {
-    if (delayNanos < SHORTEST_NANOS) {
+    if (delayNanos < MIN_COALESCED_NANOS) {
       Future<?> exact = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
       return () -> exact.cancel(false);
     }
@@ -84,7 +85,10 @@ final class EarlyTimers {
     }
   }
 
-  /** Runs the tasks that may run already; for the thread that has just run another one. */
+  /**
+   * Runs the tasks whose earliest time has passed. The event loop calls this when it is awake
+   * anyway.
+   */
   void awake(long now) {
     run(takeUntil(now - origin));
   }
@@ -99,7 +103,7 @@ final class EarlyTimers {
 
   private synchronized List<Runnable> take(long earliest) {
     Batch batch = waiting.remove(earliest);
-    if (batch == null) { // Somebody else has been faster.
+    if (batch == null) { // The batch has already run or was cancelled.
       return List.of();
     }
     batch.stopTimer();
@@ -110,8 +114,9 @@ final class EarlyTimers {
     for (Runnable task : tasks) {
       try {
         task.run();
-      } catch (RuntimeException | Error e) { // The other tasks are not to blame.
-        LOG.error("a task failed", e);
+        // One failure must not keep the other tasks from running.
+      } catch (RuntimeException | Error e) {
+        LOG.error("internal error in a background task", e);
       }
     }
   }

@@ -15,37 +15,40 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.package$;
 
 /**
- * The single thread that runs the actors and timers of both actor systems. On an idle node most
- * processor time goes to threads that wake each other, which a single thread avoids. While a task
- * blocks and has announced that, as every {@code Await} does, another thread takes over.
+ * The single thread that runs the actors and timers of both actor systems. With several threads, an
+ * idle node would spend most of its CPU time on threads waking each other. If a task declares that
+ * it blocks, as Scala's {@code Await} does, an extra thread runs the other tasks in the meantime.
  */
 public final class EventLoop {
-  /** After a shorter rest nothing is gained by running further tasks early. */
-  private static final long REST_NANOS = 5_000_000;
+  /**
+   * Timers fire early only after the loop has been idle for this long. A busy loop has no wakeups
+   * to save.
+   */
+  private static final long MIN_IDLE_NANOS = 5_000_000;
 
-  private static final long LONGEST_REST_NANOS = 560_000_000;
+  private static final long MAX_IDLE_NANOS = 560_000_000;
 
   private static final AwakeClock CLOCK = new AwakeClock(System.nanoTime());
 
-  /** Usually one; more while tasks block. */
+  /** The loop's threads: normally one, and more while tasks are blocking. */
   private static final Set<Thread> THREADS = ConcurrentHashMap.newKeySet();
 
   private static final ScheduledThreadPoolExecutor POOL =
       new ScheduledThreadPoolExecutor(1, LoopThread::new) {
         private volatile long idleSince = System.nanoTime();
-        private volatile boolean rested;
+        private volatile boolean wasIdle;
 
         @Override
         protected void beforeExecute(Thread thread, Runnable task) {
           long now = System.nanoTime();
           CLOCK.tick(now);
-          rested = now - idleSince > REST_NANOS;
+          wasIdle = now - idleSince > MIN_IDLE_NANOS;
         }
 
         @Override
         protected void afterExecute(Runnable task, @Nullable Throwable failure) {
           long now = System.nanoTime();
-          if (rested) {
+          if (wasIdle) {
             REPEATED.awake(now);
           }
           idleSince = now;
@@ -59,9 +62,11 @@ public final class EventLoop {
     stayAwake();
   }
 
-  /** Rests no longer than {@link AwakeClock} expects. */
+  /**
+   * Wakes the loop periodically, so that {@link AwakeClock} does not mistake idle time for a pause.
+   */
   private static void stayAwake() {
-    var unused = REPEATED.schedule(LONGEST_REST_NANOS, EventLoop::stayAwake);
+    var unused = REPEATED.schedule(MAX_IDLE_NANOS, EventLoop::stayAwake);
   }
 
   private EventLoop() {}
@@ -72,14 +77,14 @@ public final class EventLoop {
   }
 
   /**
-   * Monotonic nanoseconds, without the time in which this process was suspended. Use it to measure
-   * the silence of other members, not for a lease that this member holds.
+   * Returns monotonic nanoseconds, excluding any time during which this process was paused. Use it
+   * to measure the silence of other members, never for a lease that this member holds.
    */
   public static long awakeNanos() {
     return CLOCK.at(System.nanoTime());
   }
 
-  /** The processor time of the threads that run actors now, in nanoseconds. */
+  /** Returns the total CPU time of the loop's live threads, in nanoseconds. */
   public static long processorNanos() {
     THREADS.removeIf(thread -> !thread.isAlive());
     ThreadMXBean times = ManagementFactory.getThreadMXBean();
@@ -88,7 +93,7 @@ public final class EventLoop {
         .sum();
   }
 
-  /** Runs a task that does not block after about this time, or a fifth less. */
+  /** Runs a task after about this delay, or up to 20% earlier. The task must not block. */
   public static void later(Duration delay, Runnable task) {
     var unused = REPEATED.schedule(delay.toNanos(), task);
   }
@@ -103,20 +108,21 @@ public final class EventLoop {
   }
 
   /**
-   * Runs a task that blocks for a moment. On the thread that all actors share, another one takes
-   * over meanwhile.
+   * Runs a task that blocks briefly. If it is called on the event loop, an extra thread runs the
+   * other tasks in the meantime.
    */
   public static <T> T blocking(Supplier<T> task) {
     try {
       return package$.MODULE$.blocking(task::get);
     } catch (RuntimeException e) {
       throw e;
-    } catch (Exception e) { // Scala declares it; the task throws none.
+      // The Scala method declares a checked exception, but a Supplier cannot throw one.
+    } catch (Exception e) {
       throw new IllegalStateException(e);
     }
   }
 
-  /** Runs this action when the current task blocks and has announced that. */
+  /** Registers an action that runs if the current task declares that it is about to block. */
   static void beforeBlocking(Runnable action) {
     if (Thread.currentThread() instanceof LoopThread thread) {
       thread.beforeBlocking = action;

@@ -6,26 +6,24 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs what a node does several times a second and what waits for another process. On a virtual
- * thread each answer would wake three threads, one of them only to look for further work.
+ * Runs blocking calls that a node makes several times a second. It uses platform threads, because
+ * on a virtual thread each response would wake three threads instead of one.
  */
 public final class FrequentCalls {
-  private static final long SPARE_SECONDS = 5;
+  private static final long KEEP_ALIVE_SECONDS = 5;
 
   private static final ThreadPoolExecutor THREADS =
       new ThreadPoolExecutor(
           0,
           Integer.MAX_VALUE,
-          SPARE_SECONDS,
+          KEEP_ALIVE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("calls").factory());
 
   private FrequentCalls() {}
 
-  /**
-   * Runs a call at once, however many others are under way. It can be interrupted by its result.
-   */
+  /** Starts a call immediately, without queueing. Cancel the returned future to interrupt it. */
   public static Future<?> run(Runnable call) {
     return THREADS.submit(call);
   }

@@ -8,20 +8,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the tasks of one cluster on the shared thread, in turn with those of other clusters. However
- * much one cluster has to do, another waits for one turn of it at most. Tasks run one after the
- * other, in their order, unless one of them blocks.
+ * Runs one cluster's tasks on the shared event loop. Clusters take short turns, so a busy cluster
+ * delays another by one turn at most. A lane runs its tasks one at a time and in order, unless a
+ * task blocks.
  */
 public final class Lane implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
-  /** After this time the others have their turn. Most tasks take some microseconds. */
+  /** The length of a turn. Most tasks take only a few microseconds. */
   private static final long TURN_NANOS = 500_000;
 
   private final ClusterLog log;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-  /** Whether a turn runs or waits for the thread. */
+  /** Whether a turn is running or is queued on the event loop. */
   private final AtomicBoolean due = new AtomicBoolean();
 
   /** Creates a lane whose tasks log under this cluster's name. */
@@ -60,12 +60,16 @@ public final class Lane implements Executor {
     private void run(Runnable task) {
       try {
         task.run();
-      } catch (RuntimeException | Error e) { // The other tasks are not to blame.
-        LOG.error("a task failed", e);
+        // One failure must not keep the other tasks from running.
+      } catch (RuntimeException | Error e) {
+        LOG.error("internal error in a background task", e);
       }
     }
 
-    /** A task that blocks may wait for one that comes after it. */
+    /**
+     * Ends the turn. This also happens before a task blocks, because it may be waiting for a later
+     * task in this lane.
+     */
     private void end() {
       if (!over) {
         over = true;

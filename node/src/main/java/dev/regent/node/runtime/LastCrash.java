@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out why the JVM crashed the last time. Without memory it exits at once and cannot log
- * anything, but writes the file that its option {@code ErrorFile} names.
+ * Reports why the JVM crashed in its previous run. A JVM that runs out of memory exits without
+ * logging, but it writes a crash report to the file named by {@code -XX:ErrorFile}.
  */
 public final class LastCrash {
   private static final Logger LOG = LoggerFactory.getLogger(LastCrash.class);
 
   /** How much of the file is read; the relevant lines are at its beginning. */
-  private static final int ENOUGH = 65_536;
+  private static final int MAX_READ_BYTES = 65_536;
 
-  /** The error, the thread, and the innermost frame of this program's own code. */
+  /** Patterns for the error, the thread, and the innermost stack frame in Regent's code. */
   private static final List<Pattern> RELEVANT_LINES =
       List.of(
           Pattern.compile("(?m)^#  (?:fatal error: )?((?:OutOfMemory|SIG).*)$"),
@@ -34,7 +34,10 @@ public final class LastCrash {
 
   private LastCrash() {}
 
-  /** Logs the reason once. */
+  /**
+   * Logs the cause of the last crash, if any, and renames the report so that it is logged only
+   * once.
+   */
   public static void report() {
     String file =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
@@ -44,24 +47,27 @@ public final class LastCrash {
       return;
     }
     try {
-      Path left = Path.of(file);
+      Path report = Path.of(file);
       LOG.error(
-          "this node crashed in its last run: {}; the full report is in {}.old", in(left), left);
+          "this node crashed in its last run: {}; the full report is in {}.old",
+          in(report),
+          report);
       Files.move(
-          left,
-          left.resolveSibling(left.getFileName() + ".old"),
+          report,
+          report.resolveSibling(report.getFileName() + ".old"),
           StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       LOG.warn(
-          "this node crashed in its last run, but the report cannot be read: {}", e.toString());
+          "this node crashed in its last run, but the report cannot be read: {}",
+          Failures.describe(e));
     }
   }
 
-  /** The error, the thread, and the method of this program that was running. */
+  /** Summarizes a crash report: the error, the thread, and the Regent method that was running. */
   static String in(Path file) throws IOException {
     byte[] beginning;
     try (InputStream in = Files.newInputStream(file)) {
-      beginning = in.readNBytes(ENOUGH);
+      beginning = in.readNBytes(MAX_READ_BYTES);
     }
     String text = new String(beginning, StandardCharsets.UTF_8);
     return RELEVANT_LINES.stream()

@@ -5,8 +5,8 @@ import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the log to standard output without blocking the caller, because the reader may hang. If
- * that lasts, lines are dropped.
+ * The queue between the loggers and standard output. Logging never blocks, because the process that
+ * reads the output may hang. Lines are dropped when the queue is full.
  */
 public final class LogQueue {
   /** The appender's name in logback.xml. */
@@ -14,10 +14,7 @@ public final class LogQueue {
 
   private LogQueue() {}
 
-  /**
-   * Waits before the process exits until everything is written, or until there was no progress for
-   * a second.
-   */
+  /** Flushes the queue before the process exits. Gives up after a second without progress. */
   public static void drain() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       drain(context);

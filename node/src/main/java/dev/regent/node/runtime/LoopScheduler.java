@@ -15,16 +15,16 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Runs an actor system's timers. Pekko's own scheduler wakes up a hundred times a second to check
- * for timers that are due; this one only when one is due. Repeated tasks may be somewhat early, see
- * {@link EarlyTimers}.
+ * Runs an actor system's timers on the event loop. Pekko's own scheduler wakes up a hundred times a
+ * second, whereas this one wakes only when a timer is due. Repeated tasks may run slightly early;
+ * see {@link EarlyTimers}.
  */
 public class LoopScheduler extends AbstractScheduler implements Closeable {
   private final Set<Task> waiting = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
 
-  /** Called by Pekko, by the class's name in the configuration. */
+  /** Pekko calls this constructor by reflection. */
   public LoopScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {}
 
   @Override
@@ -37,16 +37,16 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
   }
 
   /**
-   * Whether Pekko repeats this task with a fixed delay. Then the task schedules its own next run,
-   * and belongs to the object that can cancel it.
+   * Whether Pekko repeats this task with a fixed delay. Pekko implements such a task as an
+   * anonymous class inside a {@code Cancellable}, and the task schedules its own next run.
    */
   private static boolean isRepeated(Runnable task) {
     Class<?> owner = task.getClass().getEnclosingClass();
     return owner != null && Cancellable.class.isAssignableFrom(owner);
   }
 
-  /** Repeats a task at a rate that need not be exact in a node. */
-  @SuppressWarnings("deprecation") // To call, not to write: Pekko itself comes here.
+  /** Implements a fixed rate as a fixed delay, because a node does not need exact rates. */
+  @SuppressWarnings("deprecation") // Deprecated for callers, but Pekko still calls it.
   @Override
   public Cancellable schedule(
       FiniteDuration initialDelay,
@@ -59,12 +59,12 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
     return scheduleWithFixedDelay(initialDelay, interval, task, executor);
   }
 
-  /** The delay before a repeated task runs again. */
+  /** Returns the delay before a repeated task runs again. Subclasses may lengthen it. */
   protected long pause(long configuredNanos) {
     return configuredNanos;
   }
 
-  /** Runs all repeated tasks at once. */
+  /** Runs all repeated tasks immediately. */
   public final void runRepeated() {
     waiting.stream().filter(it -> it.repeated).forEach(Task::run);
   }
@@ -98,7 +98,7 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
       }
     }
 
-    /** Whether the task has neither run nor been cancelled before. */
+    /** Stops the timer. Returns false if the task has already run or was cancelled. */
     boolean end() {
       stopTimer.run();
       return waiting.remove(this);
@@ -130,8 +130,8 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
   }
 
   /**
-   * Runs what Pekko wants to run at shutdown, due or not. Repeated tasks end: one that is due in a
-   * day would keep its whole actor system in memory until then.
+   * Runs the tasks that Pekko marks to run on close, even if they are not due. Cancels repeated
+   * tasks, because a pending timer would keep the whole actor system in memory.
    */
   @Override
   public void close() {

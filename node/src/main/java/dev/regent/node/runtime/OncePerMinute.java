@@ -4,24 +4,24 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Limits log messages about unknown senders to one per minute and sender. */
+/** Limits a log message to once per minute for each key, such as the name of a sender. */
 public final class OncePerMinute<K> {
-  private static final Duration PAUSE = Duration.ofMinutes(1);
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** Limits the memory that invented names can use. */
-  private static final int MOST = 100;
+  /** Limits memory use when a client sends many different names. */
+  private static final int MAX_KEYS = 100;
 
   private final Map<K, Long> loggedAt = new HashMap<>();
 
   /**
-   * Whether to log a message about this sender now. If so, it counts as logged.
+   * Whether to log a message for this key now. A result of true starts the next minute.
    *
-   * @param now by {@link System#nanoTime}
+   * @param now the current {@link System#nanoTime}
    */
-  public synchronized boolean isDue(K about, long now) {
-    loggedAt.values().removeIf(at -> now - at > PAUSE.toNanos());
-    return !loggedAt.containsKey(about)
-        && loggedAt.size() < MOST
-        && loggedAt.put(about, now) == null;
+  public synchronized boolean isDue(K key, long now) {
+    loggedAt.values().removeIf(at -> now - at > INTERVAL.toNanos());
+    return !loggedAt.containsKey(key)
+        && loggedAt.size() < MAX_KEYS
+        && loggedAt.put(key, now) == null;
   }
 }

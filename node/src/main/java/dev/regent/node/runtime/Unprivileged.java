@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Runs programs without the right to change the machine's firewall, which only the node needs.
- * Neither a database superuser nor a hook may have it. Without this class programs could inherit it
- * from the node or, in containers, gain it by running {@code nft}.
+ * Runs programs without the capability to change the host's firewall. Only the node needs that
+ * capability; PostgreSQL and hooks must not have it. Otherwise they could inherit it from the node
+ * or, in a container, gain it by running {@code nft}.
  */
 public final class Unprivileged {
   private static final List<String> WITHOUT =
@@ -20,7 +20,9 @@ public final class Unprivileged {
 
   private Unprivileged() {}
 
-  /** Wraps a command. The process is replaced by the program, so the process id stays the same. */
+  /**
+   * Prefixes a command with {@code setpriv}, which executes the program under the same process ID.
+   */
   public static List<String> command(List<String> command) {
     return Stream.concat(WITHOUT.stream(), command.stream()).toList();
   }

@@ -7,8 +7,9 @@ import java.util.Enumeration;
 import java.util.jar.JarFile;
 
 /**
- * Hides the manifests of all jars. Each actor system reads them to compare the versions of Pekko's
- * parts, which the build has pinned. That is most of the time that it needs to start.
+ * A class loader that hides all JAR manifests. Each actor system spends most of its startup time
+ * reading them to check that Pekko's modules have the same version, which the build already
+ * guarantees.
  */
 public final class WithoutManifests extends ClassLoader {
   private WithoutManifests(ClassLoader parent) {
@@ -16,8 +17,9 @@ public final class WithoutManifests extends ClassLoader {
   }
 
   /**
-   * From now on for this thread and those that it starts. It must be one for the whole process: the
-   * configuration's defaults are read anew whenever another class loader asks for them.
+   * Installs the loader for this thread and the threads that it starts. Call this only once per
+   * process, because the Config library parses its defaults again whenever the class loader
+   * changes.
    */
   public static void install() {
     Thread thread = Thread.currentThread();

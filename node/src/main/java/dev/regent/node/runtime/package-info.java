@@ -1,4 +1,4 @@
-/** The thread, the timers and the log that all actors of a node share. */
+/** The event loop, timers and logging that all actors of a node share. */
 @NullMarked
 package dev.regent.node.runtime;
 

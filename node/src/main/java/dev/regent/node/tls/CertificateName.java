@@ -8,12 +8,12 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
 /**
- * The owner of a certificate: {@code CN=NAME} for a member, {@code OU=operator, CN=NAME} for a
- * person or a program that can give orders but not vote.
+ * The subject of a certificate: {@code CN=NAME} for a member, or {@code OU=operator, CN=NAME} for a
+ * person or program that may run commands but cannot vote.
  */
 public record CertificateName(String name, boolean isOperator) {
 
-  /** Reads the owner of a certificate whose signature was already verified. */
+  /** Reads the subject of a certificate. This does not verify the certificate. */
   public static CertificateName of(X509Certificate certificate) {
     Map<String, String> parts = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     try {
@@ -27,7 +27,7 @@ public record CertificateName(String name, boolean isOperator) {
         parts.getOrDefault("CN", ""), parts.getOrDefault("OU", "").equals("operator"));
   }
 
-  /** Marks operators, so that an operator is never taken for a member with the same name. */
+  /** Prefixes an operator's name, so that it never matches a member of the same name. */
   @Override
   public String toString() {
     return isOperator ? "operator " + name : name;

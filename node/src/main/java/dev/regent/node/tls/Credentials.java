@@ -23,28 +23,30 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A member's key and certificate, and the authority by which it verifies others.
+ * A member's private key and certificate, and the certificate authority that it trusts.
  *
- * @param chain its certificate, followed by intermediate certificates, if any
- * @param authority accepts certificates that the cluster's authority has signed
+ * @param chain the member's certificate, followed by any intermediate certificates
+ * @param authority accepts certificates that the cluster's certificate authority has signed
  */
 public record Credentials(
     List<X509Certificate> chain, PrivateKey key, X509ExtendedTrustManager authority) {
-  /** The file with the authority's certificate, in a member's folder. */
+  /** The name of the CA certificate file. */
   public static final String AUTHORITY = "authority.crt";
 
-  /** The file with the member's certificate. */
+  /** The name of the member's certificate file. */
   public static final String CERTIFICATE = "member.crt";
 
-  /** The file with its key. */
+  /** The name of the member's private key file. */
   public static final String KEY = "member.key";
 
-  /** Copies the list. */
   public Credentials {
     chain = List.copyOf(chain);
   }
 
-  /** Values that change when one of the files or its permissions change. */
+  /**
+   * Returns a fingerprint that changes when a file is replaced, modified or given other
+   * permissions.
+   */
   public static List<Object> versions(Path folder) throws IOException {
     List<Object> versions = new ArrayList<>();
     for (String file : List.of(AUTHORITY, CERTIFICATE, KEY)) {
@@ -54,8 +56,8 @@ public record Credentials(
   }
 
   /**
-   * Reads {@code authority.crt}, {@code member.crt} and {@code member.key}, and checks that they
-   * fit together. Blocks.
+   * Reads {@code authority.crt}, {@code member.crt} and {@code member.key}. Checks that the key
+   * matches the certificate and that the certificate authority signed it. Blocks.
    */
   public static Credentials read(Path folder) throws IOException, GeneralSecurityException {
     List<X509Certificate> chain = Pem.certificates(folder.resolve(CERTIFICATE));
@@ -71,7 +73,7 @@ public record Credentials(
     return new Credentials(chain, key, authority);
   }
 
-  /** When the first of these certificates expires. */
+  /** Returns the earliest expiry time in the certificate chain. */
   public Instant expire() {
     return chain.stream()
         .map(each -> each.getNotAfter().toInstant())
@@ -87,7 +89,7 @@ public record Credentials(
         && names.stream().map(name -> String.valueOf(name.get(1))).anyMatch(it -> fits(it, sought));
   }
 
-  /** Whether a name in the certificate matches the host. A star matches one label. */
+  /** Whether a name in the certificate matches the host. A wildcard matches one DNS label. */
   private static boolean fits(String name, String host) {
     return name.startsWith("*.")
         ? host.replaceFirst("^[^.]+", "*").equalsIgnoreCase(name)

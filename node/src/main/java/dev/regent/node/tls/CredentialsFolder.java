@@ -1,5 +1,6 @@
 package dev.regent.node.tls;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,16 +14,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The credentials in a member's folder. They are read again when the files are replaced. */
+/** The credentials in a member's TLS directory. They are reloaded when the files change. */
 public final class CredentialsFolder {
   private static final Logger LOG = LoggerFactory.getLogger(CredentialsFolder.class);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration NOTICE = Duration.ofDays(30);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
 
   private final Path folder;
-  private final OncePerMinute<Path> complaints = new OncePerMinute<>();
-  private final AtomicBoolean looking = new AtomicBoolean();
-  private volatile long looked;
+  private final OncePerMinute<Path> logLimit = new OncePerMinute<>();
+  private final AtomicBoolean checking = new AtomicBoolean();
+  private volatile long checkedAt;
   private volatile List<Object> read;
   private volatile Credentials current;
 
@@ -30,7 +31,7 @@ public final class CredentialsFolder {
     this.folder = folder;
     this.read = Credentials.versions(folder);
     this.current = Credentials.read(folder);
-    this.looked = System.nanoTime();
+    this.checkedAt = System.nanoTime();
   }
 
   /** Reads the credentials. Blocks. Throws if they cannot be used. */
@@ -39,19 +40,19 @@ public final class CredentialsFolder {
   }
 
   /**
-   * The credentials for a new connection. Does not block: another thread checks whether the files
-   * were replaced, for later connections.
+   * Returns the credentials for a new connection without blocking. A background thread checks
+   * whether the files have changed, so new files apply only to later connections.
    */
   public Credentials current() {
     long now = System.nanoTime();
-    if (now - looked > PAUSE.toNanos() && looking.compareAndSet(false, true)) {
-      looked = now;
-      Thread.startVirtualThread(this::look);
+    if (now - checkedAt > CHECK_INTERVAL.toNanos() && checking.compareAndSet(false, true)) {
+      checkedAt = now;
+      Thread.startVirtualThread(this::reloadIfChanged);
     }
     return current;
   }
 
-  /** Warnings while a certificate is about to expire. The text changes each day. */
+  /** Returns a warning if a certificate expires soon. The text changes every day. */
   public List<String> warnings() {
     return warnings(Instant.now());
   }
@@ -59,7 +60,7 @@ public final class CredentialsFolder {
   List<String> warnings(Instant now) {
     Instant end = current().expire();
     long days = Duration.between(now, end).toDays();
-    return days >= NOTICE.toDays()
+    return days >= EXPIRY_WARNING.toDays()
         ? List.of()
         : List.of(
             ("the certificate in %s expires in %d days, on %s: replace it (regent"
@@ -67,7 +68,7 @@ public final class CredentialsFolder {
                 .formatted(folder, days, LocalDate.ofInstant(end, ZoneOffset.UTC)));
   }
 
-  private void look() {
+  private void reloadIfChanged() {
     try {
       List<Object> versions = Credentials.versions(folder);
       if (!versions.equals(read)) {
@@ -76,23 +77,15 @@ public final class CredentialsFolder {
         LOG.info("new certificates from {} are in use", folder);
       }
     } catch (IOException | GeneralSecurityException e) {
-      if (complaints.isDue(folder, System.nanoTime())) {
-        // The files may be partly replaced, so the check is repeated.
-        LOG.warn("still using the previous certificates; those in {}: {}", folder, reason(e));
+      if (logLimit.isDue(folder, System.nanoTime())) {
+        // The operator may still be replacing the files, so the next check tries again.
+        LOG.warn(
+            "cannot load the certificates in {}: {}; still using the previous certificates",
+            folder,
+            Failures.describeRootCause(e));
       }
     } finally {
-      looking.set(false);
+      checking.set(false);
     }
-  }
-
-  /** The innermost reason of a failure, with the file's name. */
-  public static String reason(Throwable failure) {
-    Throwable innermost = failure;
-    while (innermost.getCause() != null) {
-      innermost = innermost.getCause();
-    }
-    return innermost instanceof IOException
-        ? innermost.toString()
-        : String.valueOf(innermost.getMessage());
   }
 }

@@ -7,8 +7,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 
 /**
- * TLS for pages and orders. The client may present a certificate of the cluster's authority; the
- * server must have one for its address.
+ * TLS for the HTTP API and the web UI. A client certificate is optional. The server's certificate
+ * must be valid for the server's address.
  */
 public final class HttpTls {
   private static final String PROTOCOL = "TLSv1.3";
@@ -19,7 +19,7 @@ public final class HttpTls {
     this.credentials = credentials;
   }
 
-  /** Creates an engine for a connection to this member. */
+  /** Creates an engine for an incoming connection. */
   public SSLEngine server() {
     SSLEngine engine = new LimitedEngine(context().createSSLEngine());
     engine.setUseClientMode(false);
@@ -29,7 +29,8 @@ public final class HttpTls {
   }
 
   /**
-   * Creates a context for connections to other members. The client must check the server's address.
+   * Creates a TLS context with the current credentials. A client that uses it must verify the
+   * server's host name itself.
    */
   public SSLContext context() {
     Credentials now = credentials.current();

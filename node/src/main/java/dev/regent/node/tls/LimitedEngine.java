@@ -9,13 +9,13 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * The JDK's TLS engine, but it rejects records that are too long for TLS 1.3. The JDK accepts up to
- * 32 kB, while Pekko's buffer holds 18 kB: once it is full, Pekko repeats the call for ever. An
- * unknown sender could block a member's actors that way.
+ * Wraps the JDK's TLS engine to reject records that are too long for TLS 1.3. The JDK accepts
+ * records of up to 32 kB, but Pekko's buffer holds only 18 kB, and Pekko retries forever once that
+ * buffer is full. Without this limit an unauthenticated client could block a member's actors.
  */
 final class LimitedEngine extends SSLEngine {
-  /** The longest record of TLS 1.3, with header, padding and authentication. */
-  private static final int LONGEST_RECORD = 5 + (1 << 14) + 256;
+  /** The maximum size of a TLS 1.3 record, including header, padding and authentication tag. */
+  private static final int MAX_RECORD_BYTES = 5 + (1 << 14) + 256;
 
   private final SSLEngine jdk;
 
@@ -27,8 +27,9 @@ final class LimitedEngine extends SSLEngine {
   public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length)
       throws SSLException {
     SSLEngineResult result = jdk.unwrap(source, targets, offset, length);
-    if (result.getStatus() == Status.BUFFER_UNDERFLOW && source.remaining() >= LONGEST_RECORD) {
-      // Otherwise Pekko would repeat the call. This also throws an SSLException.
+    if (result.getStatus() == Status.BUFFER_UNDERFLOW && source.remaining() >= MAX_RECORD_BYTES) {
+      // Pekko keeps retrying until the inbound side is closed. This call throws an SSLException of
+      // its own.
       jdk.closeInbound();
       throw new SSLException("a record is longer than TLS 1.3 allows");
     }

@@ -16,7 +16,8 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * TLS between members. A client must be a member; a server must be the member that has its address.
+ * Mutual TLS between members. The client must be a member, and the server must be the member that
+ * the member list names for that address.
  */
 public final class MemberTls implements SSLEngineProvider {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -36,7 +37,7 @@ public final class MemberTls implements SSLEngineProvider {
   private final UnprovenConnections unproven = new UnprovenConnections();
 
   /**
-   * Creates the engines of this node.
+   * Creates the engine provider for this node.
    *
    * @param members returns the current members
    */
@@ -63,7 +64,8 @@ public final class MemberTls implements SSLEngineProvider {
   }
 
   /**
-   * Creates an engine with its own context, because a resumed session would not be checked again.
+   * Creates an engine with its own context. That prevents session resumption, which would skip the
+   * certificate check.
    */
   private SSLEngine engine(Function<String, Optional<String>> objection) {
     Credentials now = credentials.current();
@@ -84,7 +86,7 @@ public final class MemberTls implements SSLEngineProvider {
 
   private Optional<String> objectionToClient(String name) {
     if (name.equals(me.name())) {
-      return Optional.of("another machine has this member's certificate");
+      return Optional.of("another host is using this member's certificate");
     }
     return members.get().names().stream().anyMatch(member -> member.name().equals(name))
         ? Optional.empty()

@@ -9,8 +9,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts the peer of a connection if the cluster's authority has signed its certificate, and its
- * name is allowed for this connection.
+ * Accepts a peer if the cluster's certificate authority signed its certificate and the name in the
+ * certificate is allowed on this connection.
  */
 final class MemberTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authority;
@@ -18,9 +18,10 @@ final class MemberTrust extends X509ExtendedTrustManager {
   private final RejectedCertificates rejected;
 
   /**
-   * Creates the trust manager of one connection.
+   * Creates the trust manager for one connection.
    *
-   * @param objection returns why a certificate with this name is refused; empty if it is accepted
+   * @param objection returns the reason to reject a certificate with this name, or empty to accept
+   *     it
    */
   MemberTrust(
       X509ExtendedTrustManager authority,
@@ -45,7 +46,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
         throw new CertificateException(reason.get());
       }
     } catch (CertificateException e) {
-      rejected.say(name, e);
+      rejected.log(name, e);
       throw e;
     }
   }

@@ -15,18 +15,21 @@ import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Limits the number of incoming connections that are not authenticated yet. Pekko itself would keep
- * any number of them for ever. If there are too many, the oldest one is closed, so that unknown
- * senders can neither fill the memory nor block members.
+ * Limits the number of incoming connections that have not authenticated yet, because Pekko would
+ * keep any number of them open forever. At the limit the oldest one is closed, so unknown clients
+ * can neither exhaust memory nor lock members out.
  */
 final class UnprovenConnections {
   private static final Logger LOG = LoggerFactory.getLogger(UnprovenConnections.class);
 
-  /** More than all members open at the same time. Each connection uses about 100 kB. */
-  private static final int MOST = 128;
+  /**
+   * The limit is higher than the number of connections that all members open at once. Each
+   * connection uses about 100 kB.
+   */
+  private static final int MAX_UNAUTHENTICATED = 128;
 
   private final Deque<Connection> connections = new ArrayDeque<>();
-  private final OncePerMinute<Integer> complaints = new OncePerMinute<>();
+  private final OncePerMinute<Integer> logLimit = new OncePerMinute<>();
 
   /**
    * An incoming connection.
@@ -38,7 +41,7 @@ final class UnprovenConnections {
       return engine.getSession().getProtocol().equals("NONE");
     }
 
-    /** Simulates a network failure, which is the only way to end a stream from outside. */
+    /** Injects a network error, which is the only way to close Pekko's stream from outside. */
     void close() {
       actor.tell(
           new FanIn.OnError(
@@ -57,15 +60,15 @@ final class UnprovenConnections {
   }
 
   private synchronized void add(Connection latest) {
-    if (connections.size() >= MOST) {
+    if (connections.size() >= MAX_UNAUTHENTICATED) {
       connections.removeIf(each -> !each.isUnproven() || each.actor().isTerminated());
     }
-    if (connections.size() >= MOST) {
+    if (connections.size() >= MAX_UNAUTHENTICATED) {
       connections.removeFirst().close();
-      if (complaints.isDue(MOST, System.nanoTime())) {
+      if (logLimit.isDue(MAX_UNAUTHENTICATED, System.nanoTime())) {
         LOG.warn(
             "more than {} incoming connections are not authenticated: closing the" + " oldest ones",
-            MOST);
+            MAX_UNAUTHENTICATED);
       }
     }
     connections.addLast(latest);

@@ -1,6 +1,6 @@
 /**
- * Authentication between members: TLS 1.3 with certificates of the cluster's own authority on both
- * sides.
+ * Authentication between members by mutual TLS 1.3, with certificates from the cluster's own
+ * certificate authority.
  */
 @NullMarked
 package dev.regent.node.tls;

@@ -1,27 +1,29 @@
 package dev.regent.node.transport;
 
 /**
- * How much the members of a cluster may send to one port: a thousand frames or half a megabyte a
- * second, and a second's worth at once. In an election they send a tenth of that.
+ * The rate limit of one port: 1,000 frames or 500 kB per second, with bursts of up to one second's
+ * allowance. A cluster uses about a tenth of that during an election.
  */
 final class Budget {
-  private static final long NANOS_A_BYTE = 2000;
+  private static final long NANOS_PER_BYTE = 2000;
 
-  /** A shorter frame is as much work as one of this length. */
-  private static final int LEAST_BYTES = 500;
+  /** Shorter frames are charged as this size, because they cost about as much to process. */
+  private static final int MIN_FRAME_BYTES = 500;
 
-  private static final long SAVED_NANOS = 1_000_000_000;
+  private static final long BURST_NANOS = 1_000_000_000;
 
   private long paidUntil;
 
   Budget(long now) {
-    paidUntil = now - SAVED_NANOS;
+    paidUntil = now - BURST_NANOS;
   }
 
-  /** Counts a frame, and returns for how many nanoseconds to read no further ones. */
+  /**
+   * Charges a frame against the limit. Returns how many nanoseconds to pause before reading more.
+   */
   long spend(int bytes, long now) {
     long owed =
-        Math.max(paidUntil - now, -SAVED_NANOS) + Math.max(bytes, LEAST_BYTES) * NANOS_A_BYTE;
+        Math.max(paidUntil - now, -BURST_NANOS) + Math.max(bytes, MIN_FRAME_BYTES) * NANOS_PER_BYTE;
     paidUntil = now + owed;
     return Math.max(0, owed);
   }

@@ -1,5 +1,6 @@
 package dev.regent.node.transport;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -13,29 +14,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.util.Try;
 
-/** Turns an actor system's messages into frames and back, by Pekko's serializers. */
+/** Converts an actor system's messages to frames and back, using Pekko's serializers. */
 final class Codec {
   private static final Logger LOG = LoggerFactory.getLogger(Codec.class);
 
-  /** The number of Pekko's serializer for what transports tell one another. */
-  private static final int REMOTING = 17;
+  /** The ID of Pekko's serializer for transport control messages. */
+  private static final int REMOTING_SERIALIZER = 17;
 
-  /** Its manifests of a quarantine, of a system's end, and of a handshake's question and answer. */
-  private static final Set<String> UNDERSTOOD = Set.of("a", "b", "d", "e");
+  /**
+   * The manifests of the supported control messages: quarantine notice, system termination,
+   * handshake request and handshake response.
+   */
+  private static final Set<String> SUPPORTED_MANIFESTS = Set.of("a", "b", "d", "e");
 
-  /** Members never use it, but it starts with their gossip and speaks now and then. */
+  /**
+   * Regent does not use Pekko's receptionist, but it starts with gossip and sends occasional
+   * messages. Those are dropped without a warning.
+   */
   private static final String RECEPTIONIST = "/system/clusterReceptionist/";
 
   private final ExtendedActorSystem system;
   private final Filter filter;
-  private final OncePerMinute<Class<?>> complaints = new OncePerMinute<>();
+  private final OncePerMinute<Class<?>> logLimit = new OncePerMinute<>();
 
   Codec(ExtendedActorSystem system, Filter filter) {
     this.system = system;
     this.filter = filter;
   }
 
-  /** The message as a frame with its length; the paths of actors may be empty. */
+  /** Serializes a message into a length-prefixed frame. The actor paths may be empty. */
   byte[] write(Object message, String sender, String recipient) {
     Serialization serialization = SerializationExtension.get(system);
     Serializer serializer = serialization.findSerializerFor(message);
@@ -49,18 +56,20 @@ final class Codec {
         .bytes();
   }
 
-  /** Empty for a message that is not needed, not admitted, or cannot be read. */
+  /**
+   * Deserializes a frame. Returns empty if the message is unsupported, filtered out or malformed.
+   */
   Optional<Object> read(Frame frame) {
     byte[] bytes = frame.message();
-    if (frame.serializer() == REMOTING) {
-      return UNDERSTOOD.contains(frame.manifest()) ? read(frame, bytes) : Optional.empty();
+    if (frame.serializer() == REMOTING_SERIALIZER) {
+      return SUPPORTED_MANIFESTS.contains(frame.manifest()) ? read(frame, bytes) : Optional.empty();
     }
     if (frame.sender().contains(RECEPTIONIST)) {
       return Optional.empty();
     }
     return filter.admits(frame.serializer(), frame.manifest(), bytes)
         ? read(frame, bytes)
-        : drop(frame, "no member sends such a one");
+        : drop(frame, "members do not send this type of message");
   }
 
   private Optional<Object> read(Frame frame, byte[] bytes) {
@@ -68,12 +77,12 @@ final class Codec {
         SerializationExtension.get(system).deserialize(bytes, frame.serializer(), frame.manifest());
     return message.isSuccess()
         ? Optional.of(message.get())
-        : drop(frame, message.failed().get().toString());
+        : drop(frame, Failures.describe(message.failed().get()));
   }
 
   private Optional<Object> drop(Frame frame, String reason) {
-    if (complaints.isDue(Codec.class, System.nanoTime())) {
-      LOG.warn("a message for serializer {} is dropped: {}", frame.serializer(), reason);
+    if (logLimit.isDue(Codec.class, System.nanoTime())) {
+      LOG.warn("dropped a message for serializer {}: {}", frame.serializer(), reason);
     }
     return Optional.empty();
   }

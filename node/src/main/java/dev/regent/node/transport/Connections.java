@@ -23,47 +23,52 @@ import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An actor system's connections to others, one for each, opened when there is something to send.
- * What cannot be sent soon is lost. Its state belongs to the network's thread.
+ * An actor system's outgoing connections, one per remote address, opened on demand. A message that
+ * cannot be sent promptly is dropped. Only the network thread accesses the state.
  */
 final class Connections {
-  /** Between the end of a connection and the next attempt. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
-  private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(1);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-  /** A connection greets again when its age has doubled, and this has passed, too. */
-  private static final Duration GREETED_FOR = Duration.ofSeconds(1);
+  /**
+   * The handshake request is repeated each time a connection's age has doubled, plus this interval.
+   */
+  private static final Duration MIN_HANDSHAKE_INTERVAL = Duration.ofSeconds(1);
 
-  /** So many bytes wait for a connection that is not open yet. */
-  private static final int MOST_WAITING = 1 << 15;
+  /** The limit on bytes queued for a connection that is not open yet. */
+  private static final int MAX_QUEUED_BYTES = 1 << 15;
 
   private static final int HIGHEST_PORT = 65_535;
 
-  /** A name server that does not answer holds up only those who ask it. */
-  private static final Executor LOOK_UPS =
+  /**
+   * Each DNS lookup gets its own thread, so an unresponsive name server delays only the connections
+   * that need it.
+   */
+  private static final Executor DNS_LOOKUPS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("look-up").factory());
 
   private final Network network;
   private final byte[] header;
-  private final Function<Address, byte[]> greeting;
+  private final Function<Address, byte[]> handshake;
   private final Map<Address, Connection> all = new HashMap<>();
   private boolean closed;
 
   /**
-   * Opens none yet.
+   * Creates the connection table. No connection is opened yet.
    *
-   * @param header what every connection begins with
-   * @param greeting the frame that follows. It is repeated ever more rarely: Pekko overlooks one
-   *     that comes just as it gives up the former system at this address, and would never answer
+   * @param header the bytes that start every connection
+   * @param handshake creates the handshake request that follows the header. It is repeated at
+   *     growing intervals, because Pekko ignores a request that arrives while it is discarding the
+   *     previous actor system at this address
    */
-  Connections(Network network, byte[] header, Function<Address, byte[]> greeting) {
+  Connections(Network network, byte[] header, Function<Address, byte[]> handshake) {
     this.network = network;
     this.header = header;
-    this.greeting = greeting;
+    this.handshake = handshake;
   }
 
-  /** Sends a frame with its length. For any thread. */
+  /** Sends a length-prefixed frame. Thread-safe. */
   void send(Address to, byte[] frame) {
     if (to.getHost().isEmpty()
         || to.getPort().filter(it -> it > 0 && it <= HIGHEST_PORT).isEmpty()) {
@@ -71,31 +76,31 @@ final class Connections {
     }
     Network.THREAD.execute(
         () -> {
-          if (!closed && (all.containsKey(to) || all.size() < Network.MOST_CONNECTIONS)) {
+          if (!closed && (all.containsKey(to) || all.size() < Network.MAX_CONNECTIONS)) {
             all.computeIfAbsent(to, Connection::new).send(frame);
           }
         });
   }
 
-  /** Closes the present connection to an address. For any thread. */
-  void cut(Address to) {
-    Network.THREAD.execute(() -> Optional.ofNullable(all.get(to)).ifPresent(Connection::cut));
+  /** Closes the current connection to an address. Thread-safe. */
+  void abort(Address to) {
+    Network.THREAD.execute(() -> Optional.ofNullable(all.get(to)).ifPresent(Connection::abort));
   }
 
-  /** Closes all for good. */
+  /** Closes all connections and prevents new ones. */
   void close() {
     closed = true;
-    List.copyOf(all.values()).forEach(Connection::cut);
+    List.copyOf(all.values()).forEach(Connection::abort);
   }
 
-  /** The way to one address, across the connections that it takes. */
+  /** The link to one address. It reconnects as long as there are frames to send. */
   private final class Connection {
     private final Address to;
     private final List<byte[]> waiting = new ArrayList<>();
     private @Nullable Channel open;
     private boolean due;
     private long openedAt;
-    private long greetedAt;
+    private long handshakeAt;
 
     Connection(Address to) {
       this.to = to;
@@ -103,11 +108,12 @@ final class Connections {
 
     void send(byte[] frame) {
       if (open != null) {
-        if (System.nanoTime() - greetedAt > greetedAt - openedAt + GREETED_FOR.toNanos()) {
-          greet(open);
+        if (System.nanoTime() - handshakeAt
+            > handshakeAt - openedAt + MIN_HANDSHAKE_INTERVAL.toNanos()) {
+          sendHandshake(open);
         }
         write(open, frame);
-      } else if (waiting.stream().mapToInt(it -> it.length).sum() < MOST_WAITING) {
+      } else if (waiting.stream().mapToInt(it -> it.length).sum() < MAX_QUEUED_BYTES) {
         waiting.add(frame);
         if (!due) {
           lookUp();
@@ -115,9 +121,9 @@ final class Connections {
       }
     }
 
-    private void greet(Channel channel) {
-      greetedAt = System.nanoTime();
-      write(channel, greeting.apply(to));
+    private void sendHandshake(Channel channel) {
+      handshakeAt = System.nanoTime();
+      write(channel, handshake.apply(to));
     }
 
     private static void write(Channel channel, byte[] bytes) {
@@ -126,15 +132,15 @@ final class Connections {
       }
     }
 
-    void cut() {
+    void abort() {
       if (open != null) {
-        Network.cut(open);
+        Network.abort(open);
       }
     }
 
     private void lookUp() {
       due = true;
-      LOOK_UPS.execute(
+      DNS_LOOKUPS.execute(
           () -> {
             InetSocketAddress address = new InetSocketAddress(host(), port());
             Network.THREAD.execute(() -> connect(address));
@@ -155,7 +161,7 @@ final class Connections {
               .group(Network.THREAD)
               .channel(NioSocketChannel.class)
               .resolver(NoopAddressResolverGroup.INSTANCE)
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECTED_WITHIN.toMillis())
+              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
               .handler(
                   new ChannelInitializer<>() {
                     @Override
@@ -169,7 +175,8 @@ final class Connections {
             if (done.isSuccess()) {
               opened(connecting.channel());
             } else {
-              Network.THREAD.execute(this::ended); // Without a socket it is another thread.
+              // If no socket could be created, this listener runs on another thread.
+              Network.THREAD.execute(this::ended);
             }
           });
     }
@@ -179,21 +186,22 @@ final class Connections {
       channel.closeFuture().addListener(done -> ended());
       openedAt = System.nanoTime();
       write(channel, header);
-      greet(channel);
+      sendHandshake(channel);
       List.copyOf(waiting).forEach(frame -> write(channel, frame));
       waiting.clear();
       if (closed) {
-        cut();
+        abort();
       }
     }
 
     private void ended() {
       open = null;
       waiting.clear();
-      var unused = Network.THREAD.schedule(this::again, PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+      var unused =
+          Network.THREAD.schedule(this::reconnect, RECONNECT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void again() {
+    private void reconnect() {
       if (closed || waiting.isEmpty()) {
         all.remove(to);
       } else {

@@ -10,11 +10,14 @@ import org.apache.pekko.event.EventStream;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a control system a {@link SharedTransport} in place of Pekko's own. */
+/**
+ * An actor reference provider that makes a control system use {@link SharedTransport} instead of
+ * Pekko's Artery transport.
+ */
 public final class ControlProvider extends RemoteActorRefProvider {
   private volatile @Nullable SharedTransport transport;
 
-  /** Called by Pekko, by the class's name in the configuration. */
+  /** Pekko calls this constructor by reflection. */
   public ControlProvider(
       String name, ActorSystem.Settings settings, EventStream events, DynamicAccess classes) {
     super(name, settings, events, classes);
@@ -25,7 +28,9 @@ public final class ControlProvider extends RemoteActorRefProvider {
     local().init(system);
     transport =
         new SharedTransport(
-            system, this, (serializer, manifest, message) -> serializer == SharedCbor.NUMBER);
+            system,
+            this,
+            (serializer, manifest, message) -> serializer == SharedCbor.SERIALIZER_ID);
     transport().start();
   }
 
@@ -34,7 +39,7 @@ public final class ControlProvider extends RemoteActorRefProvider {
     return Objects.requireNonNull(transport);
   }
 
-  /** Nobody may have actors started here. */
+  /** Disables remote deployment of actors. */
   @Override
   public InternalActorRef remoteDaemon() {
     return deadLetters();

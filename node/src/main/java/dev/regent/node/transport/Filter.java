@@ -1,16 +1,17 @@
 package dev.regent.node.transport;
 
 /**
- * Says which messages an actor system reads at all. What a member sends may come from a customer,
- * and Pekko's serializers trust it with the memory and the time of the whole process.
+ * Decides which messages an actor system may deserialize. A shared arbiter does not trust the
+ * members of its clusters, and Pekko's serializers would let one message use up the memory and CPU
+ * time of the whole process.
  */
 @FunctionalInterface
 public interface Filter {
   /**
-   * Must not block.
+   * Whether the message is safe to deserialize. Must not block.
    *
-   * @param serializer the number of the one that would read it
-   * @param manifest tells that serializer what kind of message it is
+   * @param serializer the ID of the serializer that would read the message
+   * @param manifest the message type, as that serializer names it
    */
   boolean admits(int serializer, String manifest, byte[] message);
 }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One message as Pekko's remoting writes it: a length, a header of 28 bytes, three names and the
- * serialized message. Numbers begin with their lowest byte.
+ * One message in the wire format of Pekko's Artery transport: a length, a 28-byte header, three
+ * names (sender, recipient and manifest), and the serialized message. Numbers are little-endian.
  *
- * @param origin the unique number of the sender's actor system
- * @param sender the path of an actor; empty for none
- * @param recipient the path of an actor; empty for the transport itself
- * @param manifest tells the serializer what kind of message it is
+ * @param origin the unique ID of the sender's actor system
+ * @param sender the sending actor's path, or empty if there is none
+ * @param recipient the receiving actor's path, or empty for a transport control message
+ * @param manifest the message type, as the serializer names it
  */
 record Frame(
     long origin,
@@ -25,21 +25,24 @@ record Frame(
     ByteBuffer payload) {
   private static final int ORIGIN = 4;
   private static final int SERIALIZER = 12;
-  private static final int PLACES_OF_NAMES = 16;
+  private static final int NAME_OFFSETS = 16;
   private static final int NAMES = 3;
-  private static final int HEADER = PLACES_OF_NAMES + NAMES * Integer.BYTES;
+  private static final int HEADER = NAME_OFFSETS + NAMES * Integer.BYTES;
 
-  /** Marks a name that is given by its number in a table, not by its place. */
+  /**
+   * If any of these bits is set, the header refers to a name by its index in a compression table
+   * instead of its offset in the frame.
+   */
   private static final int COMPRESSED = 0xFF000000;
 
-  /** The serialized message. */
+  /** Returns a copy of the serialized message. */
   byte[] message() {
     byte[] message = new byte[payload.remaining()];
     payload.get(payload.position(), message);
     return message;
   }
 
-  /** The frame with its length. */
+  /** Encodes the frame, including its length prefix. */
   byte[] bytes() {
     List<String> names = List.of(sender, recipient, manifest);
     int length =
@@ -53,7 +56,7 @@ record Frame(
     ByteBuffer frame = all.putInt(length).slice().order(ByteOrder.LITTLE_ENDIAN);
     frame.putLong(ORIGIN, origin).putInt(SERIALIZER, serializer).position(HEADER);
     for (int i = 0; i < NAMES; i++) {
-      frame.putInt(PLACES_OF_NAMES + i * Integer.BYTES, frame.position());
+      frame.putInt(NAME_OFFSETS + i * Integer.BYTES, frame.position());
       frame.putShort((short) names.get(i).length()).put(names.get(i).getBytes(US_ASCII));
     }
     frame.put(payload.duplicate());
@@ -61,10 +64,10 @@ record Frame(
   }
 
   /**
-   * Reads what follows a frame's length. Throws if that is no frame.
+   * Decodes a frame without its length prefix. Throws if the bytes are malformed.
    *
-   * @return empty if it refers to a table of names: those are made for an earlier actor system at
-   *     this address, and the sender forgets them at the next handshake
+   * @return empty if the frame uses a compression table. Such a table was agreed with an earlier
+   *     actor system at this address, and the sender discards it at the next handshake
    */
   static Optional<Frame> of(byte[] bytes) {
     ByteBuffer frame = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -72,7 +75,7 @@ record Frame(
       throw new IllegalArgumentException("the frame has an unknown version or flag");
     }
     for (int i = 0; i < NAMES; i++) {
-      if ((frame.getInt(PLACES_OF_NAMES + i * Integer.BYTES) & COMPRESSED) != 0) {
+      if ((frame.getInt(NAME_OFFSETS + i * Integer.BYTES) & COMPRESSED) != 0) {
         return Optional.empty();
       }
     }

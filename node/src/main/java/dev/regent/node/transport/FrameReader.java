@@ -12,22 +12,22 @@ import org.apache.pekko.remote.artery.ArterySettings;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts what an incoming connection brings into frames, no faster than its port's budget allows: a
- * flood waits at its sender.
+ * Splits the bytes of an incoming connection into frames. It stops reading while the port's rate
+ * limit is exceeded, so TCP flow control slows down the sender.
  */
 final class FrameReader extends ByteToMessageDecoder {
-  /** A connection begins with these many bytes that name the protocol, and its stream's number. */
-  private static final int MAGIC = 4;
+  /** A connection starts with a magic number of this length, followed by a one-byte stream ID. */
+  private static final int MAGIC_LENGTH = 4;
 
   private final ArterySettings.Advanced$ settings;
   private final Budget budget;
   private final Consumer<Frame> frames;
-  private boolean begun;
+  private boolean headerSeen;
 
   /**
-   * For one connection.
+   * Creates the reader for one connection.
    *
-   * @param frames must not block
+   * @param frames receives each frame and must not block
    */
   FrameReader(ArterySettings.Advanced$ settings, Budget budget, Consumer<Frame> frames) {
     this.settings = settings;
@@ -35,22 +35,25 @@ final class FrameReader extends ByteToMessageDecoder {
     this.frames = frames;
   }
 
-  /** Whether the other end speaks the protocol, after it has proved who it is where TLS is used. */
-  boolean hasBegun() {
-    return begun;
+  /**
+   * Whether the peer has sent a valid connection header. With TLS, that implies that the peer has
+   * authenticated.
+   */
+  boolean hasHeader() {
+    return headerSeen;
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> unused) {
-    if (!begun && in.readableBytes() > MAGIC) {
-      if (!settings.TcpMagicValues().contains(ByteString.fromArray(take(in, MAGIC)))) {
-        throw new CorruptedFrameException("it speaks another protocol");
+    if (!headerSeen && in.readableBytes() > MAGIC_LENGTH) {
+      if (!settings.TcpMagicValues().contains(ByteString.fromArray(take(in, MAGIC_LENGTH)))) {
+        throw new CorruptedFrameException("the peer uses an unknown protocol");
       }
       in.skipBytes(1);
-      begun = true;
+      headerSeen = true;
     }
     long pause = 0;
-    while (begun && hasFrame(in)) {
+    while (headerSeen && hasFrame(in)) {
       byte[] frame = take(in, in.readIntLE());
       pause = budget.spend(frame.length, System.nanoTime());
       Frame.of(frame).ifPresent(frames);
@@ -66,7 +69,7 @@ final class FrameReader extends ByteToMessageDecoder {
     }
     int length = in.getIntLE(in.readerIndex());
     if (length <= 0 || length > settings.MaximumFrameSize()) {
-      throw new CorruptedFrameException("a frame of %d bytes".formatted(length));
+      throw new CorruptedFrameException("invalid frame length: %d bytes".formatted(length));
     }
     return in.readableBytes() >= Integer.BYTES + length;
   }
@@ -85,7 +88,7 @@ final class FrameReader extends ByteToMessageDecoder {
             .schedule(() -> channel.config().setAutoRead(true), nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Unlike Netty's own, it does not read on during a pause. */
+  /** Overrides Netty's implementation, which would request more data during a pause. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     discardSomeReadBytes();

@@ -6,12 +6,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 
 /**
- * Closes a connection that brings too much before its TLS handshake is complete. Netty would keep
- * all of it while a step of the handshake waits for its turn.
+ * Closes a connection that sends too much data before its TLS handshake completes. Netty would
+ * buffer all of that data while a handshake task is waiting to run.
  */
 final class HandshakeLimit extends ChannelInboundHandlerAdapter {
-  /** A handshake has some kilobytes, and a client may send its first messages along. */
-  private static final int MOST_BYTES = 1 << 17;
+  /** A handshake takes a few kilobytes. The rest allows for the client's first messages. */
+  private static final int MAX_BYTES = 1 << 17;
 
   private final SslHandler tls;
   private int bytes;
@@ -26,7 +26,7 @@ final class HandshakeLimit extends ChannelInboundHandlerAdapter {
     context.fireChannelRead(message);
     if (tls.handshakeFuture().isDone()) {
       context.pipeline().remove(this);
-    } else if (bytes > MOST_BYTES) {
+    } else if (bytes > MAX_BYTES) {
       var unused = context.close();
     }
   }

@@ -1,5 +1,6 @@
 package dev.regent.node.transport;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -18,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An actor system's port, with a limited number of connections: neither strangers nor a cluster's
- * own members use up what other clusters need. Its state belongs to the network's thread.
+ * An actor system's listening port. It limits the number of connections, so that neither unknown
+ * clients nor one cluster's members can use up resources that other clusters need. Only the network
+ * thread accesses the state.
  */
 final class Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
@@ -27,10 +29,10 @@ final class Listener {
   private final Network network;
   private final Supplier<FrameReader> readers;
   private final Map<Channel, FrameReader> connections = new LinkedHashMap<>();
-  private final OncePerMinute<Integer> complaints = new OncePerMinute<>();
+  private final OncePerMinute<Integer> logLimit = new OncePerMinute<>();
   private final Channel port;
 
-  /** Opens the port. Blocks. Throws when it is taken. */
+  /** Opens the port. Blocks, and throws if the port is in use. */
   Listener(Network network, InetSocketAddress address, Supplier<FrameReader> readers) {
     this.network = network;
     this.readers = readers;
@@ -50,15 +52,16 @@ final class Listener {
     if (!bound.isSuccess()) {
       throw new RemoteTransportException(
           "port %d of %s cannot be opened: %s"
-              .formatted(address.getPort(), address.getHostString(), bound.cause().getMessage()),
+              .formatted(
+                  address.getPort(), address.getHostString(), Failures.describe(bound.cause())),
           bound.cause());
     }
     port = bound.channel();
   }
 
   private void accept(SocketChannel channel) {
-    if (connections.size() >= Network.MOST_CONNECTIONS) {
-      makeRoom(channel.localAddress().getPort());
+    if (connections.size() >= Network.MAX_CONNECTIONS) {
+      evictOne(channel.localAddress().getPort());
     }
     FrameReader reader = readers.get();
     connections.put(channel, reader);
@@ -68,26 +71,29 @@ final class Listener {
         channel, tls -> tls.createServerSSLEngine(from.getHostString(), from.getPort()), reader);
   }
 
-  /** Closes the oldest connection that has brought nothing, or else the oldest of all. */
-  private void makeRoom(int number) {
-    Channel least =
+  /**
+   * Closes the oldest connection that has not sent a header, or the oldest of all if every
+   * connection has.
+   */
+  private void evictOne(int number) {
+    Channel victim =
         connections.entrySet().stream()
-            .min(Comparator.comparing(each -> each.getValue().hasBegun()))
+            .min(Comparator.comparing(each -> each.getValue().hasHeader()))
             .orElseThrow()
             .getKey();
-    connections.remove(least);
-    Network.cut(least);
-    if (complaints.isDue(number, System.nanoTime())) {
+    connections.remove(victim);
+    Network.abort(victim);
+    if (logLimit.isDue(number, System.nanoTime())) {
       LOG.warn(
           "more than {} connections to port {}: closing the oldest ones",
-          Network.MOST_CONNECTIONS,
+          Network.MAX_CONNECTIONS,
           number);
     }
   }
 
   /** Closes the port and its connections. */
   void close() {
-    Network.cut(port);
-    List.copyOf(connections.keySet()).forEach(Network::cut);
+    Network.abort(port);
+    List.copyOf(connections.keySet()).forEach(Network::abort);
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.transport;
 
+import dev.regent.node.runtime.Failures;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -25,53 +26,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An actor system's share of the one thread that reads and writes the connections of all. A
- * connection has no buffer while nothing is under way.
+ * Sets up an actor system's connections on the Netty event loop that all clusters share. An idle
+ * connection holds no buffers.
  *
- * @param tls encrypts its connections; empty for plain text
- * @param actors does what takes time, in turn with other clusters: handshakes, and reading messages
+ * @param tls encrypts the connections; empty for plain text
+ * @param actors the cluster's executor, which runs the expensive work: TLS handshakes and
+ *     deserialization
  */
 record Network(Optional<SSLEngineProvider> tls, Executor actors) {
   private static final Logger LOG = LoggerFactory.getLogger(Network.class);
 
-  /** More connections than all members have with one actor system, in one direction. */
-  static final int MOST_CONNECTIONS = 128;
+  /**
+   * The limit per actor system and direction. A cluster's members need fewer connections than this.
+   */
+  static final int MAX_CONNECTIONS = 128;
 
   static final EventLoop THREAD =
       new MultiThreadIoEventLoopGroup(
               1,
               Thread.ofPlatform().daemon().name("network").factory(),
-              NioIoHandler.newFactory(SelectorProvider.provider(), Rounds::new))
+              NioIoHandler.newFactory(SelectorProvider.provider(), BatchedSelect::new))
           .next();
 
-  /** So much is read of one connection before the others have their turn. */
-  private static final int MOST_AT_ONCE = 8192;
+  /** The maximum number of bytes to read from one connection before moving on to the next. */
+  private static final int MAX_READ_BYTES = 8192;
 
   private static final AdaptiveRecvByteBufAllocator READS =
-      new AdaptiveRecvByteBufAllocator(MOST_AT_ONCE / 8, MOST_AT_ONCE / 8, MOST_AT_ONCE);
+      new AdaptiveRecvByteBufAllocator(MAX_READ_BYTES / 8, MAX_READ_BYTES / 8, MAX_READ_BYTES);
 
-  /** Sets up a new connection. What these handlers leave unread is dropped. */
+  /**
+   * Sets up the pipeline of a new connection. Data that the given handlers do not consume is
+   * dropped.
+   */
   void prepare(
       Channel channel, Function<SSLEngineProvider, SSLEngine> engine, ChannelHandler... handlers) {
     channel.config().setRecvByteBufAllocator(READS.maxMessagesPerRead(1));
-    // A machine that loses its power closes nothing.
+    // Keepalive detects a peer that lost power and never closed the connection.
     channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     tls.map(it -> new SslHandler(engine.apply(it), actors))
         .ifPresent(it -> channel.pipeline().addLast(new HandshakeLimit(it), it));
-    channel.pipeline().addLast(handlers).addLast(new End());
+    channel.pipeline().addLast(handlers).addLast(new CloseOnFailure());
   }
 
-  /** Closes at once: in order, TLS would wait for an other end that may read nothing. */
-  static void cut(Channel channel) {
+  /** Closes a connection immediately, because a graceful TLS shutdown could block on the peer. */
+  static void abort(Channel channel) {
     ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
     var unused = tls == null ? channel.close() : tls.close();
   }
 
   /**
-   * Has the thread look at the sockets no more often than every few milliseconds. To wake a thread
-   * costs more than a message does, so those of many clusters share that.
+   * Makes the event loop poll the sockets at most once every few milliseconds. Waking the thread
+   * costs more than handling a message, so each wakeup should serve many clusters.
    */
-  private static final class Rounds implements SelectStrategy {
+  private static final class BatchedSelect implements SelectStrategy {
     private static final long ROUND_NANOS = 3_000_000;
 
     private final SelectStrategy usual = DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy();
@@ -85,8 +92,11 @@ record Network(Optional<SSLEngineProvider> tls, Executor actors) {
     }
   }
 
-  /** Closes a connection that has failed. Whoever has more to say opens another. */
-  private static final class End extends ChannelInboundHandlerAdapter {
+  /**
+   * The last handler in the pipeline. It closes a connection that has failed; the sender reconnects
+   * when it has another message.
+   */
+  private static final class CloseOnFailure extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object unread) {
       ReferenceCountUtil.release(unread);
@@ -94,8 +104,8 @@ record Network(Optional<SSLEngineProvider> tls, Executor actors) {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-      LOG.debug("closing {}: {}", context.channel(), failure.toString());
-      cut(context.channel());
+      LOG.debug("closing {}: {}", context.channel(), Failures.describe(failure));
+      abort(context.channel());
     }
   }
 }

@@ -14,33 +14,37 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 import org.apache.pekko.serialization.jackson.JacksonSerializer;
 
 /**
- * Pekko's serializer for CBOR, but with one mapper for all actor systems of the process. A mapper
- * studies each kind of message when it first meets one, which for a vote is the worst moment.
+ * Pekko's CBOR serializer, changed to share one Jackson mapper among all actor systems of the
+ * process. A mapper introspects each message type on first use, and with a mapper per cluster that
+ * delay would hit every cluster's first election.
  */
 public final class SharedCbor extends JacksonSerializer {
-  /** The number by which Pekko knows its serializer for CBOR. */
-  static final int NUMBER = 33;
+  /** The ID of Pekko's CBOR serializer. */
+  static final int SERIALIZER_ID = 33;
 
-  private static final Map<String, Class<?>> KINDS =
+  private static final Map<String, Class<?>> MESSAGE_TYPES =
       Map.of(Envelope.class.getName(), Envelope.class, Reply.class.getName(), Reply.class);
 
   private static final Map<String, ObjectMapper> MAPPERS = new ConcurrentHashMap<>();
 
-  /** Called by Pekko, by the class's name in the configuration. */
+  /** Pekko calls this constructor by reflection. */
   public SharedCbor(ExtendedActorSystem system, String binding) {
     super(system, binding, MAPPERS.computeIfAbsent(binding, name -> mapper(system, name)));
   }
 
-  /** Members pack nothing, and a few bytes could ask for all the memory there is. */
+  /**
+   * Disables decompression. Members never compress messages, and a small compressed message could
+   * expand to fill the heap.
+   */
   @Override
   public byte[] decompress(byte[] bytes) {
     return bytes;
   }
 
-  /** Pekko would look for the class by its name each time. */
+  /** Skips Pekko's class lookup by name for the two message types that members send. */
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
-    Class<?> kind = KINDS.get(manifest);
+    Class<?> kind = MESSAGE_TYPES.get(manifest);
     if (kind == null) {
       return super.fromBinary(bytes, manifest);
     }

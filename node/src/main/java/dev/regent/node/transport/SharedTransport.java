@@ -40,18 +40,22 @@ import scala.collection.immutable.Set;
 import scala.concurrent.Future;
 
 /**
- * Speaks the protocol of Pekko's remoting over TCP, as far as members use it: handshakes, messages
- * and quarantine, but no watching of actors and no tables of names. Pekko's own dispatcher delivers
- * messages, and refuses those that a member may not send.
+ * A lightweight implementation of Pekko's Artery TCP protocol. It supports the parts that members
+ * use: handshakes, messages and quarantine. It does not support remote death watch or compression
+ * tables. Pekko's own message dispatcher delivers the messages and rejects those that untrusted
+ * mode forbids.
  */
 public final class SharedTransport extends RemoteTransport {
   private static final Logger LOG = LoggerFactory.getLogger(SharedTransport.class);
 
-  /** Of actors and of other systems. Members have fewer, so more are forgotten. */
-  private static final int MOST_REMEMBERED = 128;
+  /**
+   * The size limit of the caches of actors and remote systems. A real cluster stays below it; a
+   * full cache is cleared.
+   */
+  private static final int MAX_CACHE_SIZE = 128;
 
-  /** Room for the longest name of a host, and the deepest actor. */
-  private static final int LONGEST_PATH = 512;
+  /** Enough for the longest host name plus the longest actor path. */
+  private static final int MAX_PATH_LENGTH = 512;
 
   private final ArterySettings settings;
   private final UniqueAddress me;
@@ -64,9 +68,9 @@ public final class SharedTransport extends RemoteTransport {
   private final Map<Address, Long> systems = new ConcurrentHashMap<>();
   private final Map<Long, Address> quarantined = new ConcurrentHashMap<>();
   private final Collection<Frame> waiting = ConcurrentHashMap.newKeySet();
-  private final OncePerMinute<Address> complaints = new OncePerMinute<>();
+  private final OncePerMinute<Address> logLimit = new OncePerMinute<>();
 
-  /** For a provider whose local part has started. */
+  /** Creates the transport. The provider's local part must already be initialized. */
   public SharedTransport(
       ExtendedActorSystem system, RemoteActorRefProvider provider, Filter filter) {
     super(system, provider);
@@ -89,14 +93,18 @@ public final class SharedTransport extends RemoteTransport {
                 .setup()
                 .get(SSLEngineProviderSetup.class)
                 .map(setup -> setup.sslEngineProvider().apply(system)),
-            // Past the dispatcher, whose bookkeeping is of no use here.
+            // Use the executor directly, because these tasks do not need the dispatcher's
+            // bookkeeping.
             system.dispatchers().prerequisites().defaultExecutionContext().get()::execute);
     connections =
         new Connections(network, header(), to -> codec.write(new HandshakeReq(me, to), "", ""));
     dispatcher = new MessageDispatcher(system, provider);
   }
 
-  /** Opens the port until the actor system has ended. Blocks. Throws when it is taken. */
+  /**
+   * Opens the port and keeps it open until the actor system terminates. Blocks, and throws if the
+   * port is in use.
+   */
   @Override
   public void start() {
     Budget budget = new Budget(System.nanoTime());
@@ -114,20 +122,22 @@ public final class SharedTransport extends RemoteTransport {
         () -> {
           listener.close();
           connections.close();
-          // Java frees a port when the thread has looked at its sockets again. It does so before a
-          // timer that it has set itself; one from another thread may run at once.
+          // Java releases the port only at the event loop's next select. A timer that is set on the
+          // event loop fires after that select, while one set from another thread may fire before
+          // it.
           var unused =
               Network.THREAD.schedule(() -> free.complete(Done.done()), 1, TimeUnit.MILLISECONDS);
         });
     return free.join();
   }
 
-  /** The actor at a path. */
+  /** Resolves an actor path, using a cache. */
   public ActorRef resolve(String path) {
-    ActorRef actor = path.length() > LONGEST_PATH ? provider().deadLetters() : actors.get(path);
+    ActorRef actor = path.length() > MAX_PATH_LENGTH ? provider().deadLetters() : actors.get(path);
     if (actor == null) {
       actor = provider().internalResolveActorRef(path);
-      // One that is not there yet may come, and one that waits for an answer is used once.
+      // Do not cache a missing actor, which may start later, or a temporary one, which is used only
+      // once.
       if (!(actor instanceof EmptyLocalActorRef) && !InternalActorRef.isTemporaryRef(actor)) {
         remember(actors, path, actor);
       }
@@ -136,7 +146,7 @@ public final class SharedTransport extends RemoteTransport {
   }
 
   private static <K, V> void remember(Map<K, V> memory, K key, V value) {
-    if (memory.size() >= MOST_REMEMBERED) {
+    if (memory.size() >= MAX_CACHE_SIZE) {
       memory.clear();
     }
     memory.put(key, value);
@@ -152,7 +162,10 @@ public final class SharedTransport extends RemoteTransport {
     return actor == null ? "" : actor.path().toSerializationFormatWithAddress(me.address());
   }
 
-  /** All goes by the control stream, which takes answers to handshakes as well as messages. */
+  /**
+   * Returns the connection header. All traffic uses Artery's control stream, which accepts both
+   * handshake responses and ordinary messages.
+   */
   private byte[] header() {
     return TcpFraming.encodeConnectionHeader(
             settings.Advanced().TcpMagic(), ArteryTransport.ControlStreamId())
@@ -160,8 +173,9 @@ public final class SharedTransport extends RemoteTransport {
   }
 
   /**
-   * Members repeat a request that is not answered soon, which a busy arbiter needs least. What
-   * their transports say is no repetition: one that ends counts an answer for each of its streams.
+   * Queues a frame unless an identical one is already queued. Members repeat requests that are not
+   * answered quickly, which would add load to an arbiter that is already busy. Control messages are
+   * never deduplicated, because a terminating system expects one reply for each of its streams.
    */
   private void receive(Frame frame) {
     if (frame.recipient().isEmpty() || waiting.add(frame)) {
@@ -180,7 +194,7 @@ public final class SharedTransport extends RemoteTransport {
     if (message instanceof HandshakeReq request) {
       answer(request);
     } else if (message instanceof HandshakeRsp response) {
-      meet(response.from());
+      recordPeer(response.from());
     } else if (message instanceof ActorSystemTerminating && sender != null) {
       sender.tell(new ActorSystemTerminatingAck(me), ActorRef.noSender());
     } else if (message instanceof Quarantined notice) {
@@ -197,11 +211,12 @@ public final class SharedTransport extends RemoteTransport {
 
   private void answer(HandshakeReq request) {
     if (request.to().equals(me.address())) {
-      meet(request.from());
+      recordPeer(request.from());
       tell(request.from().address(), new HandshakeRsp(me));
-    } else if (complaints.isDue(me.address(), System.nanoTime())) {
+    } else if (logLimit.isDue(me.address(), System.nanoTime())) {
       LOG.warn(
-          "{} calls this arbiter at {}, but its address is {}: the lists of members differ",
+          "{} contacts this arbiter as {}, but its address is {}: correct the member"
+              + " lists so that they agree",
           request.from().address().hostPort(),
           request.to().hostPort(),
           me.address().hostPort());
@@ -209,11 +224,12 @@ public final class SharedTransport extends RemoteTransport {
   }
 
   /**
-   * Closes the connection to an earlier system there: its machine may never say that it is gone.
+   * Records a peer's identity. If the peer has restarted, this closes the old connection, which a
+   * crashed host would never close from its side.
    */
-  private void meet(UniqueAddress other) {
+  private void recordPeer(UniqueAddress other) {
     if (systems.getOrDefault(other.address(), other.uid()) != other.uid()) {
-      connections.cut(other.address());
+      connections.abort(other.address());
     }
     remember(systems, other.address(), other.uid());
   }
@@ -223,7 +239,9 @@ public final class SharedTransport extends RemoteTransport {
     connections.send(to, codec.write(message, "", ""));
   }
 
-  /** From now on that actor system is not listened to, and is told so whenever it speaks. */
+  /**
+   * Ignores all further messages from that actor system, and answers each with a quarantine notice.
+   */
   @Override
   public void quarantine(Address address, Option<Object> uid, String reason) {
     if (uid.isDefined()) {
@@ -231,7 +249,7 @@ public final class SharedTransport extends RemoteTransport {
     }
   }
 
-  /** Does nothing: the transport ends with its actor system. */
+  /** Does nothing, because the transport closes when its actor system terminates. */
   @Override
   public Future<Done> shutdown() {
     return Futures.successful(Done.done());

@@ -1,6 +1,6 @@
 /**
- * Carries the messages of actor systems that share a process with those of many other clusters.
- * Members cannot tell it from Pekko's own transport, which they use themselves.
+ * The network transport of a shared arbiter, which runs the actor systems of many clusters in one
+ * process. It is wire-compatible with Pekko's Artery transport, which the other members use.
  */
 @NullMarked
 package dev.regent.node.transport;

@@ -7,8 +7,8 @@ public sealed interface Health {
   record Well() implements Health {}
 
   /**
-   * PostgreSQL refuses the session and says why, for example because it is starting up or has too
-   * many connections.
+   * PostgreSQL rejects the connection with a reason, for example because it is starting up or has
+   * too many connections.
    */
   record Busy(String reason) implements Health {}
 

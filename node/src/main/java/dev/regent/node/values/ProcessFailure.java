@@ -5,15 +5,17 @@ import java.util.List;
 /**
  * The last message of a PostgreSQL background process that failed.
  *
- * @param ofData whether the data is the cause, so that the copy has to be replaced. A new copy
- *     would not help against a wrong setting, a port in use, a wrong password, a full disk or a
- *     lack of memory
+ * @param ofData whether the data directory is the cause and must be replaced. That would not fix a
+ *     wrong setting or password, a port in use, a full disk or a lack of memory
  * @param restartMayHelp whether a restart of PostgreSQL may help
  */
 public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp) {
   private static final String WAL_REMOVED = "has already been removed";
 
-  /** Messages of PostgreSQL 15 to 19, in English, which {@code ServerSettings} sets. */
+  /**
+   * Messages of PostgreSQL 15 to 19 that blame the data directory. {@code ServerSettings} makes the
+   * server log in English.
+   */
   private static final List<String> OF_DATA =
       List.of(
           // The WAL that the copy needs next no longer exists.
@@ -41,7 +43,10 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
     return sentence.contains(WAL_REMOVED);
   }
 
-  /** Adds the setting that an operator can raise to prevent this failure. */
+  /**
+   * Adds a hint about {@code max_slot_wal_keep_size}, which an operator can raise to prevent this
+   * failure.
+   */
   public ProcessFailure withLimit() {
     return new ProcessFailure(
         sentence + " (the primary keeps no more than its max_slot_wal_keep_size)",
@@ -55,8 +60,8 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
   }
 
   /**
-   * Classifies the last message of a process. Text in quotes is ignored, because names in it can be
-   * chosen freely.
+   * Classifies the last message of a process. Everything from the first double quote on is ignored,
+   * because quoted names can contain any text.
    */
   public static ProcessFailure of(String sentence) {
     String own = sentence.substring(0, (sentence + '"').indexOf('"'));

@@ -9,17 +9,17 @@ import java.util.Optional;
 /**
  * Replication as the local server sees it.
  *
- * @param inRecovery whether it is a standby
+ * @param inRecovery whether the server is a standby
  * @param timeline the timeline that it writes or replays
- * @param lsn on a primary: flushed; on a standby: max(received, replayed)
- * @param standbys on a primary: the replication sessions
- * @param receiving on a standby: whether the WAL receiver streams, and is the same one as in the
- *     last query
- * @param sourceEnd on a standby: the end of the upstream's WAL according to its last message
+ * @param lsn on a primary, the flushed position; on a standby, the greater of the received and
+ *     replayed positions
+ * @param standbys on a primary, the replication sessions
+ * @param receiving on a standby, whether the WAL receiver is streaming and has not restarted since
+ *     the last query
+ * @param sourceEnd on a standby, the end of the upstream's WAL according to its last message
  *     ({@code latest_end_lsn}); zero while nothing is received
- * @param replayed on a standby: the replayed position, which its queries see; zero if it accepts no
- *     queries
- * @param remote on a standby: how it follows a primary in another site
+ * @param replayed on a standby, the replayed position; zero if it accepts no queries
+ * @param remote on a standby, how it follows a primary in another site
  */
 public record ReplicationView(
     boolean inRecovery,
@@ -31,7 +31,7 @@ public record ReplicationView(
     Lsn replayed,
     Remote remote) {
 
-  /** A server that replays at once. */
+  /** Creates the view of a server that is not a remote standby. */
   public ReplicationView(
       boolean inRecovery,
       int timeline,
@@ -46,21 +46,20 @@ public record ReplicationView(
   /**
    * How a standby follows a primary in another site.
    *
-   * @param delay how long after each commit it is to replay that
-   * @param upstream from where it receives WAL, if not from the primary: a member, or {@code
-   *     archive}
+   * @param delay how long replay lags behind each commit on a delayed standby
+   * @param upstream the source of WAL if it is not the primary: a member name or {@code archive}
    */
   public record Remote(Duration delay, String upstream) {
     public static final Remote NONE = new Remote(Duration.ZERO, "");
   }
 
-  /** Returns this view of a standby that follows a primary in another site. */
+  /** Returns a copy with the settings of a remote standby. */
   public ReplicationView following(Remote how) {
     return new ReplicationView(
         inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed, how);
   }
 
-  /** Returns this view of a standby that gets WAL, though no server sends it. */
+  /** Returns a copy that counts as receiving WAL even though no WAL receiver is streaming. */
   public ReplicationView fed() {
     return new ReplicationView(
         inRecovery, timeline, lsn, standbys, true, sourceEnd, replayed, remote);
@@ -75,12 +74,12 @@ public record ReplicationView(
    */
   public record Standby(
       String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed) {
-    /** A standby that has replayed what it confirms. */
+    /** Creates a standby whose replayed position equals its confirmed position. */
     public Standby(String applicationName, String state, Lsn confirmed, Lsn flushed) {
       this(applicationName, state, confirmed, flushed, confirmed);
     }
 
-    /** Returns this standby as one whose confirmation only says that it has the WAL. */
+    /** Returns a copy whose confirmed position is the flushed position, regardless of replay. */
     public Standby confirmingReceipt() {
       return new Standby(applicationName, state, flushed, flushed, replayed);
     }

@@ -1,4 +1,7 @@
-/** What is known of the local PostgreSQL, in one form for who finds it out and for the decision. */
+/**
+ * Values that describe the local PostgreSQL server. The probes produce them, and the failover
+ * policy consumes them.
+ */
 @NullMarked
 package dev.regent.node.values;
 

@@ -3,10 +3,11 @@ package dev.regent.node.witness;
 import java.util.UUID;
 
 /**
- * Says in a record's file that a {@link Journal} may have a newer record.
+ * A reference from a witness record's file to the {@link Journal} entry that may hold a newer
+ * record.
  *
- * @param journal the name of the journal's file
- * @param entry the key of the newer record there. Each write of the file has a new one, so an entry
- *     never applies to a later file
+ * @param journal the name of the journal file
+ * @param entry the key of the entry. Every write of the record's file uses a new key, so an old
+ *     entry never overrides a newer file
  */
 record Bookmark(UUID journal, UUID entry) {}

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** The last line of a file, by which damage to everything before it shows. */
+/** A CRC-32C checksum on the last line of a file, which detects damage to the rest of the file. */
 final class Checksum {
   private static final int LENGTH = line(new byte[0]).length;
 
@@ -18,7 +18,7 @@ final class Checksum {
     return whole;
   }
 
-  /** What comes before the last line; empty if that is wrong or missing. */
+  /** Verifies and removes the checksum line. Returns empty if it is wrong or missing. */
   static Optional<byte[]> remove(byte[] whole) {
     byte[] body = Arrays.copyOf(whole, Math.max(0, whole.length - LENGTH));
     return Arrays.equals(whole, body.length, whole.length, line(body), 0, LENGTH)

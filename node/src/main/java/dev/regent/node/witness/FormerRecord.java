@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Records of the formats 4 to 6, of which release {@code 01f0ba4e} wrote 5. They have the same
- * content as the present format, but under other names.
+ * Converts witness records of formats 4 to 6, which have the same content as the current format but
+ * other field names. Regent 0.1.0 wrote format 5.
  */
 final class FormerRecord {
   private static final Map<String, String> NAMES =
@@ -25,10 +25,10 @@ final class FormerRecord {
   private static final String PRIMARY_COPY = "primaryCopy";
 
   /**
-   * The default lease of that release. All of its members are stopped before a member of a later
-   * release starts.
+   * The default lease of Regent 0.1.0, which did not record it. The default is a safe assumption,
+   * because all 0.1.0 members are stopped before a later version starts.
    */
-  private static final Duration LEASE_THEN = Duration.ofSeconds(1);
+  private static final Duration FORMER_DEFAULT_LEASE = Duration.ofSeconds(1);
 
   private FormerRecord() {}
 
@@ -36,11 +36,11 @@ final class FormerRecord {
     return format >= 4 && format <= 6;
   }
 
-  /** Translates the names, and adds fields that were not recorded then. */
+  /** Renames the fields, and adds those that the old formats lack. */
   static void translate(ObjectNode record) {
     rename(record);
     if (!record.has(LEASE)) {
-      record.put(LEASE, LEASE_THEN.toNanos());
+      record.put(LEASE, FORMER_DEFAULT_LEASE.toNanos());
     }
     if (record.path("clusterState") instanceof ObjectNode state && !state.has(PRIMARY_COPY)) {
       state.putNull(PRIMARY_COPY);

@@ -2,6 +2,7 @@ package dev.regent.node.witness;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,51 +23,64 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest records of this process's many witnesses, until each is in its own file. All that come
- * at the same time share one write. No other process ever writes to it.
+ * Holds the newest witness records of a shared arbiter until each has been written to its own file.
+ * Records that change at the same time share one disk write (group commit). Only the process that
+ * created a journal writes to it.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
-  /** Every write repeats all entries, so a large one would slow the other clusters. */
-  private static final int LARGEST = 8192;
+  /**
+   * The size limit for an entry. Every write rewrites all entries, so a large one would slow down
+   * all clusters.
+   */
+  private static final int MAX_ENTRY_BYTES = 8192;
 
-  /** Between two writes, so that more records share the second. */
-  private static final Duration PAUSE = Duration.ofMillis(10);
+  /** The pause between two writes, which lets more records share the next write. */
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
-  /** Of earlier runs. A record that needs one may be where nobody looks for it. */
-  static final int SPARED = 100;
+  /**
+   * How many of the newest journals are always kept. A record in a directory that the sweep does
+   * not check may still need one.
+   */
+  static final int KEPT_JOURNALS = 100;
 
   private final UUID name = UUID.randomUUID();
   private final JournalFolder folder;
-  private final Errands errands;
+  private final DiskScheduler scheduler;
 
-  /** A write that fails may have reached the disk, so no later one goes back behind it. */
+  /**
+   * An entry stays here even if its write fails. That write may have reached the disk, and a later
+   * write must not undo it.
+   */
   private final Map<UUID, byte[]> entries = new ConcurrentHashMap<>();
 
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
   private boolean writing;
   private boolean failing;
 
-  Journal(JournalFolder folder, Errands errands) {
+  Journal(JournalFolder folder, DiskScheduler scheduler) {
     this.folder = folder;
-    this.errands = errands;
+    this.scheduler = scheduler;
   }
 
-  /** A journal in this folder, beside those of earlier runs. Use it after {@link #begin}. */
+  /**
+   * Creates a new journal in this directory, next to those of earlier runs. Call {@link #begin}
+   * before using it.
+   */
   public static Journal in(Path folder) {
-    // All clusters wait for this thread, so it does nothing else and is there before it is needed.
+    // All clusters wait for this thread, so it is dedicated to the journal and started in advance.
     var thread =
         new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("journal").factory());
     thread.prestartCoreThread();
-    Errands errands =
+    DiskScheduler scheduler =
         (delay, task) -> {
           var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         };
-    return new Journal(new JournalFolder(new LocalDisk(), folder), errands);
+    return new Journal(new JournalFolder(new LocalDisk(), folder), scheduler);
   }
 
-  /** Creates its file. Blocks. */
+  /** Creates the journal file. Blocks. */
   public Journal begin() throws IOException {
     Durable.createFolder(folder.disk(), folder.path());
     folder.write(name, entries);
@@ -74,12 +88,13 @@ public final class Journal {
   }
 
   /**
-   * Deletes the journals of long ago, but for those that these witnesses' folders need. Blocks.
+   * Deletes old journals, except those that a record in one of these witness directories refers to.
+   * Blocks.
    *
-   * @throws IllegalStateException if a record cannot be read; nothing is deleted then
+   * @throws IllegalStateException if a record cannot be read, in which case nothing is deleted
    */
   public void sweep(Collection<Path> witnesses) throws IOException {
-    Set<Path> old = new HashSet<>(folder.allButNewest(SPARED));
+    Set<Path> old = new HashSet<>(folder.allButNewest(KEPT_JOURNALS));
     old.remove(folder.file(name));
     for (Path each : old.isEmpty() ? List.<Path>of() : witnesses) {
       new RecordFile(folder.disk(), each)
@@ -96,26 +111,29 @@ public final class Journal {
     return folder;
   }
 
-  /** One that no file has had. */
+  /** Returns a new, unique bookmark. */
   Bookmark bookmark() {
     return new Bookmark(name, UUID.randomUUID());
   }
 
   /**
-   * Completes when the record is on disk. After a failure the disk has it or the one before, and
-   * nothing more may be put under this bookmark.
+   * Stores a record. The result completes when it is on disk. After a failure the disk has either
+   * this record or the previous one, and the bookmark must not be used again.
    *
-   * @param record JSON in one line
+   * @param record one line of JSON
    */
   synchronized CompletableFuture<Void> put(Bookmark bookmark, byte[] record) {
-    if (record.length > LARGEST) {
+    if (record.length > MAX_ENTRY_BYTES) {
       return CompletableFuture.failedFuture(new IOException("the record is too large"));
     }
     entries.put(bookmark.entry(), record);
     return write();
   }
 
-  /** Writes the journal anew if somebody has deleted it: after a crash every record needs it. */
+  /**
+   * Writes the journal file again if it has been deleted, because every record needs it after a
+   * crash.
+   */
   public void restore() {
     if (Files.notExists(folder.file(name))) {
       var unused =
@@ -123,7 +141,9 @@ public final class Journal {
               .thenRun(
                   () ->
                       LOG.warn(
-                          "{} was gone, and is there again: do not delete it", folder.file(name)));
+                          "{} was deleted and has been recreated: do not delete it while the arbiter"
+                              + " is running",
+                          folder.file(name)));
     }
   }
 
@@ -132,12 +152,12 @@ public final class Journal {
     waiting.add(written);
     if (!writing) {
       writing = true;
-      errands.after(Duration.ZERO, this::work);
+      scheduler.after(Duration.ZERO, this::work);
     }
     return written;
   }
 
-  /** Leaves out of further writes the entry of a bookmark that no file has any more. */
+  /** Drops an entry from future writes. Call this once no record file refers to the bookmark. */
   void forget(Bookmark bookmark) {
     entries.remove(bookmark.entry());
   }
@@ -166,14 +186,15 @@ public final class Journal {
       save();
       failing = false;
       changes.forEach(change -> change.complete(null));
-    } catch (IOException | RuntimeException | Error e) { // Each record then goes to its own file.
+    } catch (IOException | RuntimeException | Error e) { // Each record falls back to its own file.
       if (!failing) {
         LOG.warn(
-            "cannot write the journal, so many elections at once take longer: {}", e.toString());
+            "cannot write the journal, so simultaneous elections will be slower: {}",
+            Failures.describe(e));
       }
       failing = true;
       changes.forEach(change -> change.completeExceptionally(e));
     }
-    errands.after(PAUSE, this::work);
+    scheduler.after(WRITE_INTERVAL, this::work);
   }
 }

@@ -17,14 +17,17 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The journals of an arbiter on disk, one for each run of its process. Each has a line with its
- * format, one for each entry, and a checksum. It is replaced as a record is (S2). All methods
- * block.
+ * The journal files of a shared arbiter, one for each run of the process. A file has a format line,
+ * one line per entry, and a checksum. It is replaced atomically, like a witness record (S2). All
+ * methods block.
  */
 record JournalFolder(Disk disk, Path path) {
   private static final String FORMAT = "regent-journal 1";
 
-  /** The entry, as JSON; empty if there is none. Throws if the journal is missing or damaged. */
+  /**
+   * Returns the entry's JSON, or empty if there is no such entry. Throws if the journal is missing
+   * or damaged.
+   */
   Optional<byte[]> find(Bookmark bookmark) throws IOException {
     Path file = file(bookmark.journal());
     byte[] whole = disk.read(file);
@@ -55,7 +58,7 @@ record JournalFolder(Disk disk, Path path) {
     Durable.write(disk, file(journal), Checksum.add(body.toByteArray()));
   }
 
-  /** The files, without so many that were written last. */
+  /** Returns all journal files except the given number of most recently written ones. */
   List<Path> allButNewest(int number) throws IOException {
     Map<Path, FileTime> written = new HashMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*-*-*-*-????????????")) {

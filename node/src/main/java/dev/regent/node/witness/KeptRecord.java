@@ -13,56 +13,66 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /**
- * Where a witness's record is on disk (S2): in its own file, and where there is a {@link Journal},
- * in that for the first seconds after a change. Does one thing after the other, in the order of the
- * calls.
+ * Stores a witness record durably (S2). The record has its own file; in a shared arbiter, each
+ * change goes to the {@link Journal} first and reaches that file a few seconds later. Operations
+ * run one at a time, in call order.
  */
 public final class KeptRecord {
-  /** Until a record goes from the journal to its own file; up to twice as long, to spread them. */
-  private static final Duration SETTLED = Duration.ofSeconds(3);
+  /**
+   * The delay before a record is copied from the journal to its own file. A random delay of up to
+   * the same length is added to spread out the writes.
+   */
+  private static final Duration WRITE_BACK_DELAY = Duration.ofSeconds(3);
 
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private final Path folder;
   private final RecordFile file;
-  private final Errands errands;
+  private final DiskScheduler scheduler;
   private final Optional<Journal> journal;
   private CompletableFuture<Void> last = DONE;
 
-  /** The newest record that this has written, and that is on disk for certain. */
+  /** The newest record that this instance has written successfully. */
   private Optional<WitnessRecord> kept = Optional.empty();
 
-  /** That of the last file that this has written, and that was on disk for certain. */
+  /** The bookmark in the last file that this instance has written successfully. */
   private Optional<Bookmark> bookmark = Optional.empty();
 
-  /** Whether no other file can have taken that one's place. */
-  private boolean usable;
+  /**
+   * Whether the file on disk is certain to contain {@link #bookmark}. A failed write leaves that
+   * uncertain.
+   */
+  private boolean bookmarkOnDisk;
 
-  private boolean settling;
+  private boolean writeBackScheduled;
   private boolean closed;
 
-  KeptRecord(Disk disk, Errands errands, Path folder, Optional<Journal> journal) {
+  KeptRecord(Disk disk, DiskScheduler scheduler, Path folder, Optional<Journal> journal) {
     this.folder = folder;
     this.file = new RecordFile(disk, folder);
-    this.errands = errands;
+    this.scheduler = scheduler;
     this.journal = journal;
   }
 
-  /** Of a member that has its process for itself. */
+  /** Creates the storage for a member that has the process to itself. */
   public static KeptRecord in(Path folder) {
     return new KeptRecord(new LocalDisk(), DiskThreads::after, folder, Optional.empty());
   }
 
-  /** Of one arbiter among many. Its file is not whole without the journal until {@link #close}. */
+  /**
+   * Creates the storage for one cluster of a shared arbiter. Until {@link #close}, the file is
+   * valid only together with the journal.
+   */
   public static KeptRecord in(Path folder, Journal journal) {
     return new KeptRecord(new LocalDisk(), DiskThreads::after, folder, Optional.of(journal));
   }
 
   /**
-   * Makes the file whole where a process has ended without {@link #close}. Blocks. For whoever has
-   * the record's lock; the journal may be in use, and is not changed.
+   * Merges the journal entry into the record's file after a process has exited without calling
+   * {@link #close}. Blocks. The caller must hold the record's lock. The journal is only read, so
+   * another process may be using it.
    *
-   * @throws IOException if record or journal cannot be used
+   * @throws IOException if the record or the journal cannot be used
    */
   public static void complete(Path folder, Path journals) throws IOException {
     try {
@@ -73,7 +83,10 @@ public final class KeptRecord {
     }
   }
 
-  /** Why {@link #complete} would fail to read; empty if it would not. Blocks, and needs no lock. */
+  /**
+   * Returns the reason why {@link #complete} could not read the record, or empty if it could.
+   * Blocks, and needs no lock.
+   */
   public static Optional<String> obstacle(Path folder, Path journals) {
     RecordFile file = new RecordFile(new LocalDisk(), folder);
     try {
@@ -91,16 +104,19 @@ public final class KeptRecord {
   }
 
   /**
-   * Reads the record; empty only if there is none. Blocks, and changes nothing.
+   * Reads the record without changing it. Returns empty only if there is none. Blocks.
    *
-   * @throws IllegalStateException as {@link RecordFile} does
+   * @throws IllegalStateException if the record or its journal cannot be used
    */
   synchronized Optional<WitnessRecord> read() {
     last.join();
     return file.read().map(found -> file.newest(found, journal.map(Journal::folder)));
   }
 
-  /** Prepares for changes of the record that was read. */
+  /**
+   * Prepares for later writes by pointing the record's file to the current journal, if there is
+   * one.
+   */
   void resume(WitnessRecord found) {
     if (journal.isPresent()) {
       var unused = next(() -> toFile(found));
@@ -108,23 +124,26 @@ public final class KeptRecord {
   }
 
   /**
-   * Completes when the record is on disk. After a failure the disk has it, or one that was written
-   * before and is no older than the last success.
+   * Writes a record. The result completes when it is on disk. After a failure the disk has this
+   * record or an earlier one, but never one older than the last successful write.
    */
   CompletableFuture<Void> write(WitnessRecord record) {
     return next(
         () ->
-            usable
+            bookmarkOnDisk
                 ? toJournal(record).exceptionallyCompose(failure -> toFile(record))
                 : toFile(record));
   }
 
-  /** Leaves the file whole, and writes no more. If that fails, file and journal still have all. */
+  /**
+   * Makes the file independent of the journal and rejects further writes. If that fails, the file
+   * and the journal together still hold the record.
+   */
   public CompletableFuture<Void> close() {
     return next(
         () -> {
           closed = true;
-          return journal.map(it -> errand(() -> complete(it))).orElse(DONE);
+          return journal.map(it -> onDiskThread(() -> complete(it))).orElse(DONE);
         });
   }
 
@@ -139,7 +158,8 @@ public final class KeptRecord {
         .thenCompose(
             before ->
                 closed
-                    ? CompletableFuture.failedFuture(new IOException("its arbiter has ended"))
+                    ? CompletableFuture.failedFuture(
+                        new IOException("the cluster's arbiter has stopped"))
                     : step.get())
         .whenComplete((done, failure) -> ended.complete(null));
   }
@@ -157,37 +177,37 @@ public final class KeptRecord {
         .thenRun(
             () -> {
               kept = Optional.of(record);
-              if (!settling) {
-                settling = true;
-                long more = ThreadLocalRandom.current().nextLong(SETTLED.toNanos());
-                errands.after(SETTLED.plusNanos(more), this::settle);
+              if (!writeBackScheduled) {
+                writeBackScheduled = true;
+                long more = ThreadLocalRandom.current().nextLong(WRITE_BACK_DELAY.toNanos());
+                scheduler.after(WRITE_BACK_DELAY.plusNanos(more), this::writeBack);
               }
             });
   }
 
-  private void settle() {
+  private void writeBack() {
     var unused =
         next(
             () -> {
-              settling = false;
+              writeBackScheduled = false;
               return kept.map(this::toFile).orElse(DONE);
             });
   }
 
   private CompletableFuture<Void> toFile(WitnessRecord record) {
-    return errand(
+    return onDiskThread(
         () -> {
           Optional<Bookmark> fresh = journal.map(Journal::bookmark);
-          usable = false; // A write that fails may have replaced the file all the same.
+          bookmarkOnDisk = false; // Even a failed write may have replaced the file.
           file.write(new RecordFormat.Content(record, fresh));
           bookmark.ifPresent(old -> journal.orElseThrow().forget(old));
           kept = Optional.of(record);
           bookmark = fresh;
-          usable = fresh.isPresent();
+          bookmarkOnDisk = fresh.isPresent();
         });
   }
 
-  private CompletableFuture<Void> errand(Runnable task) {
-    return CompletableFuture.runAsync(task, it -> errands.after(Duration.ZERO, it));
+  private CompletableFuture<Void> onDiskThread(Runnable task) {
+    return CompletableFuture.runAsync(task, it -> scheduler.after(Duration.ZERO, it));
   }
 }

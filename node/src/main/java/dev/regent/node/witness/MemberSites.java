@@ -6,15 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The members' sites in a record. A cluster with a single site records none, as in versions that
- * know no sites.
+ * Converts the members' sites for a witness record. A cluster with a single site stores none, so
+ * versions without site support can read its record.
  */
 final class MemberSites {
   private static final String SITE = "site";
 
   private MemberSites() {}
 
-  /** Removes empty sites. Returns whether there are others, which earlier versions cannot read. */
+  /**
+   * Removes empty site fields. Returns true if any site remains, in which case earlier versions
+   * cannot read the record.
+   */
   static boolean omitEmpty(ObjectNode record) {
     boolean any = false;
     for (ObjectNode member : members(record)) {

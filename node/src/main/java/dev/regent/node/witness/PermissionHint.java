@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Explains who owns a path that this process may not access, and how to fix that. */
+/** Explains a permission error: who owns the path, and which command fixes the error. */
 final class PermissionHint {
   private PermissionHint() {}
 
@@ -14,7 +14,7 @@ final class PermissionHint {
     Path path = Path.of(denied.getFile()).toAbsolutePath();
     try {
       return explain(path);
-    } catch (IOException e) { // The folder itself is not accessible either.
+    } catch (IOException e) { // The path's attributes are unreadable too, so describe its parent.
       try {
         return explain(path.resolveSibling("").toAbsolutePath());
       } catch (IOException above) {

@@ -32,8 +32,8 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 
 /**
- * Plays elections of a made-up cluster. The JVM loads and compiles only what runs, and an arbiter's
- * first real elections may be a thousand at once.
+ * Warms up the JVM by simulating elections. The JVM loads and compiles code only when it runs, and
+ * a shared arbiter's first real elections may be a thousand at once.
  */
 public final class Practice {
   private static final ClusterHash CLUSTER = ClusterHash.of("practice");
@@ -44,8 +44,11 @@ public final class Practice {
           new Copy(new MemberId("two"), "0000000000000002"));
   private static final long LEASE = 1_000_000_000;
 
-  /** Elections until the cluster is founded anew: real ones have low epochs. */
-  private static final int LIFE = 20;
+  /**
+   * The simulated cluster is reset after this many elections, because real clusters have low
+   * epochs.
+   */
+  private static final int ELECTIONS_PER_CLUSTER = 20;
 
   private final Path scratch;
   private final Queue<Runnable> soon = new ArrayDeque<>();
@@ -56,18 +59,18 @@ public final class Practice {
   private long now;
 
   /**
-   * Has played none yet.
+   * Creates the simulation.
    *
-   * @param scratch a folder in memory, where it writes thousands of records
+   * @param scratch a directory on a memory file system, for thousands of record writes
    */
   public Practice(Path scratch) {
     this.scratch = scratch;
   }
 
   /**
-   * Plays elections until there have been so many. Blocks. Not thread-safe.
+   * Simulates elections until their total reaches the given number. Blocks. Not thread-safe.
    *
-   * @param system lends its serializers, and gets no message
+   * @param system provides the serializers; no message is sent to it
    */
   public void upTo(int elections, ActorSystem<?> system) throws IOException {
     if (won >= elections) {
@@ -78,11 +81,11 @@ public final class Practice {
       Disk disk = new LocalDisk();
       Journal journal =
           new Journal(new JournalFolder(disk, folder), (delay, task) -> soon.add(task)).begin();
-      Errands errands = (delay, task) -> (delay.isZero() ? soon : later).add(task);
-      KeptRecord kept = new KeptRecord(disk, errands, folder, Optional.of(journal));
+      DiskScheduler scheduler = (delay, task) -> (delay.isZero() ? soon : later).add(task);
+      KeptRecord kept = new KeptRecord(disk, scheduler, folder, Optional.of(journal));
       for (int left = elections - won; left > 0; left--) {
         elect(kept, system);
-        if (won % LIFE == 0) {
+        if (won % ELECTIONS_PER_CLUSTER == 0) {
           run(later);
           run(soon);
         }
@@ -99,12 +102,14 @@ public final class Practice {
   }
 
   private void elect(KeptRecord kept, ActorSystem<?> system) {
-    if (won % LIFE == 0) {
+    if (won % ELECTIONS_PER_CLUSTER == 0) {
       record = WitnessRecord.empty(CLUSTER, ARBITER);
     }
     ClusterState next = state(record.promise().next());
     for (Request.ToWitness request : requests(next)) {
-      now += LEASE / 3 * 2; // The first question comes too early.
+      // With this step, the first pre-vote arrives before the lease has expired and is refused, as
+      // in a real election.
+      now += LEASE / 3 * 2;
       send(new Envelope(CLUSTER, next.primary(), won, request, system.ignoreRef()), system);
       Voter.Result result =
           Voter.answer(record, memory, next.primary(), request, now, LEASE, false);

@@ -2,6 +2,7 @@ package dev.regent.node.witness;
 
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -10,8 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The witness's record on disk. Whatever was read or written survives a power failure (S2). A crash
- * leaves either the complete old record or the complete new one. All methods block.
+ * The file that holds the witness record. Any record that was read or written survives a power
+ * failure (S2). A crash leaves either the complete old record or the complete new one. All methods
+ * block.
  */
 final class RecordFile {
   private final Disk disk;
@@ -25,12 +27,11 @@ final class RecordFile {
   }
 
   /**
-   * Reads the record; empty only if there is none.
+   * Reads the record. Returns empty only if there is none.
    *
-   * @throws IllegalStateException if there is, or may be, a record that cannot be used because it
-   *     is damaged, has another format or is not accessible. The member then does not start, and
-   *     the record is never replaced by a new one: it may contain a promise, and only an operator
-   *     can decide that it is lost
+   * @throws IllegalStateException if the record is damaged, has an unknown format or is not
+   *     accessible. The member then does not start. Such a record is never replaced automatically:
+   *     it may contain a promise, and only an operator can give that up
    */
   Optional<RecordFormat.Content> read() {
     try {
@@ -50,9 +51,10 @@ final class RecordFile {
   }
 
   /**
-   * The record that was found here, or the newer one that its journal has.
+   * Returns the newer record from the journal if there is one, and otherwise the record from the
+   * file.
    *
-   * @throws IllegalStateException if it needs a journal that is not among these, or damaged
+   * @throws IllegalStateException if the file refers to a journal that is missing or damaged
    */
   WitnessRecord newest(RecordFormat.Content found, Optional<JournalFolder> journals) {
     if (found.bookmark().isEmpty()) {
@@ -66,7 +68,7 @@ final class RecordFile {
               .find(bookmark);
       return newer.isEmpty() ? found.record() : RecordFormat.parseJson(newer.get()).record();
     } catch (NoSuchFileException e) {
-      throw withoutJournal(bookmark, "which is not here", e);
+      throw withoutJournal(bookmark, "which is missing", e);
     } catch (IOException e) {
       throw withoutJournal(bookmark, "which cannot be read (%s)".formatted(reason(e)), e);
     } catch (RecordFormat.UnusableException e) {
@@ -75,7 +77,7 @@ final class RecordFile {
   }
 
   /**
-   * Writes into the file what its journal has, so that it needs none.
+   * Merges the journal entry into the file, so that the file no longer needs the journal.
    *
    * @throws IllegalStateException as {@link #read} and {@link #newest} do
    * @throws UncheckedIOException as {@link #write} does
@@ -92,10 +94,11 @@ final class RecordFile {
 
   private IllegalStateException withoutJournal(Bookmark bookmark, String how, IOException e) {
     return new IllegalStateException(
-        ("the witness's record %s is not whole: an arbiter of many clusters may have its last"
-                + " promise in .journal/%s, %s. Run it in the folder that has that journal. If that is"
-                + " lost, never put a backup in its place, but move the record away: this member votes"
-                + " again once every other member has sent what its own record contains")
+        ("the witness's record %s is incomplete: a shared arbiter may have stored"
+                + " its last promise in .journal/%s, %s. Run the arbiter in the directory"
+                + " that contains that journal. If the journal is lost, do not restore it"
+                + " from a backup. Move the record away instead: this member votes again once"
+                + " it has rebuilt the record from all other members")
             .formatted(file, bookmark.journal(), how),
         e);
   }
@@ -108,7 +111,8 @@ final class RecordFile {
   /**
    * Writes the record to disk.
    *
-   * @throws UncheckedIOException if that fails; the witness must not answer from this record then
+   * @throws UncheckedIOException if that fails, in which case the witness must not send an answer
+   *     based on this record
    */
   void write(RecordFormat.Content content) {
     try {
@@ -122,6 +126,6 @@ final class RecordFile {
   private static String reason(IOException failure) {
     return failure instanceof AccessDeniedException denied
         ? PermissionHint.explain(denied)
-        : failure.toString();
+        : Failures.describe(failure);
   }
 }

@@ -8,29 +8,33 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * The record as bytes: JSON that begins with its format, and a last line with a checksum of
- * everything before. Every later format keeps both, so that a record of another version is not
- * taken for a damaged one. It may have a field {@code version}: the first version of Regent that
- * can read it.
+ * The file format of the witness record: a JSON object that starts with its format number, followed
+ * by a checksum line. Every future format must keep both, so that a record from another version is
+ * not mistaken for a damaged one. An optional {@code version} field names the first version of
+ * Regent that can read the record.
  */
 final class RecordFormat {
   private static final String FORMAT = "format";
   private static final String VERSION = "version";
 
-  /** The format of a record with neither an upgrade of PostgreSQL nor members in several sites. */
-  private static final int PLAIN = 1;
+  /** The format of a record that has neither a PostgreSQL upgrade nor sites. */
+  private static final int BASIC_FORMAT = 1;
 
-  /** The format that adds the upgrade and the sites. 2 to 6 are formats of earlier releases. */
-  private static final int NUMBER = 7;
+  /** The format that adds the upgrade and the sites. Formats 2 to 6 belong to earlier releases. */
+  private static final int EXTENDED_FORMAT = 7;
 
-  /** The format that adds a bookmark, which no version may overlook. The next one will be 9. */
-  private static final int CONTINUED = 8;
+  /**
+   * The format that adds a journal bookmark. It has its own number, because a version that ignored
+   * the bookmark would read an outdated record. The next new format is 9.
+   */
+  private static final int BOOKMARK_FORMAT = 8;
 
   private static final String BOOKMARK = "bookmark";
   private static final String CLUSTER_STATE = "clusterState";
@@ -46,10 +50,10 @@ final class RecordFormat {
 
   private RecordFormat() {}
 
-  /** What a record's file holds. */
+  /** The contents of a record file. */
   record Content(WitnessRecord record, Optional<Bookmark> bookmark) {}
 
-  /** Why bytes are not a record. */
+  /** The bytes are not a record that this version can use. */
   static final class UnusableException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -60,11 +64,11 @@ final class RecordFormat {
 
   static byte[] render(Content content) {
     ObjectNode json = fields(content.record());
-    content.bookmark().ifPresent(it -> json.put(FORMAT, CONTINUED).putPOJO(BOOKMARK, it));
+    content.bookmark().ifPresent(it -> json.put(FORMAT, BOOKMARK_FORMAT).putPOJO(BOOKMARK, it));
     return Checksum.add(bytes(JSON.writerWithDefaultPrettyPrinter(), json));
   }
 
-  /** The JSON alone, in one line. */
+  /** Renders the record as one line of JSON without a checksum, for the journal. */
   static byte[] line(WitnessRecord record) {
     return bytes(JSON.writer(), fields(record));
   }
@@ -81,10 +85,12 @@ final class RecordFormat {
     ObjectNode fields = JSON.valueToTree(record);
     boolean hasUpgrade = record.clusterState().flatMap(ClusterState::upgrade).isPresent();
     if (!hasUpgrade && fields.path(CLUSTER_STATE) instanceof ObjectNode state) {
-      state.remove(UPGRADE); // So that earlier versions can read the record.
+      state.remove(UPGRADE); // Omit the field, so that earlier versions can read the record.
     }
     boolean isNew = MemberSites.omitEmpty(fields) || hasUpgrade;
-    return JSON.createObjectNode().put(FORMAT, isNew ? NUMBER : PLAIN).setAll(fields);
+    return JSON.createObjectNode()
+        .put(FORMAT, isNew ? EXTENDED_FORMAT : BASIC_FORMAT)
+        .setAll(fields);
   }
 
   /**
@@ -105,7 +111,7 @@ final class RecordFormat {
       int format = fields.path(FORMAT).asInt();
       if (FormerRecord.isOne(format)) {
         FormerRecord.translate(fields);
-      } else if (format != PLAIN && format != NUMBER && format != CONTINUED) {
+      } else if (format != BASIC_FORMAT && format != EXTENDED_FORMAT && format != BOOKMARK_FORMAT) {
         throw new UnusableException(
             "has format %d, which this version does not read: run %s here. Nothing was changed"
                 .formatted(format, reader(fields)));
@@ -116,12 +122,12 @@ final class RecordFormat {
         state.putNull(UPGRADE);
       }
       Optional<Bookmark> bookmark =
-          format == CONTINUED ? Optional.of(bookmark(fields)) : Optional.empty();
+          format == BOOKMARK_FORMAT ? Optional.of(bookmark(fields)) : Optional.empty();
       return new Content(JSON.treeToValue(fields, WitnessRecord.class), bookmark);
     } catch (JsonProcessingException e) {
       throw damaged(e.getOriginalMessage());
     } catch (IOException e) {
-      throw damaged(e.toString());
+      throw damaged(Failures.describe(e));
     }
   }
 
@@ -139,14 +145,14 @@ final class RecordFormat {
   }
 
   /**
-   * A damaged record may contain a promise. It can be rebuilt from the other members' records only
-   * after an operator has given it up.
+   * A damaged record may contain a promise, so it is rebuilt from the other members' records only
+   * after an operator has removed it.
    */
   private static UnusableException damaged(String how) {
     return new UnusableException(
-        ("is damaged (%s), and it may contain a promise, so this member neither votes nor"
-                + " starts. Check the disk, then move the record away: this member votes again once"
-                + " every other member has sent what its own record contains")
+        ("is damaged (%s), and it may contain a promise, so this member neither"
+                + " votes nor starts. Check the disk, then move the record away: this member"
+                + " votes again once it has rebuilt the record from all other members")
             .formatted(how));
   }
 }

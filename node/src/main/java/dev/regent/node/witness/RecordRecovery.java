@@ -15,21 +15,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Rebuilds the record of a witness that lost it, or never had one, from the answers of the others
- * (S2). A witness that is not a voter in the newest cluster state needs answers from a majority of
- * the voters. One that may have been the only voter stays silent, because it may have recorded
- * something that no other member knows. Pure function. Why this is safe: S2 in docs/design.md.
+ * Rebuilds a missing witness record from the answers of the other witnesses (S2). A witness that is
+ * not a voter in the newest cluster state needs answers from a majority of the voters. A witness
+ * that may have been the only voter never recovers, because it may have recorded something that no
+ * other member knows. This is a pure function. S2 in docs/design.md explains why it is safe.
  */
 final class RecordRecovery {
   private RecordRecovery() {}
 
   /**
-   * The rebuilt record; empty until enough members have answered.
+   * Rebuilds the record, or returns empty until enough members have answered.
    *
    * @param others all other configured members
-   * @param answers what they answered so far
-   * @return the highest promise and the newest cluster state among the answers, if enough members
-   *     have a record; an empty record if the whole cluster is new
+   * @param answers their answers so far
+   * @return a record with the highest promise and the newest cluster state among the answers, or a
+   *     blank record if the whole cluster is new
    */
   static Optional<WitnessRecord> recover(
       ClusterHash cluster,
@@ -76,8 +76,8 @@ final class RecordRecovery {
     if (!voters.contains(me)) {
       return voters.hasMajority(recorded);
     }
-    // A member that also lacks a record and is not a voter cannot have elected anyone or be a
-    // candidate.
+    // A non-voter that answers without a record can be ignored, because it cannot have voted or
+    // been a candidate.
     return !mayHaveBeenSoleVoter(me, newest.get())
         && others.stream()
             .filter(member -> voters.contains(member) || !answers.containsKey(member))

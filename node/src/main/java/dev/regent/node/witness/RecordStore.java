@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes this member's record. Rejects the record of another member, and reports when
- * writing begins to fail and when it works again.
+ * Reads and writes this member's witness record. It rejects a record that belongs to another
+ * member, and reports when writes start failing and when they succeed again.
  */
 final class RecordStore {
   private static final Logger LOG = LoggerFactory.getLogger(RecordStore.class);
@@ -23,13 +23,13 @@ final class RecordStore {
   private final KeptRecord kept;
   private final Consumer<String> trouble;
   private final ClusterLog log = ClusterLog.current();
-  private String troubled = "";
+  private String lastError = "";
 
   /**
-   * Opens the store of this member.
+   * Opens this member's store.
    *
-   * @param trouble receives the error when the record cannot be written, and an empty text when it
-   *     can be written again
+   * @param trouble receives the error when the record cannot be written, and an empty string when
+   *     it can be written again
    */
   RecordStore(KeptRecord kept, ClusterHash cluster, MemberId me, Consumer<String> trouble) {
     this.cluster = cluster;
@@ -49,16 +49,14 @@ final class RecordStore {
     return record;
   }
 
-  /** Finds the record, in order to go on with it. */
+  /** Reads the record and prepares the storage for later writes. */
   Optional<WitnessRecord> resume() {
     Optional<WitnessRecord> record = find();
     record.ifPresent(kept::resume);
     return record;
   }
 
-  /**
-   * Writes the record. Tells whether that succeeded, so that the witness may answer from it (S2).
-   */
+  /** Writes the record. The witness may answer from it only if the result is true (S2). */
   CompletableFuture<Boolean> keep(WitnessRecord record) {
     return kept.write(record)
         .handle(
@@ -68,7 +66,7 @@ final class RecordStore {
             });
   }
 
-  /** Anything but a disk's refusal is a fault of the program, and is thrown on. */
+  /** Returns the message of an I/O error. Any other failure is a bug and is rethrown. */
   private static String reason(Throwable failure) {
     if (failure.getCause() instanceof UncheckedIOException refusal) {
       return String.valueOf(refusal.getMessage());
@@ -77,12 +75,12 @@ final class RecordStore {
   }
 
   private void reportTrouble(String reason) {
-    if (reason.equals(troubled)) {
+    if (reason.equals(lastError)) {
       return;
     }
-    troubled = reason;
+    lastError = reason;
     if (reason.isEmpty()) {
-      LOG.info("this member can vote again: its vote file is writable");
+      LOG.info("this member can vote again: the witness's record is writable");
     } else {
       LOG.error("this member cannot vote until this is fixed: {}", reason);
     }
@@ -92,14 +90,14 @@ final class RecordStore {
   private void check(WitnessRecord record) {
     if (!record.cluster().equals(cluster)) {
       throw new IllegalStateException(
-          ("the witness's record in %s belongs to another cluster (%s, here %s): correct"
-                  + " the cluster or the folder in the configuration")
+          ("the witness's record in %s belongs to another cluster (%s, here %s):"
+                  + " correct the cluster name or witness.directory in the configuration")
               .formatted(kept.folder(), record.cluster(), cluster));
     }
     if (!record.member().equals(me)) {
       throw new IllegalStateException(
-          ("the witness's record in %s belongs to member %s, and this is %s: give each"
-                  + " member its own folder")
+          ("the witness's record in %s belongs to member %s, but this member is %s:"
+                  + " give each member its own witness.directory")
               .formatted(kept.folder(), record.member(), me));
     }
   }

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** S2: a witness without a record does not answer until enough other members have. */
+/**
+ * The startup of a witness that has no record. It refuses all requests except inquiries until it
+ * has rebuilt its record from the other members' answers (S2).
+ */
 final class SilentStart {
-  /** Between two inquiries. */
-  static final Duration AGAIN = Duration.ofMillis(150);
+  static final Duration INQUIRY_INTERVAL = Duration.ofMillis(150);
 
   private final WitnessIdentity identity;
   private final RecordStore store;
@@ -34,7 +36,10 @@ final class SilentStart {
     peers.others().forEach(to -> peers.send(to, new Request.Inquire(), 0, replyTo));
   }
 
-  /** The record that this answer completes, once it is on disk. Blocks. */
+  /**
+   * Adds an answer. If that allows the record to be rebuilt, writes the record to disk and returns
+   * it. Blocks.
+   */
   Optional<WitnessRecord> recover(Reply reply) {
     if (!(peers.isOurs(reply) && reply.answer() instanceof Answer.Known answer)) {
       return Optional.empty();
@@ -45,7 +50,11 @@ final class SilentStart {
         .filter(record -> EventLoop.blocking(store.keep(record)::join));
   }
 
-  /** What it says meanwhile, being in this gossip ring. */
+  /**
+   * Answers a request while there is no record.
+   *
+   * @param ring the gossip ring that this member is in
+   */
   Answer answer(Request.ToWitness request, long ring) {
     return request instanceof Request.Inquire
         ? new Answer.Known(

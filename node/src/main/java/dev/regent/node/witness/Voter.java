@@ -18,12 +18,12 @@ final class Voter {
   private Voter() {}
 
   /**
-   * What a witness knows besides its record. It is lost in a restart.
+   * The volatile state of a witness, which is lost on restart.
    *
    * @param startedAt when this witness started
    * @param heldFor the primary whose heartbeat was acknowledged last
    * @param heldEpoch the epoch of that heartbeat
-   * @param heldUntil until when it votes for no other member (S10)
+   * @param heldUntil the time until which the witness votes for no other member (S10)
    * @param ring the gossip ring that this member is in; 0 if it is in none
    */
   record Memory(
@@ -47,8 +47,8 @@ final class Voter {
   /**
    * Answers a request.
    *
-   * @param leaseNanos this member's configured lease. After a start the witness waits for it if its
-   *     record names no other
+   * @param leaseNanos this member's configured lease. After a restart the witness refuses votes for
+   *     one lease, and it uses this value if its record contains none
    */
   static Result answer(
       WitnessRecord record,
@@ -110,7 +110,7 @@ final class Voter {
         new Answer.HeartbeatAcked(epoch, heartbeat.sequence(), revision));
   }
 
-  /** Why this witness would not vote for the candidate; empty if it would. */
+  /** Returns the reason to refuse the candidate a vote, or empty if there is none. */
   private static Optional<Refusal> objection(
       WitnessRecord record,
       Memory memory,

@@ -20,13 +20,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The actor that votes for this member. It sends the answers of {@link Voter} once the record is on
- * disk, and reports changes to the coordinator. While the record is written, further commands wait
- * in their order.
+ * The actor that votes for this member. It sends each answer from {@link Voter} once the record is
+ * on disk, and reports changes to the coordinator. Commands that arrive during a write are queued.
  */
 public final class Witness {
-  /** So many requests wait for the disk. Further ones are lost, and their senders repeat them. */
-  private static final int MOST_WAITING = 1000;
+  /**
+   * The limit on requests queued during a write. Further requests are dropped, and their senders
+   * retry.
+   */
+  private static final int MAX_QUEUED = 1000;
 
   public sealed interface Command {}
 
@@ -42,20 +44,20 @@ public final class Witness {
 
   private record Answered(Reply reply) implements Command {}
 
-  private enum Moment implements Command {
+  private enum Wakeup implements Command {
     TO_INQUIRE,
     WRITE_ENDED
   }
 
-  private record Mind(WitnessRecord record, Voter.Memory memory) {}
+  private record VoterState(WitnessRecord record, Voter.Memory memory) {}
 
   /**
-   * What a command leads to.
+   * The result of a command.
    *
-   * @param say runs when the next record is on disk
-   * @param otherwise applies if the disk refuses that record
+   * @param respond runs once the next record is on disk
+   * @param otherwise the state to continue with if that record cannot be written
    */
-  private record Step(Mind next, Runnable say, Mind otherwise) {}
+  private record Step(VoterState next, Runnable respond, VoterState otherwise) {}
 
   private final WitnessIdentity identity;
   private final RecordStore store;
@@ -77,8 +79,8 @@ public final class Witness {
   /**
    * Creates a witness.
    *
-   * @param trouble receives, on any thread, why the record cannot be written, and an empty text
-   *     when it can be written again
+   * @param trouble receives the error when the record cannot be written, and an empty string when
+   *     it can be written again. It may be called on any thread
    * @throws IllegalStateException inside the actor, if {@link #verify} would throw it. The node
    *     must then exit, because the record may contain a promise
    */
@@ -100,7 +102,7 @@ public final class Witness {
           return Behaviors.withTimers(
               timers -> {
                 timers.startTimerWithFixedDelay(
-                    Moment.TO_INQUIRE, Duration.ZERO, SilentStart.AGAIN);
+                    Wakeup.TO_INQUIRE, Duration.ZERO, SilentStart.INQUIRY_INTERVAL);
                 return witness.silent(new SilentStart(identity, store, peers), memory, timers);
               });
         });
@@ -125,7 +127,7 @@ public final class Witness {
     return Behaviors.receive(
         (context, command) -> {
           switch (command) {
-            case Moment due -> silence.inquire(context.messageAdapter(Reply.class, Answered::new));
+            case Wakeup due -> silence.inquire(context.messageAdapter(Reply.class, Answered::new));
             case Answered(Reply reply) -> {
               Optional<WitnessRecord> record = silence.recover(reply);
               if (record.isPresent()) {
@@ -146,21 +148,21 @@ public final class Witness {
 
   private Behavior<Command> start(WitnessRecord record, Voter.Memory memory) {
     tell(record);
-    return answering(new Mind(record, memory));
+    return answering(new VoterState(record, memory));
   }
 
-  /** Handles the commands that wait, until one of them needs the disk. */
-  private Behavior<Command> answering(Mind before) {
-    Mind mind = before;
+  /** Handles the queued commands until one of them requires a write. */
+  private Behavior<Command> answering(VoterState before) {
+    VoterState state = before;
     for (Command command = waiting.poll(); command != null; command = waiting.poll()) {
-      Step step = step(mind, command);
-      if (!step.next().record().equals(mind.record())) {
+      Step step = step(state, command);
+      if (!step.next().record().equals(state.record())) {
         return writing(step);
       }
-      step.say().run();
-      mind = step.next();
+      step.respond().run();
+      state = step.next();
     }
-    Mind idle = mind;
+    VoterState idle = state;
     return Behaviors.receiveMessage(
         command -> {
           waiting.add(command);
@@ -168,74 +170,75 @@ public final class Witness {
         });
   }
 
-  /** S2: says nothing until the disk has taken the record, or refused it. */
+  /** Sends no answers until the write has succeeded or failed (S2). */
   private Behavior<Command> writing(Step step) {
     WitnessRecord next = step.next().record();
     boolean resigned =
         !next.resignation().equals(step.otherwise().record().resignation())
             && next.resignation().filter(it -> !it.primary().equals(identity.me())).isPresent();
     if (resigned) {
-      // The primary has resigned even if that cannot be recorded here, and clients wait for a
-      // successor.
+      // Report the resignation before the write completes. It is a fact even if the write fails,
+      // and clients are waiting for a new primary.
       tell(next);
     }
     CompletableFuture<Boolean> kept = store.keep(next);
-    var unused = kept.whenComplete((done, failure) -> self.tell(Moment.WRITE_ENDED));
+    var unused = kept.whenComplete((done, failure) -> self.tell(Wakeup.WRITE_ENDED));
     return Behaviors.receiveMessage(
         command -> {
-          if (!(command instanceof Asked) || waiting.size() < MOST_WAITING) {
+          if (!(command instanceof Asked) || waiting.size() < MAX_QUEUED) {
             waiting.add(command);
           }
-          // At any message, since a full mailbox loses the one that says so.
+          // Check on every message, because a full mailbox may drop WRITE_ENDED.
           if (!kept.isDone()) {
             return Behaviors.same();
           }
-          if (!kept.join()) { // The sender gets no answer, and asks again.
+          if (!kept.join()) { // The sender gets no answer and retries.
             return answering(step.otherwise());
           }
           if (!resigned) {
             tell(next);
           }
-          step.say().run();
+          step.respond().run();
           return answering(step.next());
         });
   }
 
-  private Step step(Mind mind, Command command) {
+  private Step step(VoterState state, Command command) {
     return switch (command) {
-      case Asked asked -> answer(mind, asked);
+      case Asked asked -> answer(state, asked);
       case Detach(Epoch epoch) ->
           new Step(
-              new Mind(mind.record().detached(epoch), mind.memory()),
+              new VoterState(state.record().detached(epoch), state.memory()),
               () -> coordinator.tell(new Event.DetachmentRecorded(epoch)),
-              mind);
+              state);
       case JoinedRing(long number) -> {
-        WitnessRecord record = mind.record();
+        WitnessRecord record = state.record();
         WitnessRecord next =
             number > record.ring() ? record.ring(number, Optional.empty()) : record;
-        Voter.Memory memory = mind.memory().inRing(number);
-        yield new Step(new Mind(next, memory), () -> {}, new Mind(record, memory));
+        Voter.Memory memory = state.memory().inRing(number);
+        yield new Step(new VoterState(next, memory), () -> {}, new VoterState(record, memory));
       }
-      case Answered late -> new Step(mind, () -> {}, mind);
-      case Moment past -> new Step(mind, () -> {}, mind);
+      case Answered late -> new Step(state, () -> {}, state);
+      case Wakeup past -> new Step(state, () -> {}, state);
     };
   }
 
-  private Step answer(Mind mind, Asked asked) {
+  private Step answer(VoterState state, Asked asked) {
     Voter.Result result =
         Voter.answer(
-            mind.record(),
-            mind.memory(),
+            state.record(),
+            state.memory(),
             asked.from(),
             asked.request(),
-            // Time in which this process was suspended does not count as a missing heartbeat.
+            // Time during which this process was paused does not count as silence of the primary.
             EventLoop.awakeNanos(),
             identity.lease().toNanos(),
             identity.holdsData());
-    return new Step(new Mind(result.record(), result.memory()), () -> say(asked, result), mind);
+    return new Step(
+        new VoterState(result.record(), result.memory()), () -> respond(asked, result), state);
   }
 
-  private void say(Asked asked, Voter.Result result) {
+  private void respond(Asked asked, Voter.Result result) {
     asked
         .reply()
         .accept(

@@ -9,12 +9,12 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * What a witness keeps on disk.
+ * The state that a witness keeps on disk.
  *
- * @param promise the promised epoch: requests of lower epochs are refused
+ * @param promise the promised epoch; requests with lower epochs are refused
  * @param votedFor the candidate that received the vote for the promised epoch
  * @param acknowledged the highest epoch whose heartbeats may have been acknowledged
- * @param leaseNanos the lease that the last heartbeat asked for; 0 if there was none
+ * @param leaseNanos the lease that the last heartbeat requested; 0 if there was none
  * @param detached the highest epoch for which this member has detached (S5)
  * @param ring the highest known number of a gossip ring
  * @param ringFounder the member that was granted this number
@@ -63,7 +63,10 @@ record WitnessRecord(
         .build();
   }
 
-  /** Expects heartbeats of that epoch, so that clients need not wait for the disk once more. */
+  /**
+   * Records a cluster state. It also marks the epoch as acknowledged, so that the first heartbeat
+   * needs no further disk write while clients are waiting.
+   */
   WitnessRecord recording(ClusterState next) {
     boolean raises = next.epoch().isAfter(promise);
     return WitnessRecordBuilder.from(this)

@@ -1,4 +1,7 @@
-/** The durable voter of every member, arbiters included: on disk before it is answered (S2). */
+/**
+ * The witness, which votes on every member, including arbiters. It writes each change to disk
+ * before it answers (S2).
+ */
 @NullMarked
 package dev.regent.node.witness;
 

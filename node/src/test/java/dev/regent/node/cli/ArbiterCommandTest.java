@@ -49,6 +49,6 @@ class ArbiterCommandTest {
     assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0));
     Files.setAttribute(folder, "unix:uid", NOBODY);
 
-    assertThat(refusal()).contains("run this as that user");
+    assertThat(refusal()).contains("run this command as that user");
   }
 }

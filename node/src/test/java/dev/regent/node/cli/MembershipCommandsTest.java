@@ -100,7 +100,9 @@ class MembershipCommandsTest {
     assertThat(run("remove", "d"))
         .isEqualTo(
             new TypedCommand(
-                0, "removing d: commits and votes go on without it\nd is removed\n", ""));
+                0,
+                "removing d: commits and elections will no longer depend on it\nd is removed\n",
+                ""));
   }
 
   @Test

@@ -77,12 +77,13 @@ class ClusterFolderTest {
     assertThat(with("globex", 8010, "").conflictWith(acme)).isEmpty();
     assertThat(with("globex", 8002, "").conflictWith(acme))
         .contains(
-            "port 8002 is used by cluster acme (management-port): give its arbiter other ports in"
-                + " the list of members");
+            "port 8002 is used by cluster acme (management-port): assign other ports"
+                + " to the arbiter in the member list");
     assertThat(
             with("globex", 8010, "tls.folder = \"%s\"".formatted(path.resolve("acme/tls")))
                 .conflictWith(acme))
-        .hasValueSatisfying(reason -> assertThat(reason).contains("each cluster needs its own"));
+        .hasValueSatisfying(
+            reason -> assertThat(reason).contains("give each cluster its own directory"));
   }
 
   @Test
@@ -158,11 +159,11 @@ class ClusterFolderTest {
     assertThatThrownBy(() -> bundle(files(8000)).unpack(folder, null))
         .hasMessageContaining("is used by cluster globex");
     assertThatThrownBy(() -> bundle(files(9000)).unpack(folder, "globex"))
-        .hasMessageContaining("there is a cluster globex already");
+        .hasMessageContaining("a cluster named globex already exists");
     assertThatThrownBy(() -> bundle(files(9000)).unpack(folder, "../acme"))
         .hasMessageContaining("--name");
     assertThatThrownBy(() -> bundle(Map.of("a", "b")).unpack(folder, null))
-        .hasMessageContaining("no bundle of regent setup");
+        .hasMessageContaining("not a bundle from regent setup");
     try (var left = Files.list(path)) {
       assertThat(left).containsExactly(folder.file("globex"));
     }
@@ -175,7 +176,7 @@ class ClusterFolderTest {
     Files.move(folder.file("acme"), folder.departed("acme"));
 
     assertThatThrownBy(() -> bundle(files(8000)).unpack(folder, null))
-        .hasMessageContaining("acme is on its way to root@new: finish that first");
+        .hasMessageContaining("acme is being moved to root@new: complete that move first");
   }
 
   @Test

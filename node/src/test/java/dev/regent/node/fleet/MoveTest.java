@@ -200,7 +200,9 @@ class MoveTest {
           ClusterFolder third = new ClusterFolder(Files.createDirectories(path.resolve("third")));
           assertThatThrownBy(() -> move(arrivals(third)))
               .isInstanceOf(SettingsException.class)
-              .hasMessage("it is on its way to root@new: finish that first (--to root@new)");
+              .hasMessage(
+                  "the cluster is being moved to root@new: complete that move first with"
+                      + " --to root@new");
         }
         if (!here.versions().isEmpty() || !here.moving().isEmpty()) {
           assertThat(move(arrivals(there))).isEmpty();
@@ -239,7 +241,7 @@ class MoveTest {
 
     assertThatThrownBy(() -> move(arrivals(there)))
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("is not whole");
+        .hasMessageContaining("is incomplete");
     assertThat(asked).isEmpty();
     assertThat(here.versions()).containsOnlyKeys("acme");
   }

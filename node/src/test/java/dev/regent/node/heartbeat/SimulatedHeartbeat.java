@@ -53,7 +53,7 @@ public final class SimulatedHeartbeat {
     liveness = liveness.heard(from, now);
     PendingHeartbeats.Counted counted = pending.acknowledged(sequence, from, voters);
     pending = counted.pending();
-    return counted.earnedFrom().map(sentAt -> sentAt + timing.lease().toNanos());
+    return counted.leaseStart().map(sentAt -> sentAt + timing.lease().toNanos());
   }
 
   /** Who answers, if it has changed since it was last asked. */

@@ -79,7 +79,7 @@ class RingCleanerTest {
   @Test
   void downsWhoWasUnheardForTheWholeTime() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
-    ringCleaner.tell(new RingCleaner.Look(split("abcd|e", A)));
+    ringCleaner.tell(new RingCleaner.ViewChanged(split("abcd|e", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);
     time.timePasses(Duration.ofSeconds(1));
     ring.expectMessage(new Down(incarnation(E, 1).address()));
@@ -88,19 +88,19 @@ class RingCleanerTest {
   @Test
   void theTimeBeginsAnewWhenTheMemberWasHeardInBetween() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
-    ringCleaner.tell(new RingCleaner.Look(split("abcd|e", A)));
+    ringCleaner.tell(new RingCleaner.ViewChanged(split("abcd|e", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);
-    ringCleaner.tell(new RingCleaner.Look(split("abcde", A)));
-    ringCleaner.tell(new RingCleaner.Look(split("abcd|e", A)));
+    ringCleaner.tell(new RingCleaner.ViewChanged(split("abcde", A)));
+    ringCleaner.tell(new RingCleaner.ViewChanged(split("abcd|e", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);
   }
 
   @Test
   void downsNobodyWhenTheMajorityIsGone() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
-    ringCleaner.tell(new RingCleaner.Look(split("abc|de", A)));
+    ringCleaner.tell(new RingCleaner.ViewChanged(split("abc|de", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);
-    ringCleaner.tell(new RingCleaner.Look(split("ab|cde", A)));
+    ringCleaner.tell(new RingCleaner.ViewChanged(split("ab|cde", A)));
     time.expectNoMessageFor(DOWN_AFTER.multipliedBy(2), ring);
   }
 

@@ -62,8 +62,9 @@ class RingPolicyTest {
         row("{b, c:1} | {a} => b joins ring 1 through c", outside(), heard("b c:1"))
             .then(new Entering(1), new Join(List.of(C))),
         row("{b} | {a:1, c:1} => b asks again", outside(), heard("b"))
-            .then(outside(), new Ask(RingPolicy.AGAIN)),
-        row("{} => b asks again", outside(), heard("")).then(outside(), new Ask(RingPolicy.AGAIN)),
+            .then(outside(), new Ask(RingPolicy.RETRY_DELAY)),
+        row("{} => b asks again", outside(), heard(""))
+            .then(outside(), new Ask(RingPolicy.RETRY_DELAY)),
         row("{a, b, c}, first round => b lets a go first", outside(), heard("a b c"))
             .then(outside(0), new Ask(STAGGER)),
         row("{a, b, c}, second round => b claims ring 1", outside(0), heard("a b c"))
@@ -75,9 +76,9 @@ class RingPolicyTest {
         row("{b, c^2} | {a^7}, ring 7 known => b claims ring 8", outside(7), heard("b c^2"))
             .then(new Claiming(8), new Claim(8)),
         row("{a^1, b^1, c}, a claimed in between => b waits", outside(0), heard("a^1 b^1 c"))
-            .then(outside(1), new Ask(RingPolicy.FORMING.plus(STAGGER))),
+            .then(outside(1), new Ask(RingPolicy.FORMING_DELAY.plus(STAGGER))),
         row("{a, b:1, c}, its own stale answer => b asks again", outside(), heard("a b:1 c"))
-            .then(outside(), new Ask(RingPolicy.AGAIN)),
+            .then(outside(), new Ask(RingPolicy.RETRY_DELAY)),
 
         // Claiming.
         row("{a+, b+, c+} => b forms", new Claiming(3), claimed(3, A, B, C))
@@ -85,13 +86,13 @@ class RingPolicyTest {
         row("{a, b+, c+} => b forms", new Claiming(3), claimed(3, B, C))
             .then(new Entering(3), new Form()),
         row("{a, b+, c} => b asks again", new Claiming(3), claimed(3, B))
-            .then(outside(), new Ask(RingPolicy.AGAIN.plus(STAGGER))),
+            .then(outside(), new Ask(RingPolicy.RETRY_DELAY.plus(STAGGER))),
         row("{a+, b+, c+} of ring 2 => no grant of 3", new Claiming(3), claimed(2, A, B, C))
-            .then(outside(), new Ask(RingPolicy.AGAIN.plus(STAGGER))),
+            .then(outside(), new Ask(RingPolicy.RETRY_DELAY.plus(STAGGER))),
 
         // Entering.
         row("b is up => in ring 2", new Entering(2), new Entered())
-            .then(new Inside(2, 0), new Ask(RingPolicy.WATCH)),
+            .then(new Inside(2, 0), new Ask(RingPolicy.CHECK_INTERVAL)),
         row("b not welcomed in time => b asks again", new Entering(2), new Overdue(false))
             .then(new Entering(2), new Ask(Duration.ZERO)),
         row("{a:2, b} => b goes on joining", new Entering(2), heard("a:2 b"))
@@ -103,22 +104,22 @@ class RingPolicyTest {
 
         // In a ring.
         row("{a:2, b:2, c:2} => b stays", inside(0), reached("a:2 b:2 c:2", A, B, C))
-            .then(inside(0), new Ask(RingPolicy.WATCH)),
+            .then(inside(0), new Ask(RingPolicy.CHECK_INTERVAL)),
         row("{a:1, b:2, c} => b stays", inside(0), reached("a:1 b:2 c", A, B, C))
-            .then(inside(0), new Ask(RingPolicy.WATCH)),
+            .then(inside(0), new Ask(RingPolicy.CHECK_INTERVAL)),
         renewed("{a:3, b:2, c:2} => b starts over", inside(0), reached("a:3 b:2 c:2", B, C)),
         renewed("{b:2} | {a} downed it => b starts over", inside(0), new Expelled("downed")),
         row("{b:2} | {a, c} => b stays", inside(0), reached("b:2", B))
-            .then(inside(0), new Ask(RingPolicy.WATCH)),
+            .then(inside(0), new Ask(RingPolicy.CHECK_INTERVAL)),
         row("{b:2, c:2}, c a stranger => b counts", inside(3), reached("b:2 c:2", B))
-            .then(inside(4), new Ask(RingPolicy.WATCH)),
+            .then(inside(4), new Ask(RingPolicy.CHECK_INTERVAL)),
         row("{b:2, c}, c cannot join => b counts", inside(0), reached("b:2 c", B))
-            .then(inside(1), new Ask(RingPolicy.WATCH)),
+            .then(inside(1), new Ask(RingPolicy.CHECK_INTERVAL)),
         row("{b:2, c:2}, met again => b forgets", inside(7), reached("b:2 c:2", B, C))
-            .then(inside(0), new Ask(RingPolicy.WATCH)),
+            .then(inside(0), new Ask(RingPolicy.CHECK_INTERVAL)),
         renewed("{b:2, c} for long => b starts over", inside(7), reached("b:2 c", B)),
         row("{a:2, b:2, c} for long, a majority => b stays", inside(7), reached("a:2 b:2 c", A, B))
-            .then(inside(0), new Ask(RingPolicy.WATCH)),
+            .then(inside(0), new Ask(RingPolicy.CHECK_INTERVAL)),
 
         // While the ring system is made anew.
         row("b is ready => b asks", new Renewing(), new Renewed())

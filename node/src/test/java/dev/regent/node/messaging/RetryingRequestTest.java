@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RetryingRequestTest {
-  private static final Duration AGAIN = RetryingRequest.AGAIN;
+  private static final Duration AGAIN = RetryingRequest.FIRST_DELAY;
   private static final Set<MemberId> ALL =
       Set.of(MessagingFixture.MASTER, MessagingFixture.SLAVE, MessagingFixture.ARBITER);
   private static final Request QUESTION = new Request.PreVote(new Epoch(2));

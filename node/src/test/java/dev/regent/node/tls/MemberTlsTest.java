@@ -109,7 +109,7 @@ class MemberTlsTest {
 
   @Test
   void aSecondMachineWithTheSameCertificateIsRefused() {
-    refuses(calling(master, MASTER), called(master), "another machine has this member's");
+    refuses(calling(master, MASTER), called(master), "another host is using this member's");
   }
 
   @Test

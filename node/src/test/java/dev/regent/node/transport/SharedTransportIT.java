@@ -281,10 +281,10 @@ class SharedTransportIT extends ControlSystems {
     reaches(pekko, arbiter);
     List<Socket> strangers = new ArrayList<>();
     try {
-      for (int i = 0; i < 2 * Network.MOST_CONNECTIONS; i++) {
+      for (int i = 0; i < 2 * Network.MAX_CONNECTIONS; i++) {
         strangers.add(new Socket(arbiter.host(), arbiter.port()));
       }
-      assertClosed(strangers.get(Network.MOST_CONNECTIONS - 1));
+      assertClosed(strangers.get(Network.MAX_CONNECTIONS - 1));
       tell(pekko, arbiter, "said once");
       awaitWord("said once");
     } finally {

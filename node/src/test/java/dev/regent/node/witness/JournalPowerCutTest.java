@@ -74,7 +74,7 @@ class JournalPowerCutTest {
     private final ForgetfulDisk disk = new ForgetfulDisk(step -> fate());
     private final List<Seat> seats = List.of(new Seat("one"), new Seat("two"));
     private final List<Runnable> tasks = new ArrayList<>();
-    private final Errands errands = (delay, task) -> tasks.add(task);
+    private final DiskScheduler errands = (delay, task) -> tasks.add(task);
     private final Map<String, RecordFormat.Content> read = new HashMap<>();
     private final List<String> wrong = new ArrayList<>();
     private Optional<Journal> journal = Optional.empty();

@@ -34,7 +34,7 @@ class KeptRecordTest {
   @TempDir private Path path;
   private final Queue<Runnable> soon = new ArrayDeque<>();
   private final Queue<Runnable> later = new ArrayDeque<>();
-  private final Errands errands =
+  private final DiskScheduler errands =
       (delay, task) -> (delay.toSeconds() == 0 ? soon : later).add(task);
   private Journal journal;
 
@@ -151,11 +151,12 @@ class KeptRecordTest {
     startProcess();
 
     assertThatThrownBy(() -> alone("acme"))
-        .hasMessageContainingAll("is not whole", "Run it in the folder", "move the record away");
-    assertThatThrownBy(() -> running("acme")).hasMessageContaining("is not whole");
+        .hasMessageContainingAll(
+            "is incomplete", "Run the arbiter in the directory", "Move the record away");
+    assertThatThrownBy(() -> running("acme")).hasMessageContaining("is incomplete");
     assertThatThrownBy(() -> KeptRecord.complete(path.resolve("acme"), path.resolve("none")))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("is not whole");
+        .hasMessageContaining("is incomplete");
     assertThat(path.resolve("acme/record.json")).hasBinaryContent(before);
   }
 
@@ -188,7 +189,7 @@ class KeptRecordTest {
     startProcess();
 
     assertThatThrownBy(() -> running("acme"))
-        .hasMessageContainingAll("is damaged", "never put a backup");
+        .hasMessageContainingAll("is damaged", "do not restore it from a backup");
     assertThat(record("ended").read()).contains(OLD);
   }
 
@@ -228,14 +229,14 @@ class KeptRecordTest {
     Path needed = Files.setLastModifiedTime(journalFile(), FileTime.fromMillis(0));
     startProcess();
     Path old = Files.setLastModifiedTime(journalFile(), FileTime.fromMillis(0));
-    for (int run = 0; run < Journal.SPARED; run++) {
+    for (int run = 0; run < Journal.KEPT_JOURNALS; run++) {
       startProcess();
     }
     journal.sweep(List.of(path.resolve("acme")));
 
     assertThat(old).doesNotExist();
     assertThat(needed).exists();
-    assertThat(path.resolve(".journal").toFile().list()).hasSize(Journal.SPARED + 1);
+    assertThat(path.resolve(".journal").toFile().list()).hasSize(Journal.KEPT_JOURNALS + 1);
   }
 
   @Test

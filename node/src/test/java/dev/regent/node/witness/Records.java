@@ -51,7 +51,7 @@ public final class Records {
   /** Leaves the full one in the journal only, as a crash does. */
   public static void keepInJournal(Path folder, Path journal) throws IOException {
     Disk disk = new LocalDisk();
-    Errands atOnce =
+    DiskScheduler atOnce =
         (delay, task) -> {
           if (delay.toSeconds() == 0) {
             task.run();

@@ -214,8 +214,8 @@ class WitnessTest {
     byte[] before = Files.readAllBytes(folder.resolve("record.json"));
     assertThatThrownBy(() -> Witness.verify(identity(Records.CLUSTER, MessagingFixture.MASTER)))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("belongs to member arbiter, and this is pg-master")
-        .hasMessageContaining("its own folder");
+        .hasMessageContaining("belongs to member arbiter, but this member is pg-master")
+        .hasMessageContaining("its own witness.directory");
     ClusterHash another = ClusterHash.of("another");
     assertThatThrownBy(() -> Witness.verify(identity(another, MessagingFixture.ARBITER)))
         .isInstanceOf(IllegalStateException.class)

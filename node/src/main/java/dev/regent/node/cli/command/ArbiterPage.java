@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where an arbiter of many clusters shows all of them. */
+/** The address of a shared arbiter's web UI, and a client for its status. */
 public final class ArbiterPage {
-  /** On the arbiter's machine only, because it names every customer's cluster. */
+  /**
+   * The default is the loopback interface, because the web UI lists every cluster without
+   * authentication.
+   */
   public static final String DEFAULT = "127.0.0.1:7625";
 
   private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\]/]+?)]?:(\\d{1,5})");
@@ -19,7 +22,7 @@ public final class ArbiterPage {
 
   private ArbiterPage() {}
 
-  /** Asks for all clusters of the arbiter that has its page at an address. */
+  /** Returns a client that fetches the status of all clusters from a shared arbiter. */
   public static MemberClient<FleetStatus> client() {
     return new MemberClient<>(
         to ->
@@ -30,12 +33,12 @@ public final class ArbiterPage {
         FleetStatus.class);
   }
 
-  /** Says that none answers there. */
+  /** Returns the error message for an arbiter that does not answer. */
   public static String silent(String address, String why) {
-    return "no arbiter of many clusters at %s: %s".formatted(address, why);
+    return "no shared arbiter answers at %s: %s".formatted(address, why);
   }
 
-  /** Reads {@code host:port}; empty if it is something else. */
+  /** Parses {@code host:port}. Returns empty if the text is invalid. */
   public static Optional<InetSocketAddress> address(String text) {
     Matcher matcher = ADDRESS.matcher(text);
     return matcher.matches() && Integer.parseInt(matcher.group(2)) <= HIGHEST_PORT

@@ -20,14 +20,15 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
     this.configuration = configuration;
   }
 
-  /** The configuration, read and checked now. */
+  /** Reads and validates the configuration. */
   protected NodeSettings settings() {
     return SettingsReader.read(configuration.get());
   }
 
   /**
-   * The configuration for a command that only has to find the members. A mistake in it is named,
-   * and is no obstacle: the nodes that run have read it before.
+   * Reads the configuration for a command that only needs the members' addresses. An error is
+   * printed but does not stop the command, because running nodes still use their earlier
+   * configuration.
    */
   protected NodeSettings legibleSettings() {
     SettingsReader.Legible legible = SettingsReader.legible(configuration);
@@ -38,8 +39,8 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
               PrintWriter err = spec.commandLine().getErr();
               err.println("regent: configuration: " + mistake);
               err.println(
-                  "Correct it: a node that runs goes on with what it has read before, and none would"
-                      + " start.");
+                  "Running nodes keep their current configuration, but no node can start"
+                      + " until this is fixed.");
               err.flush();
             });
     return legible.settings();
@@ -50,7 +51,7 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
     Printed.line(spec, line);
   }
 
-  /** Prints why it was not carried out. */
+  /** Prints why the command failed, and returns the exit status. */
   protected int notDone(String reason) {
     return ExitStatus.notDone(spec, reason);
   }

@@ -6,11 +6,11 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Asks the person who typed a command. */
+/** Asks the user a question on the terminal. */
 public final class Confirmation {
   private Confirmation() {}
 
-  /** Returns the answer; empty without a terminal. */
+  /** Prints the question and returns the answer, or an empty string if there is no input. */
   public static String ask(CommandSpec spec, String question) {
     Printed.line(spec, question);
     try {

@@ -3,17 +3,17 @@ package dev.regent.node.cli.command;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What the exit statuses mean. */
+/** The exit statuses of the commands. */
 public final class ExitStatus {
   public static final int OK = 0;
 
-  /** Status: no primary serves clients, or no member answered. */
+  /** {@code regent status} found no primary that accepts clients, or no member answered. */
   public static final int NO_PRIMARY = 1;
 
-  /** An order was declined, or its result is not known. */
+  /** The command was rejected, or its result is unknown. */
   public static final int NOT_DONE = 1;
 
-  /** Doctor: there is something to mend. */
+  /** {@code regent doctor} found a problem. */
   public static final int FINDINGS = 1;
 
   public static final int USAGE = 2;
@@ -23,7 +23,7 @@ public final class ExitStatus {
 
   private ExitStatus() {}
 
-  /** Prints why an order was not carried out. */
+  /** Prints why a command failed, and returns {@link #NOT_DONE}. */
   public static int notDone(CommandSpec command, String reason) {
     PrintWriter err = command.commandLine().getErr();
     err.println("regent: " + reason);

@@ -12,18 +12,24 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Where commands reach the members, by their names. */
+/** Finds the members' management addresses. */
 public final class MemberAddresses {
   private MemberAddresses() {}
 
-  /** Addresses of all members, by name: recorded members override the configuration. */
+  /**
+   * Returns the addresses of all recorded and configured members, by name. A recorded address takes
+   * precedence.
+   */
   public static Map<String, String> known(NodeSettings settings) {
-    return with(told(settings), settings);
+    return with(reportedMembers(settings), settings);
   }
 
-  /** The same without those that are only in the configuration, if the members are on record. */
+  /**
+   * Like {@link #known}, but omits members that are only in the configuration if the local node
+   * reports a member list.
+   */
   public static Map<String, String> ofMembers(NodeSettings settings) {
-    List<MemberRow> told = told(settings);
+    List<MemberRow> told = reportedMembers(settings);
     Map<String, String> addresses = with(told, settings);
     if (!told.isEmpty()) {
       Set<String> members = told.stream().map(MemberRow::member).collect(Collectors.toSet());
@@ -40,7 +46,7 @@ public final class MemberAddresses {
     return addresses;
   }
 
-  private static List<MemberRow> told(NodeSettings settings) {
+  private static List<MemberRow> reportedMembers(NodeSettings settings) {
     return new OwnNode(settings)
         .status().stream()
             .flatMap(status -> status.members().stream())
@@ -48,7 +54,7 @@ public final class MemberAddresses {
             .toList();
   }
 
-  /** Addresses of the configured members, by name, without asking any. */
+  /** Returns the addresses of the configured members, by name, without contacting any node. */
   public static Map<String, String> configured(NodeSettings settings) {
     Map<String, String> addresses = new LinkedHashMap<>();
     addresses.put(settings.me().name().name(), MemberHttp.ownAddress(settings));
@@ -59,7 +65,7 @@ public final class MemberAddresses {
     return addresses;
   }
 
-  /** Asks one after the other, by names and addresses, until one answers. */
+  /** Asks the members in order and returns the first answer. */
   public static <T> Answer<T> first(MemberClient<T> client, Map<String, String> addresses) {
     List<String> silent = new ArrayList<>();
     for (Map.Entry<String, String> one : addresses.entrySet()) {

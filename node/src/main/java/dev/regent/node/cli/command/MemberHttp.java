@@ -20,33 +20,37 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
 /**
- * How commands reach members. Where reading needs a proof, this very machine's gets the operator's
- * token, in plain text that nobody else can read, and the others this member's certificate.
+ * Opens HTTP connections to members. If authentication is required, the local node gets the
+ * operator token over plain HTTP, which does not leave the host, and other members get this
+ * member's client certificate.
  *
- * @param own this member's address
+ * @param own the management address of the local node
  */
 public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSLContext> tls) {
   public static final Duration CONNECT_DEADLINE = Duration.ofMillis(700);
   private static final String AUTHORIZATION = "Authorization";
-  private static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::", "[::]");
+  private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
-  /** Uses what this user can read of that configuration: members reject the rest. */
+  /**
+   * Creates a client for reading. Credentials that this user cannot read are left out, and members
+   * that require them reject the request.
+   */
   public static MemberHttp of(NodeSettings settings) {
-    boolean proves = settings.management().reading() == Reading.TOKEN;
+    boolean authenticates = settings.management().reading() == Reading.TOKEN;
     return new MemberHttp(
         ownAddress(settings),
-        proves ? token(settings) : Optional.empty(),
-        proves && settings.tls().enabled() ? tls(settings) : Optional.empty());
+        authenticates ? token(settings) : Optional.empty(),
+        authenticates && settings.tls().enabled() ? tls(settings) : Optional.empty());
   }
 
-  /** Where this very machine's node is asked. */
+  /** Returns the management address of the local node. */
   public static String ownAddress(NodeSettings settings) {
     String bound = settings.management().host();
-    String host = EVERY_ADDRESS.contains(bound) ? "127.0.0.1" : bound;
+    String host = WILDCARD_ADDRESSES.contains(bound) ? "127.0.0.1" : bound;
     return MemberRow.address(host, settings.me().managementPort());
   }
 
-  /** Proves to every member that it may give orders. */
+  /** Creates a client that always authenticates, as commands that change the cluster require. */
   public static MemberHttp ofOperator(NodeSettings settings) {
     return new MemberHttp(
         ownAddress(settings),
@@ -70,23 +74,23 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
     }
   }
 
-  /** Asks for the status so. */
+  /** Returns a client for the cluster's status. */
   public MemberClient<ClusterStatus> status(Duration deadline) {
     return client("status", deadline, ClusterStatus.class);
   }
 
-  /** Asks for another page below {@code /regent} that is one JSON document. */
+  /** Returns a client for a JSON resource below {@code /regent}. */
   public <T> MemberClient<T> client(String page, Duration deadline, Class<T> type) {
     return new MemberClient<>(address -> open(address, page), deadline, type);
   }
 
-  /** Opens a page that never ends, and is read as it grows. */
+  /** Prepares a connection to a resource below {@code /regent}, such as an event stream. */
   public URLConnection open(String address, String page) throws IOException {
     URLConnection connection = uri(address, page).toURL().openConnection(Proxy.NO_PROXY);
     if (connection instanceof HttpsURLConnection encrypted) {
       encrypted.setSSLSocketFactory(tls.orElseThrow().getSocketFactory());
     }
-    tokenFor(address).ifPresent(shown -> connection.setRequestProperty(AUTHORIZATION, shown));
+    tokenFor(address).ifPresent(header -> connection.setRequestProperty(AUTHORIZATION, header));
     return connection;
   }
 
@@ -95,7 +99,7 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
     return URI.create("%s://%s/regent/%s".formatted(scheme, address, page));
   }
 
-  /** Others take this member's certificate; the token does not leave the machine. */
+  /** The token is sent only to the local node. Other members check the client certificate. */
   private Optional<String> tokenFor(String address) {
     return token.filter(some -> address.equals(own)).map(OperatorToken::header);
   }

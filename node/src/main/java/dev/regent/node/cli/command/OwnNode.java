@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The node of this very machine: asked over the loopback interface, which needs no network. */
+/** A client for the status of the local node, which it reaches even when the network is down. */
 public final class OwnNode {
-  /** Longer than a member waits for others that do not answer it. */
+  /** The timeout is longer than the node's own wait for members that do not answer. */
   public static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final MemberClient<ClusterStatus> client;
   private final String address;
@@ -24,13 +24,13 @@ public final class OwnNode {
     this.address = members.own();
   }
 
-  /** Another member, at its management address, which believes this member's certificate. */
+  /** Creates a client for another member, which must accept this member's certificate. */
   public OwnNode(MemberHttp members, String address) {
     this.client = members.status(DEADLINE);
     this.address = address;
   }
 
-  /** What it says, if it runs. Blocks for a few seconds at most. */
+  /** Returns the status, or empty if the node does not answer. Blocks for a few seconds at most. */
   public Optional<ClusterStatus> status() {
     return client.ask(address).join() instanceof Answer.Told<ClusterStatus> told
         ? Optional.of(told.document())
@@ -38,17 +38,17 @@ public final class OwnNode {
   }
 
   /**
-   * Its status once it fulfils the condition. Asks at least once, and blocks for that long and a
-   * few seconds at most.
+   * Polls the status until it meets the condition. It asks at least once, and may overrun the
+   * timeout by a few seconds.
    *
-   * @return empty when it was not fulfilled in time
+   * @return empty if the condition was not met in time
    */
   public Optional<ClusterStatus> await(Duration timeout, Predicate<ClusterStatus> expected)
       throws InterruptedException {
     long until = System.nanoTime() + timeout.toNanos();
     Optional<ClusterStatus> told = status().filter(expected);
     while (told.isEmpty() && System.nanoTime() <= until) {
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
       told = status().filter(expected);
     }
     return told;

@@ -3,11 +3,11 @@ package dev.regent.node.cli.command;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Output of a command that goes on: each line is flushed before the next wait. */
+/** Prints a command's output. Each line is flushed, so that progress appears immediately. */
 public final class Printed {
   private Printed() {}
 
-  /** A line that replaces the one before it, on a terminal. */
+  /** Overwrites the current line on a terminal. */
   public static void again(CommandSpec command, String line) {
     PrintWriter out = command.commandLine().getOut();
     out.print("\r" + line + "\u001b[K");

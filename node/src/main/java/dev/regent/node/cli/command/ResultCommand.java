@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** A command whose result is printed in sentences, or as JSON. */
+/** A command that prints its result as text or as JSON. */
 public abstract class ResultCommand extends ConfiguredCommand {
   @Option(names = "--json", description = "Print the result as JSON.")
   protected boolean json;
@@ -13,7 +13,7 @@ public abstract class ResultCommand extends ConfiguredCommand {
     super(configuration);
   }
 
-  /** Nothing when the result is wanted as JSON. */
+  /** Prints a line of text, unless JSON output was requested. */
   protected void say(String sentence) {
     if (!json) {
       print(sentence);

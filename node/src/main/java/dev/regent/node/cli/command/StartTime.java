@@ -8,23 +8,27 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 
-/** When a command is to begin, by the clock of the machine on which it runs. */
+/** Parses and waits for a command's start time, using the local clock. */
 public final class StartTime {
-  /** The clock may be set, and the machine may sleep, while it waits. */
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  /**
+   * The wait polls the clock, because the clock may be adjusted or the host suspended in the
+   * meantime.
+   */
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private StartTime() {}
 
   /**
-   * The next {@code 03:00}; or {@code 2026-12-24T03:00}, which may have an offset such as {@code
-   * Z}.
+   * Parses a time of day such as {@code 03:00}, which means its next occurrence, or a timestamp
+   * such as {@code 2026-12-24T03:00} with an optional offset.
    *
-   * @throws IllegalArgumentException when it is none of these, or is over; the message says so
+   * @throws IllegalArgumentException if the text is invalid or the time is in the past
    */
   public static Instant parse(String text, ZonedDateTime now) {
     Instant time = parsed(text, now);
     if (time.isBefore(now.toInstant())) {
-      throw new IllegalArgumentException("%s is over: it is %s here".formatted(text, now));
+      throw new IllegalArgumentException(
+          "%s is in the past: the local time is %s".formatted(text, now));
     }
     return time;
   }
@@ -40,14 +44,15 @@ public final class StartTime {
           : LocalDateTime.parse(text).atZone(now.getZone()).toInstant();
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "%s is no time such as 03:00 or 2026-12-24T03:00".formatted(text), e);
+          "%s is not a valid time: use a format such as 03:00 or 2026-12-24T03:00".formatted(text),
+          e);
     }
   }
 
-  /** Returns when it has come. */
+  /** Blocks until the given time. */
   public static void await(Instant time) throws InterruptedException {
     while (Instant.now().isBefore(time)) {
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 }

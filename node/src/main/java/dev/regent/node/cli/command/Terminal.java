@@ -5,11 +5,13 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What standard output is, and a picture on it that is redrawn in place, without flicker. */
+/**
+ * Detects whether standard output is a terminal, and redraws a full-screen view without flicker.
+ */
 public final class Terminal {
   private static final String ESCAPE = "\u001b[";
 
-  /** A screen of its own, without a cursor; long lines are cut. */
+  /** Switches to the alternate screen, hides the cursor and disables line wrapping. */
   private static final String BEGIN = ESCAPE + "?1049h" + ESCAPE + "?25l" + ESCAPE + "?7l";
 
   private static final String END = ESCAPE + "?7h" + ESCAPE + "?25h" + ESCAPE + "?1049l";
@@ -37,7 +39,7 @@ public final class Terminal {
     return isThere() && System.getenv("NO_COLOR") == null;
   }
 
-  /** Takes the screen until the process ends. */
+  /** Switches to the alternate screen until the process exits. */
   public static Terminal take(PrintWriter out) {
     Terminal terminal = new Terminal(out);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> terminal.print(END), "screen"));
@@ -45,7 +47,7 @@ public final class Terminal {
     return terminal;
   }
 
-  /** Replaces the picture. */
+  /** Replaces the contents of the screen. */
   public void draw(String picture) {
     print(HOME + picture.replace("\n", REST_OF_LINE + "\n") + REST_OF_SCREEN);
   }

@@ -7,18 +7,18 @@ import java.time.ZonedDateTime;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Checks of a command's options that picocli cannot make. */
+/** Validates options in ways that picocli cannot. */
 public final class Usage {
   private Usage() {}
 
-  /** Rejects less than a second. */
+  /** Rejects a duration of less than one second. */
   public static void checkSeconds(CommandSpec command, String option, int seconds) {
     if (seconds < 1) {
       throw new ParameterException(command.commandLine(), option + ": must be at least 1 (second)");
     }
   }
 
-  /** Rejects a time that is not in the future. */
+  /** Parses a start time, and rejects one in the past. */
   public static Instant time(CommandSpec command, String option, String text) {
     try {
       return StartTime.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
@@ -27,7 +27,7 @@ public final class Usage {
     }
   }
 
-  /** Rejects what cannot be a member's name. */
+  /** Parses a member name, and rejects an invalid one. */
   public static MemberId member(CommandSpec command, String name) {
     try {
       return new MemberId(name);

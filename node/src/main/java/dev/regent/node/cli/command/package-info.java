@@ -1,6 +1,6 @@
 /**
- * What commands have in common: the configuration, words on the terminal, exit statuses, and how
- * they reach members.
+ * Code that the commands share: configuration, terminal output, exit statuses, and connections to
+ * members.
  */
 @NullMarked
 package dev.regent.node.cli.command;

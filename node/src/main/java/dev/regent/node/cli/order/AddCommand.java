@@ -24,31 +24,33 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Has one more member recorded, and shows how it joins. */
+/** Adds a member and reports its progress. */
 @Command(
     name = "add",
     description = {
       "Adds a member to a running cluster, or changes the priority of an existing one. No "
           + "member is restarted.",
-      "Returns as soon as a majority has recorded it. With --wait it returns when the new "
-          + "member is in sync (an arbiter, or one with --nosync: when it is ready)."
+      "The command returns once a majority has recorded the change. With --wait"
+          + " it returns when the new member is in sync, or, for an arbiter or a member"
+          + " with --nosync, when it is ready."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "A new member: its own application.conf lists all members and itself. Its node may run "
-          + "already or be started later. Its data directory is empty: it becomes a copy of the "
-          + "primary's.",
-      "Add it to application.conf of the other members too, whenever it suits you: the "
-          + "recorded list of members overrides that file.",
-      "An existing member: repeat its --host, --role and ports, and give the new --priority. Options that"
-          + " are left out return to their defaults.",
-      "Run it on any member: docker compose exec arbiter regent add NAME --host HOST.",
+      "A new member's application.conf must list all members, including itself."
+          + " You can start its node before or after this command. Its data directory"
+          + " must be empty, and is cloned from the primary.",
+      "Also add the member to application.conf on the other members. That is not"
+          + " urgent, because the recorded member list overrides the file.",
+      "To change an existing member, repeat its --host, --role and ports, and"
+          + " give the new --priority. Options that are left out return to their"
+          + " defaults.",
+      "Run this command on any member.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time, 2 wrong "
           + "usage."
     })
 public final class AddCommand extends ResultCommand {
-  private static final Duration RECORDING = Duration.ofSeconds(30);
+  private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);
 
   @Parameters(paramLabel = "NAME", description = "Name of the member to add or to change.")
   private String name = "";
@@ -57,7 +59,7 @@ public final class AddCommand extends ResultCommand {
       names = "--host",
       required = true,
       paramLabel = "HOST",
-      description = "Address or host name at which all members reach it.")
+      description = "Address or host name at which the other members reach this member.")
   private String host = "";
 
   @Option(
@@ -95,31 +97,35 @@ public final class AddCommand extends ResultCommand {
       names = "--priority",
       paramLabel = "N",
       description =
-          "0 to 1000. Of two standbys with equally much WAL the one with the higher priority is "
-              + "promoted. Default: 0")
+          "0 to 1000. Among standbys with the same amount of WAL, the one with the"
+              + " higher priority is promoted. Default: 0")
   private @Nullable String priority;
 
-  @Option(names = "--nosync", description = "No commit waits for it, and no failover promotes it.")
+  @Option(
+      names = "--nosync",
+      description =
+          "Never use this member as a synchronous standby, and never promote it in a"
+              + " failover.")
   private boolean nosync;
 
   @Option(
       names = "--site",
       paramLabel = "SITE",
       description =
-          "The place that it is in. In another site than the primary it neither votes nor confirms "
-              + "commits. Default: none")
+          "The member's site. A member outside the primary's site neither votes nor"
+              + " confirms commits. Default: none")
   private @Nullable String site;
 
   @Option(
       names = "--wait",
-      description = "Wait until it is in sync, and print its state on the way.")
+      description = "Wait until the member is in sync, and print its progress.")
   private boolean wait;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "3600",
-      description = "How long --wait waits. Default: ${DEFAULT-VALUE}")
+      description = "The timeout for --wait. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
   private String shown = "";
@@ -141,7 +147,7 @@ public final class AddCommand extends ResultCommand {
     OwnNode node = new OwnNode(settings);
     RepeatedOrder repeated = new RepeatedOrder(node, new OrderClient(settings));
     Optional<String> failure =
-        repeated.give(new Order.Add(added), told -> isRecorded(told, added), RECORDING);
+        repeated.give(new Order.Add(added), told -> isRecorded(told, added), RECORDING_TIMEOUT);
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
@@ -149,7 +155,7 @@ public final class AddCommand extends ResultCommand {
     return wait ? await(node, added) : recorded(node);
   }
 
-  /** As in the configuration's list of members. */
+  /** Returns the options as an entry of the configuration's member list. */
   private ObjectNode member() {
     ObjectNode member =
         JsonNodeFactory.instance.objectNode().put("name", name).put("role", role).put("host", host);
@@ -185,7 +191,7 @@ public final class AddCommand extends ResultCommand {
         runs
             ? "regent status shows its progress"
             : "its node does not answer yet: start it now (regent status shows its progress)");
-    tell(false);
+    printJson(false);
     return ExitStatus.OK;
   }
 
@@ -194,15 +200,16 @@ public final class AddCommand extends ResultCommand {
         node.await(Duration.ofSeconds(timeout), told -> isComplete(told, added));
     if (complete.isEmpty()) {
       return notDone(
-          "%s is a member, but still %s after %d s: regent status and the log of its node say why"
+          ("%s is a member, but still %s after %d s: check regent status and the log"
+                  + " of its node")
               .formatted(name, added.role() == Role.DATA ? "not in sync" : "not ready", timeout));
     }
     say("%s is %s".formatted(name, mayBeInSync(complete.get(), added) ? "in sync" : "ready"));
-    tell(true);
+    printJson(true);
     return ExitStatus.OK;
   }
 
-  /** Whether it has joined completely; until then each new phase of it is shown. */
+  /** Whether the member has finished joining. Until then, this also prints each new phase. */
   private boolean isComplete(ClusterStatus told, Member added) {
     Optional<MemberRow> row = told.member(name);
     boolean complete =
@@ -219,7 +226,7 @@ public final class AddCommand extends ResultCommand {
     return added.promotable() && told.member(added.name().name()).filter(told::isRemote).isEmpty();
   }
 
-  private void tell(boolean ready) {
+  private void printJson(boolean ready) {
     if (json) {
       print(
           JsonNodeFactory.instance

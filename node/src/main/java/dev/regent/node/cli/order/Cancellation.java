@@ -8,38 +8,43 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Finds out from the members' history why an order was accepted and then not carried out: what
- * would lose something shows only when all is made ready.
+ * Looks up in the members' history why an accepted command was cancelled. Some risks of data loss
+ * become visible only after the command has been accepted.
  */
 final class Cancellation {
-  private static final int LOOKS = 4;
+  private static final int ATTEMPTS = 4;
 
-  /** A member writes its history a moment after its status has changed. */
-  private static final Duration PAUSE = Duration.ofMillis(600);
+  /** The delay between attempts. A member writes its history shortly after its status changes. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(600);
 
-  /** How far members' clocks may be apart; the same order was not cancelled just before. */
-  private static final Duration CLOCKS = Duration.ofSeconds(2);
+  /**
+   * The allowance for clock skew. It is short, so that an earlier cancellation is not mistaken for
+   * this one.
+   */
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
-  private final Instant since = Instant.now().minus(CLOCKS);
+  private final Instant since = Instant.now().minus(CLOCK_SKEW);
 
-  /** For an order that is given now. */
+  /** Create the instance just before sending the command, because older entries are ignored. */
   Cancellation(NodeSettings settings) {
     this.settings = settings;
   }
 
-  /** The last entry that begins so. Blocks for a few seconds at most. */
-  Optional<String> reason(String beginning) throws InterruptedException {
+  /**
+   * Returns the newest history entry that starts with this text. Blocks for a few seconds at most.
+   */
+  Optional<String> reason(String prefix) throws InterruptedException {
     HistoryClient history = new HistoryClient(settings);
-    for (int look = 0; look < LOOKS; look++) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       for (JsonNode entry : history.read().entries().reversed()) {
         String sentence = entry.path("sentence").asText();
-        if (sentence.startsWith(beginning)
+        if (sentence.startsWith(prefix)
             && Instant.parse(entry.path("at").asText()).isAfter(since)) {
           return Optional.of(sentence);
         }
       }
-      Thread.sleep(PAUSE);
+      Thread.sleep(RETRY_DELAY);
     }
     return Optional.empty();
   }

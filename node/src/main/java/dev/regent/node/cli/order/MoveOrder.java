@@ -12,29 +12,30 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Has a cluster record where its arbiter will be. Another member is asked, because the others no
- * longer answer the arbiter here once that is recorded.
+ * Asks a cluster to record its arbiter's new address. The request goes through another member,
+ * because the members stop answering the old address once the change is recorded.
  */
 public final class MoveOrder {
-  private static final Duration RECORDING = Duration.ofSeconds(30);
+  private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);
 
   private MoveOrder() {}
 
   /**
-   * Gives the order and waits until it is recorded.
+   * Sends the request and waits until the change is recorded.
    *
-   * @return why the arbiter has to stay; empty if it may go
+   * @return the reason why the arbiter must stay, or empty if it may move
    */
   public static Optional<String> give(NodeSettings settings, String host)
       throws InterruptedException {
     MemberId me = settings.me().name();
     OwnNode own = new OwnNode(settings);
     Optional<ClusterStatus> known = own.status();
-    if (!settings.tls().enabled()) { // Then members take orders from their own machine only.
+    // Without TLS, members accept commands only from their own host.
+    if (!settings.tls().enabled()) {
       return known.isEmpty() && host.equals(settings.me().host())
-          ? Optional.empty() // It does not run, so it is not needed either.
+          ? Optional.empty() // The arbiter is not running, so the cluster does not depend on it.
           : new RepeatedOrder(own, new OrderClient(settings))
-              .give(new Order.Move(me, host), told -> isAt(told, me, host), RECORDING);
+              .give(new Order.Move(me, host), told -> isAt(told, me, host), RECORDING_TIMEOUT);
     }
     MemberHttp members = MemberHttp.ofOperator(settings);
     Optional<String> other =
@@ -45,7 +46,7 @@ public final class MoveOrder {
         ? Optional.of("no other member of the cluster answers at its management port")
         : new RepeatedOrder(
                 new OwnNode(members, other.get()), OrderClient.to(other.get(), members, settings))
-            .give(new Order.Move(me, host), told -> isAt(told, me, host), RECORDING);
+            .give(new Order.Move(me, host), told -> isAt(told, me, host), RECORDING_TIMEOUT);
   }
 
   private static Stream<String> addresses(NodeSettings settings, Optional<ClusterStatus> known) {

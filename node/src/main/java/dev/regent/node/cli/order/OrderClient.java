@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.management.OperatorToken;
 import dev.regent.node.management.OrderDocument;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.messages.Order;
@@ -22,15 +23,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Gives orders to a node, usually that of this very machine, which forwards them. */
+/**
+ * Sends commands to a node, usually the local one, which forwards them to the responsible member.
+ */
 final class OrderClient {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
-  private static final Duration AGAIN = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   private final NodeSettings settings;
   private final Optional<Connector> other;
 
-  /** Opens a connection that proves who gives the orders. */
+  /** Opens an authenticated connection. */
   interface Connector {
     URLConnection open() throws IOException;
   }
@@ -44,32 +47,40 @@ final class OrderClient {
     this.other = other;
   }
 
-  /** For the node at that address, to which this member's certificate is proof enough. */
+  /**
+   * Creates a client for the node at this address, which authenticates with this member's
+   * certificate.
+   */
   static OrderClient to(String address, MemberHttp members, NodeSettings settings) {
     return new OrderClient(settings, Optional.of(() -> members.open(address, "orders")));
   }
 
-  /** The result of an order. */
+  /** The result of a command. */
   sealed interface Outcome {
     /**
-     * It is being carried out.
+     * The command was accepted and is in progress.
      *
-     * @param document the whole answer
+     * @param document the complete response
      */
     record Accepted(String sentence, JsonNode document) implements Outcome {}
 
-    /** It was declined; {@code passing}: the reason may pass, so it may be given again. */
+    /**
+     * The command was rejected. If {@code passing} is true, the reason is temporary and a retry may
+     * succeed.
+     */
     record Declined(String reason, boolean passing) implements Outcome {}
   }
 
-  /** Repeats an order that is declined for a passing reason. Blocks that long at most. */
+  /**
+   * Sends a command, and retries it until the timeout while it is rejected for a temporary reason.
+   */
   Outcome insist(Order order, Duration timeout) throws InterruptedException {
     long until = System.nanoTime() + timeout.toNanos();
     Outcome outcome = give(order);
     while (outcome instanceof Outcome.Declined declined
         && declined.passing()
         && System.nanoTime() < until) {
-      Thread.sleep(AGAIN);
+      Thread.sleep(RETRY_DELAY);
       outcome = give(order);
     }
     return outcome;
@@ -78,9 +89,9 @@ final class OrderClient {
   private Outcome give(Order order) throws InterruptedException {
     if (other.isPresent()) {
       try {
-        return understood(answer(other.get().open(), OrderDocument.write(order)));
+        return parse(answer(other.get().open(), OrderDocument.write(order)));
       } catch (IOException e) {
-        return refused("another member does not take the order: " + e.getMessage());
+        return refused("cannot send the command to another member: " + Failures.describe(e));
       }
     }
     OperatorToken token;
@@ -88,9 +99,9 @@ final class OrderClient {
       token = OperatorToken.read(settings.management().tokenFile());
     } catch (IOException e) {
       return refused(
-          ("cannot read the token %s: run this command on the machine of %s, as the node's user or "
-                  + "as root")
-              .formatted(e.getMessage(), settings.me().name()));
+          ("cannot read the token (%s): run this command on the host of %s, as the"
+                  + " node's user or as root")
+              .formatted(Failures.describe(e), settings.me().name()));
     }
     String address = MemberHttp.ownAddress(settings);
     try {
@@ -99,10 +110,10 @@ final class OrderClient {
               .toURL()
               .openConnection(Proxy.NO_PROXY);
       connection.setRequestProperty("Authorization", token.header());
-      return understood(answer(connection, OrderDocument.write(order)));
+      return parse(answer(connection, OrderDocument.write(order)));
     } catch (HttpRetryException e) {
       return refused(
-          "%s does not know the token in %s"
+          "%s rejected the token in %s"
               .formatted(settings.me().name(), settings.management().tokenFile()));
     } catch (IOException e) {
       return refused("%s at %s does not answer".formatted(settings.me().name(), address));
@@ -115,7 +126,8 @@ final class OrderClient {
     connection.setConnectTimeout((int) DEADLINE.toMillis());
     connection.setReadTimeout((int) DEADLINE.toMillis());
     connection.setDoOutput(true);
-    connection.setFixedLengthStreamingMode(body.length); // In chunks it may be sent a second time.
+    // In streaming mode Java never resends the request on its own.
+    connection.setFixedLengthStreamingMode(body.length);
     try (OutputStream out = connection.getOutputStream()) {
       out.write(body);
     }
@@ -125,7 +137,7 @@ final class OrderClient {
     }
   }
 
-  private static Outcome understood(String text) throws JsonProcessingException {
+  private static Outcome parse(String text) throws JsonProcessingException {
     JsonNode answer = PlainJson.mapper().readTree(text);
     return answer.path("accepted").asBoolean()
         ? new Outcome.Accepted(answer.path("sentence").asText(), answer)

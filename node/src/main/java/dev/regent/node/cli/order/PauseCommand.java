@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Has a pause recorded, or its end, and waits until it is in force. */
+/** Pauses or resumes automatic failover, and waits until a majority has recorded the change. */
 @Command(mixinStandardHelpOptions = true)
 public final class PauseCommand extends ResultCommand {
   private final boolean pause;
@@ -24,7 +24,7 @@ public final class PauseCommand extends ResultCommand {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "30",
-      description = "How long to try and to wait. Default: ${DEFAULT-VALUE}")
+      description = "How long to wait for the change to take effect. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
   private PauseCommand(Supplier<Config> configuration, boolean pause) {
@@ -32,23 +32,23 @@ public final class PauseCommand extends ResultCommand {
     this.pause = pause;
   }
 
-  /** {@code regent pause}. */
+  /** Returns the specification of {@code regent pause}. */
   public static CommandSpec pause(Supplier<Config> configuration) {
     return command(
         new PauseCommand(configuration, true),
         "pause",
         "Pauses automatic failover: no standby is promoted, and every PostgreSQL is left as it "
             + "is.",
-        "The primary goes on serving clients. The pause outlives restarts, and ends with regent "
-            + "resume.");
+        "The primary keeps accepting clients. The pause survives restarts and"
+            + " lasts until you run regent resume.");
   }
 
-  /** {@code regent resume}. */
+  /** Returns the specification of {@code regent resume}. */
   public static CommandSpec resume(Supplier<Config> configuration) {
     return command(
         new PauseCommand(configuration, false),
         "resume",
-        "Ends a pause: failover is automatic again.",
+        "Resumes automatic failover after a pause.",
         "If the primary is gone, a standby that has every acknowledged commit is promoted now.");
   }
 
@@ -58,7 +58,7 @@ public final class PauseCommand extends ResultCommand {
         .description(description)
         .footer(
             "",
-            "Run it on any member: docker compose exec arbiter regent %s.".formatted(name),
+            "Run this command on any member.",
             "Exit status: 0 done, 1 refused or not done in time.");
     return spec;
   }

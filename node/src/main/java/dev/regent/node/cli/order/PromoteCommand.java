@@ -28,36 +28,39 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /**
- * Forces the promotion of a member that no majority can elect; the operator confirms that the
- * others are off.
+ * Forces a promotion when no majority is available. The operator must confirm that the unreachable
+ * members are powered off.
  */
 @Command(
     name = "promote",
     description = {
-      "Promotes a standby by force, for when a majority of the voting members is lost for good.",
+      "Forces the promotion of a standby when a majority of the voting members"
+          + " is permanently lost.",
       "Commits that the lost members acknowledged and this standby has not received are lost."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "When a whole site is gone: regent promote --site NAME says what is missing, and asks.",
-      "Make sure that the members you name with --off are switched off. One that still runs "
-          + "could go on serving clients beside the new primary (split-brain).",
-      "Those that come back later become standbys of the new primary.",
-      "Run it on a member that is left: docker compose exec pg-slave regent promote ….",
+      "If a whole site is lost, run regent promote --site NAME. It estimates the"
+          + " data loss and asks for confirmation.",
+      "Make sure that the members you name with --off are powered off. A member"
+          + " that is still running could keep accepting writes alongside the new"
+          + " primary (split brain).",
+      "Members that come back later become standbys of the new primary.",
+      "Run this command on a surviving member.",
       "With replication.strict the new primary blocks clients until a standby is in sync.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time, 2 not "
           + "confirmed."
     })
 public final class PromoteCommand extends ResultCommand {
   /**
-   * A forced promotion's generation is the number of minutes since then, so it grows, whichever
-   * member gets the order.
+   * The generation of a forced promotion is the number of minutes since this instant, so it
+   * increases no matter which member receives the command.
    */
-  private static final Instant FIRST = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration SILENCE = Duration.ofSeconds(5);
+  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(5);
 
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "The standby to promote.")
   private String name = "";
@@ -65,13 +68,14 @@ public final class PromoteCommand extends ResultCommand {
   @Option(
       names = "--site",
       paramLabel = "SITE",
-      description = "In place of NAME: the standby in this site that has the most WAL.")
+      description = "Instead of NAME: promote the standby in this site that has the most WAL.")
   private @Nullable String site;
 
   @Option(
       names = "--accept-data-loss",
       description =
-          "Required, but to be asked with --site: commits that clients were told of may be lost, and nobody tells the clients.")
+          "Accept that acknowledged commits may be lost without clients being told."
+              + " Required, unless you use --site and confirm at the prompt.")
   private boolean acceptDataLoss;
 
   @Option(
@@ -79,8 +83,8 @@ public final class PromoteCommand extends ResultCommand {
       paramLabel = "NAME",
       split = ",",
       description =
-          "All members that do not answer, separated by commas: you confirm that they are off. "
-              + "Without it you are asked.")
+          "A comma-separated list of all members that do not answer, by which you"
+              + " confirm that they are powered off. Without this option you are prompted.")
   private @Nullable List<String> off;
 
   public PromoteCommand(Supplier<Config> configuration) {
@@ -91,7 +95,7 @@ public final class PromoteCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     if (name.isEmpty() == (site == null)) {
       throw new ParameterException(
-          spec.commandLine(), "name the standby to promote, or its site by --site");
+          spec.commandLine(), "specify either the standby to promote or --site");
     }
     if (!acceptDataLoss && (site == null || off != null)) {
       throw new ParameterException(
@@ -118,9 +122,9 @@ public final class PromoteCommand extends ResultCommand {
       return ExitStatus.USAGE;
     }
     if (!confirmed.get().equals(silent)) {
-      // Who has just died counts as there until it has missed some answers.
+      // A member that has just failed still counts as reachable until it has missed a few requests.
       silent =
-          node.await(SILENCE, told -> silent(told).equals(confirmed.get()))
+          node.await(UNREACHABLE_TIMEOUT, told -> silent(told).equals(confirmed.get()))
               .or(node::status)
               .map(PromoteCommand::silent)
               .orElse(silent);
@@ -145,10 +149,13 @@ public final class PromoteCommand extends ResultCommand {
     return new Order.ForcePromotion(
         Usage.member(spec, name),
         confirmed.stream().map(each -> Usage.member(spec, each)).collect(Collectors.toSet()),
-        Duration.between(FIRST, Instant.now()).toMinutes());
+        Duration.between(GENERATION_ORIGIN, Instant.now()).toMinutes());
   }
 
-  /** Only a person, or a script that names them, can say that the silent members are off. */
+  /**
+   * Returns the members that the operator confirms as powered off, by {@code --off} or at a prompt.
+   * Regent cannot determine that itself.
+   */
   private Optional<Set<String>> confirmed(Set<String> silent, String loss) {
     if (off != null) {
       return Optional.of(
@@ -174,9 +181,10 @@ public final class PromoteCommand extends ResultCommand {
     return Confirmation.ask(
         spec,
         (loss.isEmpty() ? "" : "%s: %s.%n".formatted(name, loss))
-            + ("These members do not answer: %s.%nOne that still runs could go on serving clients "
-                    + "beside %s (split-brain), and what it commits will be lost.%nMake sure that they are "
-                    + "off, then type their names to confirm:")
+            + ("These members do not answer: %s.%nA member that is still running could"
+                    + " keep accepting writes alongside %s (split brain), and those writes would"
+                    + " be lost.%nMake sure that they are powered off, then type their names to"
+                    + " confirm:")
                 .formatted(names(silent), name));
   }
 
@@ -186,8 +194,8 @@ public final class PromoteCommand extends ResultCommand {
             TIMEOUT, told -> isPrimary(told) && (strict || told.servingPrimary().isPresent()));
     if (done.isEmpty()) {
       return notDone(
-          ("accepted, but %s does not serve clients after %d s: regent status and the log of its "
-                  + "node say why")
+          ("accepted, but %s does not accept clients after %d s: check regent status"
+                  + " and the log of its node")
               .formatted(name, TIMEOUT.toSeconds()));
     }
     boolean serves = done.filter(told -> told.servingPrimary().isPresent()).isPresent();
@@ -198,8 +206,8 @@ public final class PromoteCommand extends ResultCommand {
     say(
         serves
             ? "%s is now primary and accepts clients".formatted(name)
-            : ("%s is now primary, but blocks clients until a standby is in sync "
-                    + "(replication.strict): start another member, or add one by regent add")
+            : ("%s is now primary, but blocks clients until a standby is in sync"
+                    + " (replication.strict): start another member, or add one with regent add")
                 .formatted(name));
     return ExitStatus.OK;
   }

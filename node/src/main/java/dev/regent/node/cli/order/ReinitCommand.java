@@ -21,44 +21,47 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Has a standby cloned anew, and shows the progress. */
+/** Rebuilds a standby from a new clone and reports the progress. */
 @Command(
     name = "reinit",
     description = {
-      "Replaces a standby's copy of the data by a new clone.",
-      "First commits stop waiting for it. Its old copy is kept until the new one is complete."
+      "Rebuilds a standby by replacing its data directory with a new clone.",
+      "The standby is first removed from synchronous replication. Its old data"
+          + " is kept until the new clone is complete."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Run it on any member: docker compose exec arbiter regent reinit NAME.",
+      "Run this command on any member.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time, 2 wrong "
           + "usage, or not confirmed."
     })
 public final class ReinitCommand extends ResultCommand {
-  private static final Duration ORDER = Duration.ofSeconds(10);
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
 
-  @Parameters(paramLabel = "NAME", description = "The standby to clone anew.")
+  @Parameters(paramLabel = "NAME", description = "The standby to rebuild.")
   private String name = "";
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Option(
       names = "--force",
-      description = "Even if it is the only one that could take over: nobody can meanwhile.")
+      description =
+          "Rebuild even the only promotable standby. No failover is possible until"
+              + " it has finished.")
   private boolean force;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "43200",
-      description = "How long to wait until it is complete. Default: ${DEFAULT-VALUE}")
+      description = "How long to wait for the rebuild. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
   private String shown = "";
 
-  /** Whether the line on the terminal may still change. */
+  /** Whether the last output was a progress line without a newline. */
   private boolean open;
 
   public ReinitCommand(Supplier<Config> configuration) {
@@ -79,7 +82,7 @@ public final class ReinitCommand extends ResultCommand {
     if (!yes && !isConfirmed()) {
       return ExitStatus.USAGE;
     }
-    return switch (new OrderClient(settings).insist(order, ORDER)) {
+    return switch (new OrderClient(settings).insist(order, ORDER_TIMEOUT)) {
       case OrderClient.Outcome.Declined declined -> notDone(declined.reason());
       case OrderClient.Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
@@ -92,7 +95,8 @@ public final class ReinitCommand extends ResultCommand {
     String typed =
         Confirmation.ask(
             spec,
-            "%s gets its data anew, and cannot take over meanwhile. Type its name to confirm:"
+            ("%s will be cloned again, and cannot take over until that has finished."
+                    + " Type its name to confirm:")
                 .formatted(name));
     if (!typed.equals(name)) {
       notDone("not confirmed, nothing was changed");
@@ -105,11 +109,13 @@ public final class ReinitCommand extends ResultCommand {
         node.await(Duration.ofSeconds(timeout), this::isOver).flatMap(told -> told.member(name));
     if (done.isEmpty()) {
       return notDone(
-          "accepted, but %s is not complete after %d s. It goes on by itself: regent status shows it"
+          ("accepted, but %s is not rebuilt after %d s. The rebuild continues in the"
+                  + " background: follow it with regent status")
               .formatted(name, timeout));
     }
     if (done.get().copy().orElse("").equals(before)) {
-      return notDone("%s goes on with its old copy: the log of its node says why".formatted(name));
+      return notDone(
+          "%s has kept its old copy: see the log of its node for the reason".formatted(name));
     }
     say("%s has a new copy, and follows the primary".formatted(name));
     if (json) {
@@ -122,7 +128,7 @@ public final class ReinitCommand extends ResultCommand {
     return ExitStatus.OK;
   }
 
-  /** Whether it streams again; until then each new phase of it is shown. */
+  /** Whether the standby is streaming again. Until then, this also prints each new phase. */
   private boolean isOver(ClusterStatus told) {
     Optional<MemberRow> row = told.member(name);
     boolean over =
@@ -135,7 +141,10 @@ public final class ReinitCommand extends ResultCommand {
     return over;
   }
 
-  /** People see one line that changes; what reads a file or a pipe gets a line for each step. */
+  /**
+   * Shows progress. A terminal gets one line that is updated, and a file or pipe gets one line per
+   * step.
+   */
   private void show(String phase) {
     String line = "%s: %s".formatted(name, phase);
     if (Terminal.isThere() && !json) {
@@ -146,7 +155,7 @@ public final class ReinitCommand extends ResultCommand {
     }
   }
 
-  /** Without how far it has come. */
+  /** Removes the progress figures from a phase. */
   private static String step(String phase) {
     return phase.replaceFirst(": \\d.*", "");
   }

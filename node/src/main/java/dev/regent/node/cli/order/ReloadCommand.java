@@ -13,17 +13,18 @@ import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 
-/** Has every member read its configuration again, and prints what became of each change. */
+/** Makes every member reload its configuration, and prints the result for each changed setting. */
 @Command(
     name = "reload",
     description =
-        "Has every member read its configuration file again, and says of each changed setting "
-            + "whether it is in force.",
+        "Makes every member reload its configuration file, and reports whether"
+            + " each changed setting is in effect.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Run it on any member: docker compose exec arbiter regent reload.",
-      "Exit status: 0 every member has read its file, 1 one has not, or refuses a setting."
+      "Run this command on any member.",
+      "Exit status: 0 every member reloaded its file, 1 a member failed to"
+          + " reload or refused a setting."
     })
 public final class ReloadCommand extends ResultCommand {
   public ReloadCommand(Supplier<Config> configuration) {
@@ -36,17 +37,18 @@ public final class ReloadCommand extends ResultCommand {
     return switch (new OrderClient(settings).insist(new Order.Reload(), Duration.ZERO)) {
       case OrderClient.Outcome.Declined declined -> notDone(declined.reason());
       case OrderClient.Outcome.Accepted(String sentence, JsonNode document) ->
-          tell(document.path("changes"));
+          printChanges(document.path("changes"));
     };
   }
 
-  private int tell(JsonNode changes) {
+  private int printChanges(JsonNode changes) {
     if (json) {
       print(changes.toPrettyString());
     } else if (changes.isEmpty()) {
       print("nothing has changed");
     } else {
-      Map<String, String> members = new LinkedHashMap<>(); // Most say the same.
+      // Group the members that report the same result.
+      Map<String, String> members = new LinkedHashMap<>();
       changes.forEach(
           change ->
               members.merge(
@@ -76,7 +78,7 @@ public final class ReloadCommand extends ResultCommand {
           case "needs-postgres-restart" -> " needs a restart of PostgreSQL; now " + reason;
           case "needs-node-restart" -> " needs a restart of the node";
           case "refused" -> " is refused: " + reason;
-          case "overridden" -> " is set by " + reason + ", whatever the file says";
+          case "overridden" -> " is set by " + reason + ", which overrides the file";
           case "differs" -> " differs between members";
           default -> ": " + change.path("result").asText();
         };

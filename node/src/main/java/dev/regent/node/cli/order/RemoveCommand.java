@@ -17,27 +17,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Has a member removed from the cluster, and waits until nothing depends on it any more. */
+/** Removes a member from the cluster and waits until the removal is complete. */
 @Command(
     name = "remove",
     description = {
-      "Removes a member from a running cluster, whether its node still runs or is gone for good.",
-      "First commits stop waiting for it, then its vote stops counting, then it is removed and "
-          + "its node stops."
+      "Removes a member from a running cluster, whether its node is running or"
+          + " permanently lost.",
+      "The member is first removed from synchronous replication, then from the"
+          + " voters, and then from the member list. Its node then stops."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "The primary cannot be removed: run regent switchover first. Nor can a member without "
-          + "which the others could not survive a failure: add its replacement first.",
-      "Take it out of application.conf of the other members too, whenever it suits you: the "
-          + "recorded list of members overrides that file.",
-      "Run it on any other member: docker compose exec arbiter regent remove NAME.",
+      "The primary cannot be removed: run regent switchover first. You also"
+          + " cannot remove a member that the cluster needs to survive a failure: add"
+          + " its replacement first.",
+      "Also remove the member from application.conf on the other members. That"
+          + " is not urgent, because the recorded member list overrides the file.",
+      "Run this command on any other member.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time, 2 wrong "
           + "usage."
     })
 public final class RemoveCommand extends ResultCommand {
-  private static final Duration RECORDING = Duration.ofSeconds(30);
+  private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);
 
   @Parameters(paramLabel = "NAME", description = "The member to remove.")
   private String name = "";
@@ -46,7 +48,7 @@ public final class RemoveCommand extends ResultCommand {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "How long to wait until it is removed. Default: ${DEFAULT-VALUE}")
+      description = "How long to wait for the removal. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
   public RemoveCommand(Supplier<Config> configuration) {
@@ -70,25 +72,25 @@ public final class RemoveCommand extends ResultCommand {
         repeated.give(
             new Order.Remove(Usage.member(spec, name)),
             told -> told.member(name).filter(row -> !row.leaving()).isEmpty(),
-            RECORDING);
+            RECORDING_TIMEOUT);
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
     if (node.status().filter(gone).isEmpty()) {
-      say("removing %s: commits and votes go on without it".formatted(name));
+      say("removing %s: commits and elections will no longer depend on it".formatted(name));
     }
     if (node.await(Duration.ofSeconds(timeout), gone).isEmpty()) {
       return notDone(
-          ("accepted, but %s is still a member after %d s. The removal goes on by itself: regent "
-                  + "status shows when it is done")
+          ("accepted, but %s is still a member after %d s. The removal continues in"
+                  + " the background: regent status shows when it is done")
               .formatted(name, timeout));
     }
     say("%s is removed".formatted(name));
-    tell();
+    printJson();
     return ExitStatus.OK;
   }
 
-  private void tell() {
+  private void printJson() {
     if (json) {
       print(JsonNodeFactory.instance.objectNode().put("member", name).put("removed", true));
     }

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Repeats an order until it is recorded: the member that accepted it may have failed to get
- * elected, or may have died before it was recorded.
+ * Repeats a command until the cluster has recorded it. The member that accepted the command may
+ * lose its election or crash before then.
  */
 final class RepeatedOrder {
-  private static final Duration AGAIN = Duration.ofSeconds(2);
+  private static final Duration RESEND_INTERVAL = Duration.ofSeconds(2);
 
   private final OwnNode node;
   private final OrderClient orders;
@@ -23,11 +23,11 @@ final class RepeatedOrder {
   }
 
   /**
-   * Gives the order again and again until this very node's status fulfils the condition, and then
-   * once more: while a revision is on its way to the witnesses no order is accepted, so the
-   * revision is in force then.
+   * Repeats the command until the node's status meets the condition, and then sends it once more.
+   * The primary accepts no command while a revision is being recorded, so the last acceptance
+   * proves that the revision is in force.
    *
-   * @return why it failed; empty when it succeeded
+   * @return the error, or empty on success
    */
   Optional<String> give(Order order, Predicate<ClusterStatus> recorded, Duration timeout)
       throws InterruptedException {
@@ -38,11 +38,11 @@ final class RepeatedOrder {
       }
       if (System.nanoTime() > until) {
         return Optional.of(
-            ("accepted, but not recorded by a majority within %d s: regent status shows who does not "
-                    + "answer")
+            ("accepted, but not recorded by a majority within %d s: run regent status"
+                    + " to see which members do not answer")
                 .formatted(timeout.toSeconds()));
       }
-    } while (node.await(AGAIN, recorded).isEmpty());
+    } while (node.await(RESEND_INTERVAL, recorded).isEmpty());
     return orders.insist(order, timeout) instanceof OrderClient.Outcome.Declined declined
         ? Optional.of(declined.reason())
         : Optional.empty();

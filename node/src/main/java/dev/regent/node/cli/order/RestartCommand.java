@@ -28,34 +28,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Restarts PostgreSQL on one member after the other; the primary's by a switchover. */
+/** Performs a rolling restart of PostgreSQL. The primary is restarted by a switchover. */
 @Command(
     name = "restart",
     description =
-        "Restarts PostgreSQL on one member after the other: standbys first, then the primary, "
-            + "which hands over before.",
+        "Performs a rolling restart of PostgreSQL: the standbys first, then the"
+            + " primary, which switches over before it restarts.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Run it on any member: docker compose exec arbiter regent restart --pending.",
-      "Exit status: 0 done, 1 refused or not done in time: the members after that one are as they"
-          + " were."
+      "Run this command on any member.",
+      "Exit status: 0 done, 1 refused or not done in time (the remaining members"
+          + " were not restarted)."
     })
 public final class RestartCommand extends ResultCommand {
-  /** What is in the way of an order may pass. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** How long a temporary rejection is retried. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
-      description = "The member whose PostgreSQL is to be restarted. Default: all of them.")
+      description = "The member on which to restart PostgreSQL. Default: all data members.")
   private @Nullable String name;
 
   @Option(
       names = "--pending",
       description =
-          "Has the members read their files again, as regent reload does, and restarts only where a "
-              + "changed setting needs it.")
+          "Reload the configuration as regent reload does, and restart only the"
+              + " members on which a changed setting requires it.")
   private boolean pending;
 
   @Option(
@@ -84,12 +84,12 @@ public final class RestartCommand extends ResultCommand {
       MemberId wanted = Usage.member(spec, name);
       due.removeIf(row -> !row.member().equals(wanted.name()));
       if (due.isEmpty()) {
-        return notDone(name + " is no member with a database");
+        return notDone(name + " is not a data member");
       }
     }
     if (pending) {
       Set<String> waiting = new TreeSet<>();
-      switch (orders.insist(new Order.Reload(), PATIENCE)) {
+      switch (orders.insist(new Order.Reload(), RETRY_TIMEOUT)) {
         case OrderClient.Outcome.Declined declined -> {
           return notDone(declined.reason());
         }
@@ -108,9 +108,9 @@ public final class RestartCommand extends ResultCommand {
       due.removeIf(row -> !waiting.contains(row.member()));
     }
     if (due.isEmpty() && !json) {
-      print("no setting waits for a restart");
+      print("no setting requires a restart");
     }
-    due.sort(Comparator.comparing(MemberRow::isPrimary)); // Standbys first.
+    due.sort(Comparator.comparing(MemberRow::isPrimary)); // This sorts the primary last.
     for (MemberRow row : due) {
       Optional<String> failure = restart(row.member(), node, orders);
       if (failure.isPresent()) {
@@ -130,11 +130,12 @@ public final class RestartCommand extends ResultCommand {
     return status.members().stream().filter(row -> row.postgresAddress().isPresent()).toList();
   }
 
-  /** Returns why it failed, if it did. */
+  /** Restarts PostgreSQL on one member. Returns the error, or empty on success. */
   private Optional<String> restart(String member, OwnNode node, OrderClient orders)
       throws InterruptedException {
     Optional<ClusterStatus> before =
-        node.await(PATIENCE, told -> told.member(member).filter(MemberRow::reachable).isPresent());
+        node.await(
+            RETRY_TIMEOUT, told -> told.member(member).filter(MemberRow::reachable).isPresent());
     if (before.isEmpty()) {
       return Optional.of(member + " does not answer");
     }
@@ -145,7 +146,7 @@ public final class RestartCommand extends ResultCommand {
             ? new Order.SwitchOver(
                 Optional.empty(), Optional.of(new Epoch(before.get().recordedEpoch())))
             : new Order.Restart(new MemberId(member));
-    if (orders.insist(order, PATIENCE) instanceof OrderClient.Outcome.Declined declined) {
+    if (orders.insist(order, RETRY_TIMEOUT) instanceof OrderClient.Outcome.Declined declined) {
       return Optional.of(declined.reason());
     }
     boolean counted = row.isPrimary() || row.inSync();
@@ -159,7 +160,7 @@ public final class RestartCommand extends ResultCommand {
                     .isPresent());
     if (after.isEmpty()) {
       return Optional.of(
-          "%s is not back after %d s: regent status says why".formatted(member, timeout));
+          "%s is not back after %d s: run regent status to see why".formatted(member, timeout));
     }
     String primary = after.get().recordedPrimary();
     if (!json) {

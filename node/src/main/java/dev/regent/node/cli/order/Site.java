@@ -6,10 +6,10 @@ import dev.regent.protocol.values.Lsn;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** A site, as named on the command line: one of its standbys is to become the primary. */
+/** The site that {@code --site} names. One of its standbys is to become the primary. */
 record Site(String name) {
 
-  /** The name of the standby with the most WAL among those that answer and may be promoted. */
+  /** Returns the reachable, promotable standby in this site that has the most WAL. */
   Optional<String> standby(ClusterStatus status) {
     return status.members().stream()
         .filter(member -> member.site().equals(name))
@@ -20,10 +20,11 @@ record Site(String name) {
         .map(MemberRow::member);
   }
 
-  /** Why there is no such standby. */
+  /** Returns the error message for a site that has no such standby. */
   String objection(ClusterStatus status) {
     return status.members().stream().anyMatch(member -> member.site().equals(name))
-        ? "no standby in site %s answers that may be promoted: regent status shows why"
+        ? ("site %s has no reachable standby that can be promoted: run regent status"
+                + " to see why")
             .formatted(name)
         : "no member is in site %s: regent status shows the sites".formatted(name);
   }

@@ -28,10 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Has the primary hand over, waits until the successor serves clients, and prints how long clients
- * had to wait.
- */
+/** Requests a switchover, waits until the new primary accepts clients, and prints the downtime. */
 @Command(
     name = "switchover",
     description =
@@ -40,20 +37,29 @@ import picocli.CommandLine.ParameterException;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Run it on any member: docker compose exec arbiter regent switchover.",
-      "With --at the command itself waits, and asks the primary when the time has come: ended "
-          + "before, it changes nothing.",
+      "Run this command on any member.",
+      "With --at, the command itself waits and then requests the switchover. If"
+          + " you interrupt it before then, nothing changes.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time."
     })
 public final class SwitchoverCommand extends ResultCommand {
-  /** For what may pass: gossip needs some seconds to find a member that has just started. */
+  /**
+   * How long a temporary rejection is retried. Gossip needs a few seconds to find a member that has
+   * just started.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** For a standby that replays what it held back, while clients are served. */
-  private static final Duration CATCH_UP = Duration.ofMinutes(10);
+  /**
+   * The retry time for a delayed standby, which must first replay its backlog. The primary keeps
+   * accepting clients in the meantime.
+   */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Clients wait about as long: who asks the members meanwhile takes processors from them. */
-  private static final Duration CHANGE = Duration.ofMillis(600);
+  /**
+   * Polling starts after about the duration of a switchover, so that it does not compete with the
+   * switchover for CPU.
+   */
+  private static final Duration FIRST_POLL_DELAY = Duration.ofMillis(600);
 
   @Option(
       names = "--to",
@@ -64,15 +70,18 @@ public final class SwitchoverCommand extends ResultCommand {
   @Option(
       names = "--site",
       paramLabel = "SITE",
-      description = "Promote the standby in this site that has the most WAL. Its site then votes.")
+      description =
+          "Promote the standby in this site that has the most WAL. The members in"
+              + " that site become the voters.")
   private @Nullable String site;
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Wait until then: 03:00, the next one, or 2026-12-24T03:00, in the time zone of the "
-              + "machine unless it has an offset, as 2026-12-24T03:00Z.")
+          "Start at this time, such as 03:00 (its next occurrence) or"
+              + " 2026-12-24T03:00. The local time zone applies unless you add an offset,"
+              + " as in 2026-12-24T03:00Z.")
   private @Nullable String at;
 
   @Option(
@@ -93,7 +102,7 @@ public final class SwitchoverCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
     if (to != null && site != null) {
-      throw new ParameterException(spec.commandLine(), "--to and --site exclude each other");
+      throw new ParameterException(spec.commandLine(), "--to and --site are mutually exclusive");
     }
     NodeSettings settings = legibleSettings();
     if (at != null) {
@@ -120,15 +129,15 @@ public final class SwitchoverCommand extends ResultCommand {
             .flatMap(status.get()::member)
             .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent());
     if (delayed.isPresent()) {
-      // It replays what it holds back while clients are served.
+      // The standby catches up first, while the primary still accepts clients.
       Order order = new Order.CatchUp(Usage.member(spec, delayed.get().member()));
       if (client.insist(order, TIMEOUT) instanceof OrderClient.Outcome.Declined declined) {
         return notDone(declined.reason());
       }
-      say("%s first gets and replays all WAL".formatted(to));
+      say("waiting for %s to receive and replay all WAL".formatted(to));
     }
     OrderClient.Outcome outcome =
-        order(client, before.get(), delayed.isPresent() ? CATCH_UP : TIMEOUT);
+        order(client, before.get(), delayed.isPresent() ? CATCH_UP_TIMEOUT : TIMEOUT);
     return switch (outcome) {
       case OrderClient.Outcome.Declined declined -> notDone(declined.reason());
       case OrderClient.Outcome.Accepted(String sentence, var document) -> {
@@ -138,32 +147,35 @@ public final class SwitchoverCommand extends ResultCommand {
     };
   }
 
-  private OrderClient.Outcome order(OrderClient client, PrimaryTerm before, Duration patience)
+  private OrderClient.Outcome order(OrderClient client, PrimaryTerm before, Duration retryFor)
       throws InterruptedException {
     Optional<MemberId> successor = Optional.ofNullable(to).map(name -> Usage.member(spec, name));
     Optional<Epoch> during = Optional.of(new Epoch(before.epoch()));
-    return client.insist(new Order.SwitchOver(successor, during), patience);
+    return client.insist(new Order.SwitchOver(successor, during), retryFor);
   }
 
   private int await(OwnNode node, PrimaryTerm before, NodeSettings settings)
       throws InterruptedException {
     Cancellation cancellation = new Cancellation(settings);
-    Thread.sleep(CHANGE);
+    Thread.sleep(FIRST_POLL_DELAY);
     Optional<ClusterStatus> told =
         node.await(
             Duration.ofSeconds(timeout),
             status -> status.servingPrimary().isPresent() && !isHandingOver(status, before));
     if (told.isEmpty()) {
       return notDone(
-          "accepted, but no new primary serves clients after %d s: regent status says why"
+          ("accepted, but no new primary accepts clients after %d s: run regent"
+                  + " status to see why")
               .formatted(timeout));
     }
     return promotion(told.get()).epoch() > before.epoch()
-        ? tell(told.get(), before)
+        ? printResult(told.get(), before)
         : notDone(
             cancellation
                 .reason(ChangeRecorder.CANCELLED)
-                .orElse("cancelled, and the log of %s says why".formatted(before.primary())));
+                .orElse(
+                    "the switchover was cancelled: see the log of %s for the reason"
+                        .formatted(before.primary())));
   }
 
   private static boolean isHandingOver(ClusterStatus status, PrimaryTerm before) {
@@ -174,7 +186,7 @@ public final class SwitchoverCommand extends ResultCommand {
             .isPresent();
   }
 
-  private int tell(ClusterStatus status, PrimaryTerm before) {
+  private int printResult(ClusterStatus status, PrimaryTerm before) {
     PrimaryTerm after = promotion(status);
     Optional<Long> outage = outage(status, before.primary(), after.primary());
     PrintWriter out = spec.commandLine().getOut();
@@ -200,16 +212,17 @@ public final class SwitchoverCommand extends ResultCommand {
     out.flush();
     if (after.primary().equals(before.primary())) {
       return notDone(
-          "no standby took over, and %s is primary again: the logs of the members say why"
+          ("no standby took over, and %s is primary again: see the members' logs for"
+                  + " the reason")
               .formatted(after.primary()));
     }
-    boolean asWished = to == null || to.equals(after.primary());
-    return asWished ? ExitStatus.OK : notDone("another member than %s took over".formatted(to));
+    boolean asRequested = to == null || to.equals(after.primary());
+    return asRequested ? ExitStatus.OK : notDone("a member other than %s took over".formatted(to));
   }
 
   /**
-   * From when the old primary blocked client access to when the new one opened it, each by its own
-   * clock.
+   * Returns the time from when the old primary blocked clients until the new one admitted them.
+   * Both report elapsed times, so their clocks need not agree.
    */
   private static Optional<Long> outage(ClusterStatus status, String from, String to) {
     Optional<Fence> blocked = fence(status, from).filter(fence -> !fence.open());

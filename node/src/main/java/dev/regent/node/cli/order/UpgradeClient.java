@@ -21,17 +21,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Has all members with a database check an upgrade at the same time, and waits for them. */
+/** Runs the upgrade check on all data members in parallel and collects the results. */
 final class UpgradeClient {
-  private static final Duration ORDER = Duration.ofSeconds(10);
-  private static final Duration ANSWER = Duration.ofSeconds(3);
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** How often in a row a member may give no answer. */
-  private static final int PATIENCE = 10;
+  /** The check fails after this many consecutive polls without an answer from a member. */
+  private static final int MAX_MISSED_POLLS = 10;
 
-  /** Only a release that can upgrade has this in its status. */
-  private static final String KNOWN = "\"formerData\"";
+  /** This key appears only in the status of Regent versions that support upgrades. */
+  private static final String UPGRADE_SUPPORT_KEY = "\"formerData\"";
 
   private final NodeSettings settings;
   private final int to;
@@ -41,9 +41,9 @@ final class UpgradeClient {
   private final Map<String, Integer> silent = new LinkedHashMap<>();
 
   /**
-   * Asks nobody yet.
+   * Creates the client.
    *
-   * @param progress takes what the members are doing, each time that it may have changed
+   * @param progress receives the members' current steps after each poll
    */
   UpgradeClient(NodeSettings settings, int to, Consumer<String> progress) {
     this.settings = settings;
@@ -51,7 +51,7 @@ final class UpgradeClient {
     this.progress = progress;
   }
 
-  /** All that they find. Blocks that long at most, but for a few seconds. */
+  /** Runs the check and returns all findings. It may overrun the timeout by a few seconds. */
   List<Finding> check(List<MemberRow> data, Duration timeout) throws InterruptedException {
     askForSoftware();
     Optional<String> rehearsing = rehearsing(data);
@@ -60,14 +60,14 @@ final class UpgradeClient {
       Order order =
           new Order.CheckUpgrade(
               new MemberId(row.member()), to, rehearsing.equals(Optional.of(row.member())));
-      switch (new OrderClient(settings).insist(order, ORDER)) {
+      switch (new OrderClient(settings).insist(order, ORDER_TIMEOUT)) {
         case OrderClient.Outcome.Accepted accepted -> asked.add(row.member());
         case OrderClient.Outcome.Declined(String reason, boolean passing) ->
             add(
                 ProblemCode.UPGRADE_CHECK_FAILED,
                 row.member(),
-                "it does not check the upgrade: " + reason,
-                "see that it runs, then check again");
+                "it did not start the upgrade check: " + reason,
+                "make sure that it is running, then check again");
       }
     }
     await(asked, System.nanoTime() + timeout.toNanos());
@@ -76,9 +76,12 @@ final class UpgradeClient {
     return findings;
   }
 
-  /** Each member records how far the upgrade is, arbiters too, so all have to understand it. */
+  /**
+   * Checks that all members support upgrades. That includes arbiters, because every witness records
+   * the upgrade's progress.
+   */
   private void askForSoftware() {
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(ANSWER);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(ANSWER_TIMEOUT);
     MemberAddresses.known(settings)
         .forEach(
             (member, address) -> {
@@ -90,11 +93,11 @@ final class UpgradeClient {
                         "it does not answer: " + why,
                         "start it; the upgrade needs all members");
                 case MemberClient.Answer.Told<ClusterStatus>(String text, ClusterStatus status) -> {
-                  if (!text.contains(KNOWN)) {
+                  if (!text.contains(UPGRADE_SUPPORT_KEY)) {
                     add(
                         ProblemCode.UPGRADE_REGENT_TOO_OLD,
                         member,
-                        "it runs a release of Regent that does not know upgrades",
+                        "it runs a version of Regent that does not support upgrades",
                         "update Regent there first");
                   }
                 }
@@ -102,12 +105,15 @@ final class UpgradeClient {
             });
   }
 
-  /** How long clients would wait, as one member has tried. */
+  /** Returns the expected downtime, as measured by the member that rehearsed the upgrade. */
   Optional<Long> outageMillis() {
     return reports.values().stream().flatMap(report -> report.outageMillis().stream()).findFirst();
   }
 
-  /** A standby, which spares the primary; the primary where it is alone. */
+  /**
+   * Chooses the member that rehearses the upgrade: a standby if one is reachable, to keep the load
+   * off the primary.
+   */
   private static Optional<String> rehearsing(List<MemberRow> data) {
     return data.stream()
         .filter(row -> row.isStandby() && row.reachable())
@@ -118,11 +124,11 @@ final class UpgradeClient {
 
   private void await(List<String> asked, long until) throws InterruptedException {
     MemberClient<UpgradeReport> client =
-        MemberHttp.of(settings).client("upgrade", ANSWER, UpgradeReport.class);
+        MemberHttp.of(settings).client("upgrade", ANSWER_TIMEOUT, UpgradeReport.class);
     Map<String, String> addresses = MemberAddresses.known(settings);
     List<String> waiting = new ArrayList<>(asked);
     while (!waiting.isEmpty()) {
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
       waiting.removeIf(
           member -> isOver(member, client.ask(addresses.getOrDefault(member, "")).join()));
       progress.accept(
@@ -136,7 +142,7 @@ final class UpgradeClient {
                 add(
                     ProblemCode.UPGRADE_CHECK_FAILED,
                     member,
-                    "its check is not complete in time",
+                    "its check did not finish in time",
                     "check again with a longer --timeout"));
         return;
       }
@@ -159,20 +165,23 @@ final class UpgradeClient {
         yield report.done();
       }
       case MemberClient.Answer.Silent<UpgradeReport>(String why) -> {
-        boolean gone = silent.merge(member, 1, Integer::sum) >= PATIENCE;
+        boolean gone = silent.merge(member, 1, Integer::sum) >= MAX_MISSED_POLLS;
         if (gone) {
           add(
               ProblemCode.MEMBER_UNREACHABLE,
               member,
-              "it does not say what it has found: " + why,
-              "see that its node runs, then check again");
+              "it did not report the result of its check: " + why,
+              "make sure that its node is running, then check again");
         }
         yield gone;
       }
     };
   }
 
-  /** Each member may be the one that is upgraded, or be cloned from it. */
+  /**
+   * Checks that all members have the same minor version of the new PostgreSQL, because any of them
+   * may be upgraded or be cloned from the upgraded one.
+   */
   private void compare() {
     List<UpgradeReport> installed =
         reports.values().stream().filter(report -> !report.postgres().isEmpty()).toList();

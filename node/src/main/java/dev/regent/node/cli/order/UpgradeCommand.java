@@ -26,28 +26,32 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Upgrades PostgreSQL to another major version, or says what would stop that. */
+/** Upgrades PostgreSQL to another major version, or reports what would prevent the upgrade. */
 @Command(
     name = "upgrade",
     description = {
-      "Upgrades PostgreSQL to the next major version: clients wait for seconds, and nothing is lost.",
-      "The primary upgrades its data while a standby keeps everything in the present version. That one"
-          + " takes over if the upgrade fails or takes too long, and is the way back afterwards."
+      "Upgrades PostgreSQL to a newer major version, with seconds of downtime"
+          + " and no data loss.",
+      "The primary upgrades its data while a standby keeps a complete copy in"
+          + " the current version. That standby takes over if the upgrade fails or"
+          + " takes too long, and lets you roll back afterwards."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Run it on any member. Days before: docker compose exec arbiter regent upgrade --to 19 --check.",
-      "The check changes nothing, and spares the primary: a standby tries the whole schema in an empty"
-          + " database. It is repeated before the upgrade.",
-      "Exit status: 0 done, or nothing would stop it, 1 not done, or something would stop it, 2 wrong"
-          + " usage."
+      "Run this command on any member. Run regent upgrade --to VERSION --check a"
+          + " few days in advance.",
+      "The check changes nothing and keeps the load off the primary: a standby"
+          + " restores the whole schema into an empty database. The upgrade repeats the"
+          + " check before it starts.",
+      "Exit status: 0 done or the check passed, 1 failed or the check found a"
+          + " problem, 2 wrong usage."
     })
 public final class UpgradeCommand extends ResultCommand {
-  private static final Duration ORDER = Duration.ofSeconds(10);
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
 
-  /** What to do: exactly one of these. */
-  private static final class Aim {
+  /** The action to perform. Exactly one of these options is required. */
+  private static final class Action {
     @Option(
         names = "--to",
         paramLabel = "VERSION",
@@ -56,19 +60,21 @@ public final class UpgradeCommand extends ResultCommand {
 
     @Option(
         names = "--back",
-        description = "Go back to the version before the upgrade, with the data of that time.")
+        description =
+            "Roll back to the previous version and to the data as it was before the upgrade.")
     private boolean back;
 
     @Option(
         names = "--finish",
-        description = "Delete the data from before the upgrade. After that there is no way back.")
+        description =
+            "Delete the data from before the upgrade. After that you can no longer roll back.")
     private boolean finish;
   }
 
   @ArgGroup(multiplicity = "1")
-  private Aim aim = new Aim();
+  private Action action = new Action();
 
-  @Option(names = "--check", description = "With --to: only say what would stop the upgrade.")
+  @Option(names = "--check", description = "With --to: only report what would prevent the upgrade.")
   private boolean check;
 
   @Option(
@@ -76,13 +82,13 @@ public final class UpgradeCommand extends ResultCommand {
       paramLabel = "SECONDS",
       defaultValue = "600",
       description =
-          "With --to: how long clients may wait. After that a standby takes over with the present"
-              + " version. Default: ${DEFAULT-VALUE}")
+          "With --to: the longest acceptable downtime. After that a standby takes"
+              + " over with the current version. Default: ${DEFAULT-VALUE}")
   private int within;
 
   @Option(
       names = "--accept-data-loss",
-      description = "With --back: lose what clients have written since the upgrade.")
+      description = "With --back: discard everything that clients have written since the upgrade.")
   private boolean acceptDataLoss;
 
   @Option(
@@ -103,26 +109,27 @@ public final class UpgradeCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
     Usage.checkSeconds(spec, "--within", within);
-    to = aim.to;
-    if ((check && to == 0) || (acceptDataLoss && !aim.back)) {
+    to = action.to;
+    if ((check && to == 0) || (acceptDataLoss && !action.back)) {
       throw new ParameterException(
-          spec.commandLine(), "--check belongs to --to, and --accept-data-loss to --back");
+          spec.commandLine(), "--check requires --to, and --accept-data-loss requires --back");
     }
     if (to != 0 && !KnownVersions.include(to)) {
       throw new ParameterException(
           spec.commandLine(),
-          "--to: this release of Regent knows PostgreSQL %s".formatted(KnownVersions.RANGE));
+          "--to: this version of Regent supports PostgreSQL %s".formatted(KnownVersions.RANGE));
     }
     NodeSettings settings = legibleSettings();
     Optional<ClusterStatus> status = new OwnNode(settings).status();
     if (status.isEmpty()) {
       return notDone(
-          "the node of %s does not answer: run this on a member whose node runs"
+          ("the node of %s does not answer: run this command on a member whose node"
+                  + " is running")
               .formatted(settings.me().name()));
     }
-    return aim.back
+    return action.back
         ? back(settings, status.get())
-        : aim.finish ? finish(settings) : upgrade(settings, status.get());
+        : action.finish ? finish(settings) : upgrade(settings, status.get());
   }
 
   private int upgrade(NodeSettings settings, ClusterStatus status) throws InterruptedException {
@@ -135,16 +142,16 @@ public final class UpgradeCommand extends ResultCommand {
     UpgradeClient client = new UpgradeClient(settings, to, this::show);
     List<Finding> findings =
         FindingText.merged(client.check(data, Duration.ofSeconds(timeout))).stream()
-            .sorted((one, other) -> Boolean.compare(stops(other), stops(one)))
+            .sorted((one, other) -> Boolean.compare(blocksUpgrade(other), blocksUpgrade(one)))
             .toList();
-    boolean possible = findings.stream().noneMatch(UpgradeCommand::stops);
+    boolean possible = findings.stream().noneMatch(UpgradeCommand::blocksUpgrade);
     if (json && (check || !possible)) {
       ObjectNode document = PlainJson.NODES.objectNode().put("to", to).put("possible", possible);
       document.put("outageMillis", client.outageMillis().orElse(null));
       document.set("findings", PlainJson.mapper().valueToTree(findings));
       print(document.toPrettyString());
     } else if (!json) {
-      tell(findings, possible, client.outageMillis());
+      printFindings(findings, possible, client.outageMillis());
     }
     if (check || !possible) {
       return possible ? ExitStatus.OK : ExitStatus.FINDINGS;
@@ -160,7 +167,8 @@ public final class UpgradeCommand extends ResultCommand {
       case UpgradeRun.Outcome.NotUpgraded(String reason) -> notDone(reason);
       case UpgradeRun.Outcome.Upgraded(MemberRow primary, long blockedMillis) -> {
         say(
-            "%s serves clients with PostgreSQL %s; they were blocked for about %d s. Until a standby is in sync, commits are in one place only"
+            ("%s serves clients with PostgreSQL %s; they were blocked for about %d s."
+                    + " Until a standby is in sync, commits exist only on the primary")
                 .formatted(
                     primary.member(),
                     primary.postgres().orElse(""),
@@ -177,23 +185,25 @@ public final class UpgradeCommand extends ResultCommand {
                   .put("blockedMillis", blockedMillis)
                   .put("inSync", safe));
         }
-        say("regent upgrade --back returns to the data from before; --finish deletes that");
+        say(
+            "run regent upgrade --back to roll back, or regent upgrade --finish to"
+                + " delete the old data");
         yield safe
             ? ExitStatus.OK
-            : notDone("upgraded, but no standby is in sync yet: regent status says why");
+            : notDone("upgraded, but no standby is in sync yet: run regent status to see why");
       }
     };
   }
 
   private int back(NodeSettings settings, ClusterStatus before) throws InterruptedException {
     OrderClient.Outcome outcome =
-        new OrderClient(settings).insist(new Order.UndoUpgrade(acceptDataLoss), ORDER);
+        new OrderClient(settings).insist(new Order.UndoUpgrade(acceptDataLoss), ORDER_TIMEOUT);
     if (outcome instanceof OrderClient.Outcome.Declined(String reason, boolean passing)) {
       return notDone(
           reason
               + (acceptDataLoss || formerData(before).isEmpty()
                   ? ""
-                  : ". If that is meant, add --accept-data-loss"));
+                  : ". To roll back anyway, add --accept-data-loss"));
     }
     Optional<ClusterStatus> after =
         new OwnNode(settings)
@@ -205,9 +215,10 @@ public final class UpgradeCommand extends ResultCommand {
     if (after.filter(told -> !formerData(told).isEmpty()).isPresent()) {
       return notDone(
           acceptDataLoss
-              ? "it was interrupted, and the new version goes on: run this again"
-              : "a client wrote at the last moment, so the new version goes on and nothing is lost. If that is"
-                  + " meant to go, add --accept-data-loss");
+              ? "the rollback was interrupted, and the new version is still running: run"
+                  + " this command again"
+              : "a client wrote at the last moment, so the rollback was cancelled and"
+                  + " nothing is lost. To discard those writes, add --accept-data-loss");
     }
     return after
         .flatMap(ClusterStatus::servingPrimary)
@@ -224,10 +235,10 @@ public final class UpgradeCommand extends ResultCommand {
               return ExitStatus.OK;
             })
         .orElseGet(
-            () -> notDone("accepted, but no primary serves clients: regent status says why"));
+            () -> notDone("accepted, but no primary serves clients: run regent status to see why"));
   }
 
-  /** Who keeps the data from before the upgrade. */
+  /** Returns the members that keep the data from before the upgrade. */
   private static List<String> formerData(ClusterStatus status) {
     return status.clusterState().map(ClusterStatus.RecordedState::formerData).orElse(List.of());
   }
@@ -238,7 +249,7 @@ public final class UpgradeCommand extends ResultCommand {
             .give(
                 new Order.FinishUpgrade(),
                 told -> told.clusterState().isPresent() && formerData(told).isEmpty(),
-                ORDER);
+                ORDER_TIMEOUT);
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
@@ -249,43 +260,48 @@ public final class UpgradeCommand extends ResultCommand {
     return ExitStatus.OK;
   }
 
-  /** What comes next gets a line of its own. */
+  /** Clears the progress line, so that the next output starts on an empty line. */
   private void endProgress() {
     if (!json && Terminal.isThere()) {
       Printed.again(spec, "");
     }
   }
 
-  /** What to say if that member has this version already, or a newer one. */
+  /** Returns an error message if the member already runs the target version or a newer one. */
   private Optional<String> newer(MemberRow row) {
     return row.postgres()
         .filter(version -> row.majorVersion() >= to)
-        .map(version -> "%s runs PostgreSQL %s already".formatted(row.member(), version));
+        .map(version -> "%s already runs PostgreSQL %s".formatted(row.member(), version));
   }
 
-  private static boolean stops(Finding finding) {
+  private static boolean blocksUpgrade(Finding finding) {
     return finding.tone() == Tone.BAD;
   }
 
-  private void tell(List<Finding> findings, boolean possible, Optional<Long> outageMillis) {
+  private void printFindings(
+      List<Finding> findings, boolean possible, Optional<Long> outageMillis) {
     if (Terminal.isThere()) {
       Printed.again(spec, "");
     }
-    findings.stream().filter(UpgradeCommand::stops).map(FindingText::of).forEach(this::paragraph);
-    List<Finding> notes = findings.stream().filter(finding -> !stops(finding)).toList();
+    findings.stream()
+        .filter(UpgradeCommand::blocksUpgrade)
+        .map(FindingText::of)
+        .forEach(this::paragraph);
+    List<Finding> notes = findings.stream().filter(finding -> !blocksUpgrade(finding)).toList();
     if (!notes.isEmpty()) {
-      print("To know:");
+      print("Notes:");
       notes.stream().map(FindingText::of).forEach(this::paragraph);
     }
     print(
         possible
             ? "Nothing would stop an upgrade to PostgreSQL %d".formatted(to)
-            : "%d to mend before an upgrade to PostgreSQL %d"
+            : "Found %d problem(s) to fix before an upgrade to PostgreSQL %d"
                 .formatted(findings.size() - notes.size(), to));
     outageMillis.ifPresent(
         millis ->
             print(
-                "Clients would wait for about %d s, most of it for the schema: the size of the data hardly matters"
+                ("Clients would wait for about %d s, mostly to restore the schema; the"
+                        + " amount of data hardly matters")
                     .formatted(Math.ceilDiv(millis, 1000L))));
   }
 
@@ -293,7 +309,10 @@ public final class UpgradeCommand extends ResultCommand {
     print(text.stripTrailing());
   }
 
-  /** People see one line that changes; what reads a file or a pipe gets a line for each step. */
+  /**
+   * Shows progress. A terminal gets one line that is updated, and a file or pipe gets one line per
+   * step.
+   */
   private void show(String step) {
     if (json || step.isEmpty() || step.equals(shown)) {
       return;

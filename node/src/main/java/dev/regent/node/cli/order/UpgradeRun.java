@@ -11,21 +11,21 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Has the primary upgrade PostgreSQL, and follows that until a standby is in sync again. */
+/** Starts the upgrade on the primary and follows its progress until a standby is in sync again. */
 final class UpgradeRun {
-  /** Long enough for a standby that has just restarted to be back in the gossip. */
-  private static final Duration ORDER = Duration.ofSeconds(30);
+  /** This is long enough for a standby that has just restarted to rejoin the gossip ring. */
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration LOOK = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   private final NodeSettings settings;
   private final OwnNode node;
   private final Consumer<String> progress;
 
   /**
-   * Gives no order yet.
+   * Prepares the upgrade without starting it.
    *
-   * @param progress takes what the members are doing, each time that it may have changed
+   * @param progress receives the members' current steps after each poll
    */
   UpgradeRun(NodeSettings settings, Consumer<String> progress) {
     this.settings = settings;
@@ -33,42 +33,42 @@ final class UpgradeRun {
     this.progress = progress;
   }
 
-  /** How it ended. */
+  /** The result of the upgrade. */
   sealed interface Outcome {
     /**
-     * The new version serves clients.
+     * The new version accepts clients.
      *
-     * @param blockedMillis how long clients had to wait, as far as this command has seen
+     * @param blockedMillis the downtime that this command observed
      */
     record Upgraded(MemberRow primary, long blockedMillis) implements Outcome {}
 
-    /** The present version is still there, or again. */
+    /** The upgrade was rejected, was rolled back, or did not finish in time. */
     record NotUpgraded(String reason) implements Outcome {}
   }
 
   /**
-   * Upgrades. Blocks until clients are served again.
+   * Runs the upgrade. Blocks until a primary accepts clients again.
    *
-   * @param limit how long clients may be blocked
-   * @param timeout how long to wait in all
+   * @param limit the longest acceptable downtime
+   * @param timeout the total time to wait
    */
   Outcome to(int version, Duration limit, Duration timeout) throws InterruptedException {
     Cancellation cancellation = new Cancellation(settings);
     Order order = new Order.Upgrade(version, limit.toMillis());
-    if (new OrderClient(settings).insist(order, ORDER)
+    if (new OrderClient(settings).insist(order, ORDER_TIMEOUT)
         instanceof OrderClient.Outcome.Declined declined) {
       return new Outcome.NotUpgraded(declined.reason());
     }
     long until = System.nanoTime() + timeout.toNanos();
     long blocked = 0;
     while (System.nanoTime() < until) {
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
       Optional<ClusterStatus> status = node.status();
       Optional<MemberRow> serving = status.flatMap(ClusterStatus::servingPrimary);
       if (status.isPresent() && serving.isEmpty() && blocked == 0) {
         blocked = System.nanoTime();
       }
-      status.ifPresent(this::tell);
+      status.ifPresent(this::reportProgress);
       boolean over = serving.filter(row -> !isUpgrading(row)).isPresent();
       if (over) {
         MemberRow primary = serving.get();
@@ -79,27 +79,28 @@ final class UpgradeRun {
                 cancellation
                     .reason(ChangeRecorder.UPGRADE_CANCELLED)
                     .orElse(
-                        "PostgreSQL is not upgraded: %s serves clients with the present version, and the logs of the members say why"
+                        ("PostgreSQL is not upgraded: %s serves clients with the previous version;"
+                                + " see the members' logs for the reason")
                             .formatted(primary.member())));
       }
     }
     return new Outcome.NotUpgraded(
-        "the upgrade goes on, and is not complete after %d s: see regent status"
+        "the upgrade is still running after %d s: follow it with regent status"
             .formatted(timeout.toSeconds()));
   }
 
-  /** Waits until a standby is in sync again; false if that takes longer. */
+  /** Waits until a standby is in sync again. Returns false if the timeout expires first. */
   boolean awaitStandby(Duration timeout) throws InterruptedException {
     return node.await(
             timeout,
             told -> {
-              tell(told);
+              reportProgress(told);
               return !told.inSync().isEmpty();
             })
         .isPresent();
   }
 
-  private void tell(ClusterStatus status) {
+  private void reportProgress(ClusterStatus status) {
     status.members().stream()
         .filter(row -> isUpgrading(row) || row.phaseCode() == PhaseCode.CLONING)
         .findFirst()

@@ -1,4 +1,4 @@
-/** The commands that have the running cluster do something. */
+/** The commands that change a running cluster. */
 @NullMarked
 package dev.regent.node.cli.order;
 

@@ -27,7 +27,8 @@ class StartTimeTest {
 
   @Test
   void whatIsNoTime_orIsOver() {
-    assertThatThrownBy(() -> StartTime.parse("soon", NOW)).hasMessageContaining("no time such as");
-    assertThatThrownBy(() -> StartTime.parse("2026-12-20T11:59", NOW)).hasMessageContaining("over");
+    assertThatThrownBy(() -> StartTime.parse("soon", NOW))
+        .hasMessageContaining("is not a valid time");
+    assertThatThrownBy(() -> StartTime.parse("2026-12-20T11:59", NOW)).hasMessageContaining("in the past");
   }
 }

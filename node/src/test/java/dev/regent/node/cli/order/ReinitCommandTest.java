@@ -72,7 +72,9 @@ class ReinitCommandTest {
     assertThat(run)
         .isEqualTo(
             new TypedCommand(
-                1, "", "regent: s goes on with its old copy: the log of its node says why\n"));
+                1,
+                "",
+                "regent: s has kept its old copy: see the log of its node for the reason\n"));
   }
 
   @Test

@@ -44,7 +44,7 @@ class ReloadCommandTest {
                 p: postgres.settings.port (not set) needs a restart of PostgreSQL; now 100
                 p: replication.synchronous-commit = remote_write waits until s does so
                 a: timing.lease = 2s needs a restart of the node
-                a: timing.down-after = 9s is set by DOWN, whatever the file says
+                a: timing.down-after = 9s is set by DOWN, which overrides the file
                 """,
                 ""));
     assertThat(reload(folder)).isEqualTo(new TypedCommand(0, "nothing has changed\n", ""));

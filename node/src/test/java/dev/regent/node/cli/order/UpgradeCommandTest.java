@@ -87,7 +87,7 @@ class UpgradeCommandTest {
         .isEqualTo(
             """
             Nothing would stop an upgrade to PostgreSQL 19
-            Clients would wait for about 12 s, most of it for the schema: the size of the data hardly matters
+            Clients would wait for about 12 s, mostly to restore the schema; the amount of data hardly matters
             """);
     assertThat(run.status()).isZero();
     assertThat(orders)
@@ -107,10 +107,10 @@ class UpgradeCommandTest {
             """
             p, s: PostgreSQL 19 is not installed here [UPGRADE_PACKAGES_MISSING]
                 -> install it
-            To know:
+            Notes:
             p, s: slots are kept if they were read [UPGRADE_LOGICAL_SLOTS]
                 -> have them run
-            1 to mend before an upgrade to PostgreSQL 19
+            Found 1 problem(s) to fix before an upgrade to PostgreSQL 19
             """);
     assertThat(run.status()).isEqualTo(1);
   }
@@ -134,14 +134,14 @@ class UpgradeCommandTest {
   void whoDoesNotCheckIt_isNoGoodNews() {
     answer = "{\"accepted\": false, \"reason\": \"s does not answer\"}";
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
-    assertThat(run.out()).contains("it does not check the upgrade: s does not answer");
+    assertThat(run.out()).contains("it did not start the upgrade check: s does not answer");
     assertThat(run.status()).isEqualTo(1);
   }
 
   @Test
   void noneLeadsToAnOlderVersion_norToWhatNobodyKnows() {
     assertThat(own.types(folder, "upgrade", "--to", "18", "--check"))
-        .isEqualTo(new TypedCommand(1, "", "regent: p runs PostgreSQL 18.7 already\n"));
+        .isEqualTo(new TypedCommand(1, "", "regent: p already runs PostgreSQL 18.7\n"));
     assertThat(own.types(folder, "upgrade", "--to", "99", "--check").status()).isEqualTo(2);
     assertThat(own.types(folder, "upgrade").status()).isEqualTo(2);
     assertThat(own.types(folder, "upgrade", "--to", "19", "--accept-data-loss").status())
@@ -189,7 +189,8 @@ class UpgradeCommandTest {
     formerData = "\"s\"";
     answer = "{\"accepted\": false, \"reason\": \"3 MB of WAL were written\"}";
     assertThat(own.types(folder, "upgrade", "--back").err())
-        .isEqualTo("regent: 3 MB of WAL were written. If that is meant, add --accept-data-loss\n");
+        .isEqualTo(
+            "regent: 3 MB of WAL were written. To roll back anyway, add --accept-data-loss\n");
     assertThat(orders).containsOnly("{\"order\":\"undo-upgrade\",\"force\":false}");
   }
 
