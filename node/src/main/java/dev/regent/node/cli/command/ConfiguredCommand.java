@@ -30,7 +30,7 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
    * printed but does not stop the command, because running nodes still use their earlier
    * configuration.
    */
-  protected NodeSettings legibleSettings() {
+  protected NodeSettings settingsIgnoringErrors() {
     SettingsReader.Legible legible = SettingsReader.legible(configuration);
     legible
         .mistake()

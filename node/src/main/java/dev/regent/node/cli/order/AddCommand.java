@@ -143,7 +143,7 @@ public final class AddCommand extends ResultCommand {
     } catch (SettingsException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     OwnNode node = new OwnNode(settings);
     RepeatedOrder repeated = new RepeatedOrder(node, new OrderClient(settings));
     Optional<String> failure =

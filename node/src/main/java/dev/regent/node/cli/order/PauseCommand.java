@@ -66,7 +66,7 @@ public final class PauseCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     Order order = pause ? new Order.Pause() : new Order.Resume();
     Optional<String> failure =
         new RepeatedOrder(new OwnNode(settings), new OrderClient(settings))

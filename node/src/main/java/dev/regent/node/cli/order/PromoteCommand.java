@@ -101,7 +101,7 @@ public final class PromoteCommand extends ResultCommand {
       throw new ParameterException(
           spec.commandLine(), "--accept-data-loss is required: this promotion may lose commits");
     }
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     OwnNode node = new OwnNode(settings);
     Optional<ClusterStatus> before = node.status();
     if (before.isEmpty()) {

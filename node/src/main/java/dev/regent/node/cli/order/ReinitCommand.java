@@ -72,7 +72,7 @@ public final class ReinitCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
     Order order = new Order.Reinitialize(Usage.member(spec, name), force);
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     OwnNode node = new OwnNode(settings);
     Optional<String> before =
         node.status().flatMap(told -> told.member(name)).map(row -> row.copy().orElse(""));

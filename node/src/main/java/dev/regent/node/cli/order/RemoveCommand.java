@@ -58,7 +58,7 @@ public final class RemoveCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     if (settings.me().name().name().equals(name)) {
       return notDone("%s cannot remove itself: run this command on another member".formatted(name));
     }

@@ -72,7 +72,7 @@ public final class RestartCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     OwnNode node = new OwnNode(settings);
     OrderClient orders = new OrderClient(settings);
     Optional<ClusterStatus> told = node.status();

@@ -104,7 +104,7 @@ public final class SwitchoverCommand extends ResultCommand {
     if (to != null && site != null) {
       throw new ParameterException(spec.commandLine(), "--to and --site are mutually exclusive");
     }
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     if (at != null) {
       Instant begin = Usage.time(spec, "--at", at);
       say("waiting until %s; Ctrl-C cancels it".formatted(begin));

@@ -119,7 +119,7 @@ public final class UpgradeCommand extends ResultCommand {
           spec.commandLine(),
           "--to: this version of Regent supports PostgreSQL %s".formatted(KnownVersions.RANGE));
     }
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     Optional<ClusterStatus> status = new OwnNode(settings).status();
     if (status.isEmpty()) {
       return notDone(

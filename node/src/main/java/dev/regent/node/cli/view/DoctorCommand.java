@@ -56,7 +56,7 @@ public final class DoctorCommand extends ConfiguredCommand {
             ExitStatus.notDone(spec, ArbiterPage.silent(all, why));
       };
     }
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     Map<String, String> members = MemberAddresses.ofMembers(settings);
     DoctorClient doctor = new DoctorClient(MemberHttp.of(settings));
     List<Finding> findings = doctor.examine(members);

@@ -31,7 +31,7 @@ public final class EventsCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    HistoryClient client = new HistoryClient(legibleSettings());
+    HistoryClient client = new HistoryClient(settingsIgnoringErrors());
     TimeLine known = client.read();
     List<JsonNode> all = known.entries();
     all.subList(Math.max(0, all.size() - LAST), all.size()).forEach(this::print);

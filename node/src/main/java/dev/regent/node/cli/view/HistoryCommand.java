@@ -26,7 +26,7 @@ public final class HistoryCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() {
-    TimeLine all = new HistoryClient(legibleSettings()).read();
+    TimeLine all = new HistoryClient(settingsIgnoringErrors()).read();
     PrintWriter out = spec.commandLine().getOut();
     for (JsonNode entry : all.entries()) {
       out.println(json ? entry.toString() : HistoryLine.opened(entry));

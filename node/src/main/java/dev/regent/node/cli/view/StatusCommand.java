@@ -87,10 +87,10 @@ public final class StatusCommand extends ConfiguredCommand {
       Usage.checkSeconds(spec, "--watch", watch);
       if (!json && member == null) {
         return new WatchCommand(configuration)
-            .watch(legibleSettings(), spec.commandLine().getOut());
+            .watch(settingsIgnoringErrors(), spec.commandLine().getOut());
       }
     }
-    NodeSettings settings = legibleSettings();
+    NodeSettings settings = settingsIgnoringErrors();
     MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(OwnNode.DEADLINE);
     Map<String, String> asked = toAsk(settings);
     int status = show(MemberAddresses.first(client, asked));

@@ -42,7 +42,7 @@ public final class WatchCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    return watch(legibleSettings(), spec.commandLine().getOut());
+    return watch(settingsIgnoringErrors(), spec.commandLine().getOut());
   }
 
   /** Never returns. */

@@ -29,6 +29,7 @@ class StartTimeTest {
   void whatIsNoTime_orIsOver() {
     assertThatThrownBy(() -> StartTime.parse("soon", NOW))
         .hasMessageContaining("is not a valid time");
-    assertThatThrownBy(() -> StartTime.parse("2026-12-20T11:59", NOW)).hasMessageContaining("in the past");
+    assertThatThrownBy(() -> StartTime.parse("2026-12-20T11:59", NOW))
+        .hasMessageContaining("in the past");
   }
 }

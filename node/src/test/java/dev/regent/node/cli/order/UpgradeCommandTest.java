@@ -119,7 +119,8 @@ class UpgradeCommandTest {
   void theNewVersionHasToBeTheSameOnAll() {
     reports("19.0", "19rc1", Optional.empty());
     assertThat(own.types(folder, "upgrade", "--to", "19", "--check").out())
-        .startsWith("p, s: the new version differs: 19.0 on p, 19rc1 on s [UPGRADE_MINOR_VERSION]\n");
+        .startsWith(
+            "p, s: the new version differs: 19.0 on p, 19rc1 on s [UPGRADE_MINOR_VERSION]\n");
   }
 
   @Test
