@@ -1,6 +1,7 @@
 package dev.regent.node.doctor.check;
 
 import dev.regent.node.doctor.Check;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.tls.CredentialsFolder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -24,7 +25,7 @@ public record ExpiringCertificate(Path folder) implements Check {
           Finding.warning(
               ProblemCode.CERTIFICATE_INVALID,
               "the certificates in %s cannot be used, so this node would not start again: %s"
-                  .formatted(folder, CredentialsFolder.reason(e)),
+                  .formatted(folder, Failures.describeRootCause(e)),
               "copy this member's complete set of files there again, as regent certificates wrote it"));
     }
   }
