@@ -21,10 +21,10 @@ final class StateDiagram {
 
   private static final String INTRODUCTION =
       """
-      # The states of a member
+      # State diagram
 
-      What a member is doing, and what leads from one state to the next. `GoldenTableTest` draws this page from the
-      decision itself. [Who decides in which state](architecture.md#how-a-node-decides), and
+      This diagram shows a member's states and their transitions. `GoldenTableTest` generates it from the failover logic.
+      See also [the policy for each state](architecture.md#how-a-node-decides) and
       [what every state does on every event](../node/src/test/resources/golden/decisions.txt).
 
       ```mermaid
@@ -41,25 +41,25 @@ final class StateDiagram {
       Standby --> Candidate: the primary is lost or resigned
       Candidate --> Standby: refused, or the primary is back
       Candidate --> Elected: a majority voted for it
-      Candidate --> Promoting: elected, nobody to detach
+      Candidate --> Promoting: elected, no standby to detach
       Standby --> Detaching: another member was elected
-      Elected --> Detaching: another was elected after it
-      Detaching --> Standby: detached, and said how much WAL it has
+      Elected --> Detaching: another member was elected later
+      Detaching --> Standby: detached and reported its WAL position
       Elected --> Standby: too few detached, or one has more WAL
       Elected --> Promoting: enough detached, none has more WAL
       Standby --> Promoting: an operator forces it
-      Promoting --> Primary: PostgreSQL is promoted, a majority knows
+      Promoting --> Primary: PostgreSQL is promoted, a majority has recorded it
       Promoting --> Demoting: a step failed
       Primary --> HandingOver: asked to stop or to switch over
-      HandingOver --> Primary: called off
-      HandingOver --> Standby: another takes over
-      HandingOver --> Demoting: another was elected
+      HandingOver --> Primary: cancelled
+      HandingOver --> Standby: another member takes over
+      HandingOver --> Demoting: another member was elected
       HandingOver --> Upgrading: PostgreSQL has stopped for an upgrade
-      Upgrading --> Promoting: upgraded, and elected again
-      Upgrading --> HandingOver: it failed, and another takes over
-      Primary --> Demoting: PostgreSQL failed, or another was elected
-      Demoting --> Standby: PostgreSQL has ended
-      Standby --> Rejoining: its WAL does not fit the primary's
+      Upgrading --> Promoting: upgraded and re-elected
+      Upgrading --> HandingOver: it failed, and another member takes over
+      Primary --> Demoting: PostgreSQL failed, or another member was elected
+      Demoting --> Standby: PostgreSQL has exited
+      Standby --> Rejoining: its WAL diverges from the primary's
       Rejoining --> Standby: rewound or cloned
       """;
 
@@ -67,7 +67,7 @@ final class StateDiagram {
   private static final Map<String, String> FROM_MANY =
       Map.of(
           "Stopping", "the node is asked to stop",
-          "Demoting", "PostgreSQL takes writes without an election (S8)");
+          "Demoting", "PostgreSQL accepts writes without an election (S8)");
 
   private record Step(String from, String to) {
     static Step drawn(String line) {
