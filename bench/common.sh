@@ -18,7 +18,7 @@ usage() { # usage ARGUMENT: prints the first lines of the script and ends it; we
   exit 0
 }
 
-now() { # seconds with a fraction, of a clock that nobody steps
+now() { # seconds with a fraction, from a monotonic clock
   cut -d ' ' -f 1 /proc/uptime
 }
 
@@ -71,7 +71,7 @@ await() { # await SECONDS COMMAND…: until it succeeds
   done
 }
 
-# What a container costs while it is left alone. `observe` runs in it all the while, so that only a `sleep` is added; `0` is the
+# What a container costs while it is left alone. `observe` runs in it the whole time, so that only a `sleep` is added; `0` is the
 # beginning, `1` the end. `costs` makes a line of a table of what it printed.
 observe() { # observe SECONDS SERVICE [OPTION…]: of docker compose
   local seconds=$1 service=$2
@@ -86,7 +86,7 @@ usage() { # microseconds of the whole container: of cgroup 2 or of 1
 processes() { # what they and their children have used: all but health checks, which the container's engine starts
   grep -sh '' /proc/[0-9]*/stat | grep -v "^$$ " | sed "s/.*) /process $1 /"
 }
-tasks() { # by grep, which does not mind that a process ends before it is read
+tasks() { # by grep, which tolerates a process that exits before it is read
   grep -sH '' /proc/[0-9]*/task/*/schedstat | sed "s|/schedstat:| run |; s|^|$1 |"
   grep -sHE '^Name|ctxt_switches' /proc/[0-9]*/task/*/status | sed "s|/status:| |; s|^|$1 |"
 }
