@@ -13,7 +13,7 @@ public final class OverriddenSettings {
   private OverriddenSettings() {}
 
   /**
-   * Returns a phrase that completes "overridden by", or empty if the value takes effect.
+   * Returns what overrides this value, or empty if the value takes effect.
    *
    * @param name the name of the PostgreSQL setting, or its key below {@code regent}
    */
@@ -23,12 +23,12 @@ public final class OverriddenSettings {
       case "lc_messages" ->
           written.matches("c|c\\.utf-?8|posix")
               ? Optional.empty()
-              : Optional.of("Regent, which needs PostgreSQL's messages in English");
+              : Optional.of("Regent (it needs PostgreSQL's messages in English)");
       case "update_process_title" ->
           written.matches("on|true|yes|1")
               ? Optional.empty()
               : Optional.of(
-                  "Regent, which reads process titles to see what a process is waiting for");
+                  "Regent (it reads process titles to see what a process is waiting for)");
       case "ssl" -> written.matches("on|true|yes|1") ? Optional.empty() : byCertificate(tls);
       case "ssl_cert_file", "ssl_key_file" -> byCertificate(tls);
       default -> Optional.empty();
@@ -37,7 +37,8 @@ public final class OverriddenSettings {
 
   private static Optional<String> byCertificate(Tls tls) {
     return tls.enabled()
-        ? Optional.of("Regent, which gives PostgreSQL the member certificate in " + tls.folder())
+        ? Optional.of(
+            "Regent (PostgreSQL uses the member certificate in %s)".formatted(tls.folder()))
         : Optional.empty();
   }
 }
