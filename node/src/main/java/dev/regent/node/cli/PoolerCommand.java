@@ -2,15 +2,16 @@ package dev.regent.node.cli;
 
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
-import dev.regent.node.pooler.Endpoint;
 import dev.regent.node.pooler.Follower;
+import dev.regent.node.pooler.MemberSource;
 import dev.regent.node.pooler.PoolerSettings;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -18,21 +19,18 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Runs PgBouncer on an application host. That host needs neither a member nor its configuration.
- */
+/** Runs PgBouncer on an application server, which needs no member and no configuration. */
 @Command(
     name = "pooler",
     description = {
-      "Runs PgBouncer for the applications on this host. During a switchover it"
-          + " holds their queries briefly instead of disconnecting them.",
-      "The command reads these files in FOLDER: members (one MEMBER per line),"
-          + " passwords (one file per role), tls/authority.crt (to verify the servers),"
-          + " tls/member.crt and tls/member.key (for clients that use TLS), and"
-          + " pgbouncer.ini (your own PgBouncer settings)."
+      "Runs PgBouncer in transaction mode and points it at the primary. During a switchover, its "
+          + "clients wait briefly instead of getting errors. Applications that depend on session state need regent proxy instead.",
+      "FOLDER may contain: members (one MEMBER per line), passwords/ROLE (one file per role), "
+          + "tls/authority.crt (to verify the servers), tls/member.crt and tls/member.key (for "
+          + "clients that use TLS), and pgbouncer.ini (your own PgBouncer settings)."
     },
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit status: 1 PgBouncer cannot run, 2 wrong usage."})
+    footer = {"", "Exit status: 1 the pooler cannot run, 2 wrong usage."})
 final class PoolerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -40,8 +38,7 @@ final class PoolerCommand implements Callable<Integer> {
       paramLabel = "MEMBER",
       arity = "0..*",
       description =
-          "A data member: HOST, HOST:PORT or HOST:PORT:STATUS-PORT. Default: the"
-              + " entries in the file members")
+          "A data member: HOST, HOST:PORT or HOST:PORT:STATUS-PORT. Default: the lines of FOLDER/members")
   private List<String> members = List.of();
 
   @Option(
@@ -54,8 +51,7 @@ final class PoolerCommand implements Callable<Integer> {
       names = "--listen",
       paramLabel = "ADDRESS",
       defaultValue = "localhost",
-      description =
-          "The listen address for clients, or * for all addresses. Default:" + " ${DEFAULT-VALUE}")
+      description = "The address to listen on, or * for all addresses. Default: ${DEFAULT-VALUE}")
   private String listen = "";
 
   @Option(
@@ -69,40 +65,48 @@ final class PoolerCommand implements Callable<Integer> {
       paramLabel = "FOLDER",
       defaultValue = "/run/postgresql",
       description =
-          "The directory for PgBouncer's runtime files and Unix socket. Default:"
-              + " ${DEFAULT-VALUE}")
+          "The directory for the generated files and PgBouncer's Unix socket. Default: ${DEFAULT-VALUE}")
   private Path run = Path.of("");
+
+  @Option(
+      names = "--ini",
+      paramLabel = "FILE",
+      description =
+          "A second file with PgBouncer settings, read after FOLDER/pgbouncer.ini if it exists.")
+  private @Nullable Path ini;
 
   @Override
   public Integer call() throws InterruptedException {
-    if (!Follower.canRun()) {
-      return ExitStatus.notDone(spec, "pgbouncer is not installed: run apt install pgbouncer");
+    Optional<Path> program = Follower.findProgram();
+    if (program.isEmpty()) {
+      return ExitStatus.notDone(spec, "PgBouncer is not installed: run apt install pgbouncer");
     }
+    MemberSource source = new MemberSource(members, folder.resolve("members"));
     try {
-      endpoints();
+      source.read();
     } catch (IllegalArgumentException | IOException e) {
       throw new ParameterException(spec.commandLine(), Failures.describe(e), e);
     }
+    PoolerSettings settings =
+        new PoolerSettings(
+            folder.toAbsolutePath(),
+            Optional.ofNullable(ini).map(Path::toAbsolutePath),
+            run.toAbsolutePath(),
+            listen,
+            port);
     try {
-      PoolerSettings settings =
-          new PoolerSettings(folder.toAbsolutePath(), run.toAbsolutePath(), listen, port);
-      new Follower(this::endpoints, settings, line -> Printed.line(spec, line)).run();
+      Follower follower =
+          Follower.of(program.get(), source, settings, line -> Printed.line(spec, line));
+      Thread stop = new Thread(follower::stop, "stop");
+      Runtime.getRuntime().addShutdownHook(stop);
+      try {
+        follower.run();
+      } finally { // After an error, PgBouncer keeps serving its clients.
+        Runtime.getRuntime().removeShutdownHook(stop);
+      }
       return ExitStatus.OK;
     } catch (IOException e) {
       return ExitStatus.notDone(spec, Failures.describe(e));
     }
-  }
-
-  private List<Endpoint> endpoints() throws IOException {
-    Path file = folder.resolve("members");
-    List<String> written =
-        members.isEmpty() && Files.isReadable(file)
-            ? Files.readAllLines(file).stream().filter(line -> !line.isBlank()).toList()
-            : members;
-    if (written.isEmpty()) {
-      throw new IllegalArgumentException(
-          "no members were specified: list them as arguments or in " + file);
-    }
-    return written.stream().map(Endpoint::parse).toList();
   }
 }

@@ -9,33 +9,36 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A session with PgBouncer's console, over its Unix socket, where PgBouncer's own system user needs
- * no password. The console knows the simple part of PostgreSQL's protocol only. Not thread-safe.
+ * A session with PgBouncer's admin console over its Unix socket, where PgBouncer's own system user
+ * needs no password. The console supports only the simple query protocol. Not thread-safe.
  *
  * @see <a href="https://www.pgbouncer.org/usage.html#admin-console">PgBouncer's console</a>
  */
 final class Console implements Closeable {
   private static final int PROTOCOL = 3 << 16;
-  private static final int LONGEST_MESSAGE = 1 << 20;
+  private static final int MAX_MESSAGE_SIZE = 1 << 20;
 
   private final SocketChannel channel;
   private final DataInputStream input;
 
-  /** PgBouncer has refused a command. */
-  static final class RefusedException extends IOException {
+  /** PgBouncer has rejected a command. */
+  static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    RefusedException(String reason) {
+    RejectedException(String reason) {
       super(reason);
     }
   }
@@ -45,18 +48,18 @@ final class Console implements Closeable {
     this.input = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
   }
 
-  /** Logs in. */
-  static Console open(Path socket, Duration atMost) throws IOException {
+  /** Connects and logs in. */
+  static Console open(Path socket, Duration timeout) throws IOException {
     Console console = new Console(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
     try {
       ByteArrayOutputStream login = new ByteArrayOutputStream();
       new DataOutputStream(login).writeInt(PROTOCOL);
       login.writeBytes(text("user\0pgbouncer\0database\0pgbouncer\0"));
-      console.within(
-          atMost,
+      console.withTimeout(
+          timeout,
           () -> {
             console.send(new byte[0], login.toByteArray());
-            return console.answer();
+            return console.readResult();
           });
       return console;
     } catch (IOException e) {
@@ -66,42 +69,58 @@ final class Console implements Closeable {
   }
 
   /**
-   * Has PgBouncer carry out a command. Without an answer in time the session is closed.
+   * Runs a command. The session is closed if the result does not arrive in time.
    *
-   * @return the rows of the answer, the names of the columns first
+   * @return the column names, followed by the rows
    */
-  List<List<String>> ask(String command, Duration atMost) throws IOException {
-    return within(
-        atMost,
+  List<List<String>> execute(String command, Duration timeout) throws IOException {
+    return withTimeout(
+        timeout,
         () -> {
           send(text("Q"), text(command));
-          return answer();
+          return readResult();
         });
   }
 
-  /** Sends a command whose answer is read later, by {@link #end}. */
-  void begin(String command) throws IOException {
+  /** Sends a command whose result is read later by {@link #awaitResult}. */
+  void send(String command) throws IOException {
     send(text("Q"), text(command));
   }
 
-  /** Reads the answer to what was begun. */
-  void end(Duration atMost) throws IOException {
-    var unused = within(atMost, this::answer);
+  /** Waits for the result of the command that {@link #send(String)} has sent. */
+  void awaitResult(Duration timeout) throws IOException {
+    var unused = withTimeout(timeout, this::readResult);
+  }
+
+  /** Runs {@code SHOW subject}, and returns each row as a map from column names to values. */
+  List<Map<String, String>> show(String subject, Duration timeout) throws IOException {
+    List<List<String>> table = execute("SHOW " + subject, timeout);
+    List<Map<String, String>> rows = new ArrayList<>();
+    for (List<String> values : table.subList(1, table.size())) {
+      Map<String, String> row = new HashMap<>();
+      for (int i = 0; i < values.size(); i++) {
+        row.put(table.getFirst().get(i), values.get(i));
+      }
+      rows.add(row);
+    }
+    return rows;
   }
 
   private interface Call {
     List<List<String>> run() throws IOException;
   }
 
-  private List<List<String>> within(Duration atMost, Call call) throws IOException {
-    CompletableFuture<Void> late =
+  private List<List<String>> withTimeout(Duration timeout, Call call) throws IOException {
+    CompletableFuture<Void> closer =
         CompletableFuture.runAsync(
             this::close,
-            CompletableFuture.delayedExecutor(atMost.toMillis(), TimeUnit.MILLISECONDS));
+            CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS));
     try {
       return call.run();
+    } catch (ClosedChannelException e) {
+      throw new IOException("PgBouncer's console did not answer in time", e);
     } finally {
-      late.cancel(false);
+      closer.cancel(false);
     }
   }
 
@@ -113,43 +132,45 @@ final class Console implements Closeable {
     }
   }
 
-  private List<List<String>> answer() throws IOException {
+  private List<List<String>> readResult() throws IOException {
     List<List<String>> rows = new ArrayList<>();
-    String refused = "";
+    String error = "";
     while (true) {
       int kind = input.read();
       if (kind < 0) {
-        throw new IOException(refused.isEmpty() ? "PgBouncer closed its console" : refused);
+        throw new IOException(error.isEmpty() ? "PgBouncer closed the console connection" : error);
       }
       int length = input.readInt() - Integer.BYTES;
-      if (length < 0 || length > LONGEST_MESSAGE) {
-        throw new IOException("PgBouncer's console does not speak PostgreSQL's protocol");
+      if (length < 0 || length > MAX_MESSAGE_SIZE) {
+        throw new IOException("PgBouncer's console sent an invalid message");
       }
       ByteBuffer content = ByteBuffer.wrap(input.readNBytes(length));
       switch (kind) {
         case 'T' -> rows.add(columns(content));
         case 'D' -> rows.add(values(content));
-        case 'E' -> refused = reason(content);
+        case 'E' -> error = reason(content);
         case 'Z' -> {
-          if (!refused.isEmpty()) {
-            throw new RefusedException(refused);
+          if (!error.isEmpty()) {
+            throw new RejectedException(error);
           }
           return rows;
         }
         case 'R' -> {
           if (content.getInt() != 0) {
-            throw new IOException("PgBouncer asks for a password: it is another user's");
+            throw new IOException(
+                "a PgBouncer of another system user has this port: stop it, or choose another --port");
           }
         }
         default -> {
-          // Parameters and notices.
+          // Parameter status messages and notices are not needed.
         }
       }
     }
   }
 
   private static List<String> columns(ByteBuffer message) {
-    int described = 18; // Table, column, type, length, modifier and format.
+    // The size of the other fields: table, column, type, length, modifier and format.
+    int described = 18;
     List<String> names = new ArrayList<>();
     for (int left = message.getShort(); left > 0; left--) {
       names.add(untilZero(message));
@@ -169,7 +190,7 @@ final class Console implements Closeable {
   }
 
   private static String reason(ByteBuffer message) {
-    String reason = "refused";
+    String reason = "the command was rejected";
     for (byte field = message.get(); field != 0; field = message.get()) {
       String value = untilZero(message);
       reason = field == 'M' ? value : reason;
@@ -194,7 +215,7 @@ final class Console implements Closeable {
     try {
       channel.close();
     } catch (IOException e) {
-      // It is closed.
+      // The channel is unusable either way.
     }
   }
 }

@@ -4,27 +4,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a member's PostgreSQL and its health checks are.
+ * The address of a member's PostgreSQL and of its health checks.
  *
- * @param host a name or an address, without brackets
+ * @param host a host name or an IP address, without brackets
  */
 public record Endpoint(String host, int postgresPort, int managementPort) {
-  private static final Pattern WRITTEN =
+  private static final Pattern FORMAT =
       Pattern.compile("(?:\\[([^\\]\\s]+)]|([^\\s:/\\[\\]]+))(?::(\\d{1,5})(?::(\\d{1,5}))?)?");
 
   private static final int POSTGRES_PORT = 5432;
   private static final int MANAGEMENT_PORT = 7626;
 
   /**
-   * Reads {@code HOST}, {@code HOST:PORT} or {@code HOST:PORT:STATUS-PORT}.
+   * Parses {@code HOST}, {@code HOST:PORT} or {@code HOST:PORT:STATUS-PORT}.
    *
-   * @throws IllegalArgumentException when it is none of these
+   * @throws IllegalArgumentException if the text has none of these forms
    */
   public static Endpoint parse(String written) {
-    Matcher parts = WRITTEN.matcher(written.strip());
+    Matcher parts = FORMAT.matcher(written.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "\"%s\" is no member: HOST, HOST:PORT or HOST:PORT:STATUS-PORT is expected"
+          "\"%s\" is not a member address: write HOST, HOST:PORT or HOST:PORT:STATUS-PORT, with an IPv6 address in brackets"
               .formatted(written));
     }
     return new Endpoint(
@@ -33,7 +33,7 @@ public record Endpoint(String host, int postgresPort, int managementPort) {
         parts.group(4) == null ? MANAGEMENT_PORT : Integer.parseInt(parts.group(4)));
   }
 
-  /** The host as it stands in a URI. */
+  /** Returns the host, in brackets if it is an IPv6 address. */
   String hostInUri() {
     return host.contains(":") ? "[" + host + "]" : host;
   }

@@ -1,128 +1,149 @@
 package dev.regent.node.pooler;
 
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Has PgBouncer follow the primary, for as long as this process runs. */
+/** Keeps PgBouncer running, pointed at the primary, and in step with the operator's files. */
 public final class Follower {
-  private static final Duration LOOK = Duration.ofMillis(100);
-  private static final Duration AGAIN = Duration.ofSeconds(1);
-  private static final Duration FILES = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FILE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** In this time each member that can be reached has answered. */
+  /** Every reachable member has answered its first health check within this time. */
   private static final Duration FIRST_ANSWERS = Duration.ofMillis(600);
 
-  private final Members members;
-  private final MemberWatch watch = new MemberWatch();
+  private final MemberSource members;
+  private final MemberWatch watch = MemberWatch.forPooler();
+  private final PgBouncerProgram program;
   private final PoolerFiles files;
   private final PgBouncer bouncer;
   private final Consumer<String> log;
-  private String said = "";
-  private String stamp = "";
-  private long looked;
-  private List<Endpoint> asked = List.of();
+  private final ChangeLog routeLog;
+  private final ChangeLog fileLog;
+  private long lastFileCheck;
+  private List<Endpoint> loggedMembers = List.of();
 
-  /** Who the members are now. */
-  @FunctionalInterface
-  public interface Members {
-    /**
-     * Reads them, one at least.
-     *
-     * @throws IllegalArgumentException when the operator has made a mistake
-     */
-    List<Endpoint> read() throws IOException;
+  private Follower(
+      PgBouncerProgram program,
+      MemberSource members,
+      PoolerSettings settings,
+      Consumer<String> log) {
+    this.program = program;
+    this.members = members;
+    this.files = new PoolerFiles(settings, program.version());
+    this.bouncer = new PgBouncer(program, settings, files, watch::reportPaused);
+    this.log = log;
+    this.routeLog = new ChangeLog(log);
+    this.fileLog = new ChangeLog(log);
+  }
+
+  /** Looks for the PgBouncer program in Debian's location and on the PATH. */
+  public static Optional<Path> findProgram() {
+    return PgBouncerProgram.find();
   }
 
   /**
-   * Does nothing yet.
+   * Prepares a follower without starting it.
    *
-   * @param log takes a sentence for each change
+   * @param program the PgBouncer program
+   * @param log receives one message for each change
    */
-  public Follower(Members members, PoolerSettings settings, Consumer<String> log) {
-    this.members = members;
-    this.files = new PoolerFiles(settings);
-    this.bouncer = new PgBouncer(settings, files, watch::paused);
-    this.log = log;
+  public static Follower of(
+      Path program, MemberSource members, PoolerSettings settings, Consumer<String> log)
+      throws IOException, InterruptedException {
+    return new Follower(PgBouncerProgram.at(program), members, settings, log);
   }
 
-  /** Whether PgBouncer is installed. */
-  public static boolean canRun() {
-    return PgBouncer.isInstalled();
-  }
-
-  /** Never returns. */
+  /** Runs until the thread is interrupted. PgBouncer keeps running until {@link #stop}. */
   public void run() throws IOException, InterruptedException {
-    files.writeConfiguration();
-    files.writeUsers();
+    program.version().limitation().ifPresent(log);
+    files.use(files.readOperatorSettings());
+    files.update();
     if (files.hasNoUsers()) {
-      log.accept("there are no passwords, so nobody can log in");
+      log.accept(
+          "no client can log in, because there are no password files: create %s for each role"
+              .formatted(files.passwords().resolve("ROLE")));
     }
-    stamp = files.stamp();
-    looked = System.nanoTime();
-    Runtime.getRuntime().addShutdownHook(new Thread(bouncer::stop, "stop"));
-    List<Endpoint> first = members.read();
-    watch.watch(first);
-    asked = first;
-    Course course = Course.begin(first.getFirst(), System.nanoTime());
-    while (watch.admitting(LOOK).isEmpty()
-        && System.nanoTime() - course.admittedAt() < FIRST_ANSWERS.toNanos()) {
-      // Clients of a PgBouncer that runs already are not disturbed.
-    }
-    while (true) {
-      course = course.next(watch.admitting(LOOK), watch.isUpgrading(), System.nanoTime());
-      try {
-        bouncer.follow(course);
-        say(
-            course.paused()
-                ? "no member admits clients: they wait"
-                : "clients are sent to " + course.server());
-        renew();
-      } catch (IOException e) {
-        say(String.valueOf(e.getMessage()));
-        Thread.sleep(AGAIN);
+    lastFileCheck = System.nanoTime();
+    loggedMembers = members.read();
+    try (watch) {
+      watch.watch(loggedMembers);
+      Route route = Route.begin(loggedMembers.getFirst(), System.nanoTime());
+      while (watch.admitting(POLL_INTERVAL).isEmpty()
+          && System.nanoTime() - route.admittedAt() < FIRST_ANSWERS.toNanos()) {
+        // Acting before the first answers would disturb the clients of a running PgBouncer.
+      }
+      while (true) {
+        route = route.next(watch.admitting(POLL_INTERVAL), watch.isUpgrading(), System.nanoTime());
+        follow(route);
+        if (System.nanoTime() - lastFileCheck >= FILE_CHECK_INTERVAL.toNanos()) {
+          lastFileCheck = System.nanoTime();
+          applyFileChanges();
+        }
       }
     }
   }
 
-  private void say(String sentence) {
-    if (!sentence.equals(said)) {
-      log.accept(sentence);
-      said = sentence;
+  /** Stops PgBouncer, which disconnects all clients. Any thread may call this. */
+  public void stop() {
+    bouncer.stop();
+  }
+
+  private void follow(Route route) throws InterruptedException {
+    try {
+      bouncer.follow(route, watch.isUpgrading());
+      routeLog.log(
+          route.paused()
+              ? "no primary is accepting connections: clients are waiting"
+              : "routing clients to " + route.server());
+    } catch (IOException e) {
+      routeLog.log("cannot control PgBouncer, retrying: " + Failures.describe(e));
+      Thread.sleep(RETRY_INTERVAL);
     }
   }
 
-  /** They may be others than the operator has named. */
-  private void sayMembers() {
-    List<Endpoint> now = watch.asked();
-    if (!now.equals(asked)) {
-      asked = now;
-      log.accept(
-          "the databases are now at "
-              + now.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
-    }
-  }
-
-  /** Takes over what the operator has changed in the pooler's folder. */
-  private void renew() throws IOException {
-    if (System.nanoTime() - looked < FILES.toNanos()) {
-      return;
-    }
-    looked = System.nanoTime();
-    files.writeUsers();
+  /** An error in one of the operator's files does not keep the others from being applied. */
+  private void applyFileChanges() throws InterruptedException {
+    StringBuilder problems = new StringBuilder();
     try {
       watch.watch(members.read());
-    } catch (IllegalArgumentException e) {
-      say(String.valueOf(e.getMessage()));
+    } catch (IOException | IllegalArgumentException e) {
+      problems.append("keeping the previous members: ").append(Failures.describe(e)).append(". ");
     }
-    sayMembers();
-    String now = files.stamp();
-    if (!now.equals(stamp)) {
-      files.writeConfiguration();
-      bouncer.reload();
-      stamp = now;
+    logMembers();
+    try {
+      files.useIfValid(files.readOperatorSettings(), program);
+    } catch (IOException e) {
+      problems
+          .append("keeping the previous PgBouncer settings: ")
+          .append(Failures.describe(e))
+          .append(". ");
+    }
+    try {
+      if (files.update()) {
+        bouncer.reload();
+      }
+    } catch (IOException e) {
+      problems.append("cannot update PgBouncer's files: ").append(Failures.describe(e));
+    }
+    fileLog.log(problems.toString().strip());
+    bouncer.checkAlive();
+  }
+
+  /** The primary may have reported other members than the operator has listed. */
+  private void logMembers() {
+    List<Endpoint> current = watch.watched();
+    if (!current.equals(loggedMembers)) {
+      loggedMembers = current;
+      log.accept(
+          "the data members are now "
+              + current.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
     }
   }
 }

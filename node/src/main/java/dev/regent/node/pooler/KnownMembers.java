@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which members a pooler asks: those that the operator has named, until the primary tells of
- * others. Pure.
+ * The members to watch: those that the operator has listed, corrected by the member list that the
+ * primary reports. An immutable value.
  *
- * @param named by the operator, whose addresses may be others than the members' own
- * @param own what each of them that has answered calls itself
- * @param current all members with a database, as the primary told last; empty before
+ * @param named the members that the operator has listed, possibly under other addresses than their
+ *     own
+ * @param own the address that each responding member has reported for itself
+ * @param current all data members, as last reported by the primary; empty until it has reported
  */
 record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endpoint> current) {
   KnownMembers {
@@ -20,38 +21,38 @@ record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endp
     current = List.copyOf(current);
   }
 
-  /** What the operator says holds until the primary says more. */
+  /** Starts with the operator's list, which applies until the primary reports its own. */
   static KnownMembers of(List<Endpoint> named) {
     return new KnownMembers(named, Map.of(), List.of());
   }
 
-  /** The same after an answer of that member. */
-  KnownMembers after(Endpoint member, Endpoint callsItself) {
-    if (callsItself.equals(own.get(member))) {
+  /** Records the address that a member has reported for itself. */
+  KnownMembers withOwnAddress(Endpoint member, Endpoint ownAddress) {
+    if (ownAddress.equals(own.get(member))) {
       return this;
     }
     Map<Endpoint, Endpoint> more = new HashMap<>(own);
-    more.put(member, callsItself);
+    more.put(member, ownAddress);
     return new KnownMembers(named, more, current);
   }
 
-  /** The same after the primary has told who the members are. */
-  KnownMembers told(List<Endpoint> members) {
+  /** Records the member list that the primary has reported. */
+  KnownMembers withReported(List<Endpoint> members) {
     return members.isEmpty() || members.equals(current)
         ? this
         : new KnownMembers(named, own, members);
   }
 
-  /** Each member once, by the operator's address if there is one. */
-  List<Endpoint> asked() {
+  /** Returns each member once, under the operator's address for it if there is one. */
+  List<Endpoint> watched() {
     if (current.isEmpty()) {
       return named;
     }
-    List<Endpoint> asked = new ArrayList<>(named);
-    asked.removeIf(member -> own.containsKey(member) && !current.contains(own.get(member)));
+    List<Endpoint> watched = new ArrayList<>(named);
+    watched.removeIf(member -> own.containsKey(member) && !current.contains(own.get(member)));
     List<Endpoint> reached =
-        asked.stream().map(member -> own.getOrDefault(member, member)).toList();
-    current.stream().filter(member -> !reached.contains(member)).forEach(asked::add);
-    return List.copyOf(asked);
+        watched.stream().map(member -> own.getOrDefault(member, member)).toList();
+    current.stream().filter(member -> !reached.contains(member)).forEach(watched::add);
+    return List.copyOf(watched);
   }
 }

@@ -20,17 +20,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Asks each member again and again whether a pooler may send clients there. */
-final class MemberWatch {
-  private static final Duration PERIOD = Duration.ofMillis(100);
+/** Polls one health check of every data member, each in a thread of its own. */
+final class MemberWatch implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration STANDBY_POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** While clients wait. */
-  private static final Duration SHORT_PERIOD = Duration.ofMillis(20);
+  /** The interval while the pooler is paused, when every millisecond delays clients. */
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(20);
 
-  /** A member that has not answered after this time admits nobody. */
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  /** A member that does not answer within this time counts as not accepting clients. */
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
@@ -40,24 +42,25 @@ final class MemberWatch {
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
           .proxy(HttpClient.Builder.NO_PROXY)
-          .connectTimeout(PATIENCE)
+          .connectTimeout(TIMEOUT)
           .build();
 
-  private final String name = UUID.randomUUID().toString();
+  private final Function<Boolean, String> path;
+  private final Duration interval;
   private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
   private final Set<Endpoint> admitting = new HashSet<>();
   private final Set<Endpoint> upgrading = new HashSet<>();
-  private final Map<Endpoint, Thread> asking = new ConcurrentHashMap<>();
+  private final Map<Endpoint, Thread> pollers = new ConcurrentHashMap<>();
   private volatile boolean paused;
   private KnownMembers known = KnownMembers.of(List.of());
 
   /**
-   * What a member said.
+   * The result of one health check.
    *
-   * @param status of HTTP; 0 without an answer
-   * @param itself its own address; members of former versions do not tell it
-   * @param members all with a database that it knows
-   * @param upgrading whether PostgreSQL is being upgraded
+   * @param status the HTTP status, or 0 if the member did not answer
+   * @param itself the member's own address, which older versions do not report
+   * @param members all data members that the member knows
+   * @param upgrading whether a major upgrade is running
    */
   private record Answer(
       Endpoint member,
@@ -66,46 +69,73 @@ final class MemberWatch {
       List<Endpoint> members,
       boolean upgrading) {}
 
-  /**
-   * To be told whether this pooler has paused, which a primary waits for before it hands over: so
-   * members hear of it at once.
-   */
-  void paused(boolean now) {
-    paused = now;
-    asking.values().forEach(LockSupport::unpark);
+  private MemberWatch(Function<Boolean, String> path, Duration interval) {
+    this.path = path;
+    this.interval = interval;
   }
 
-  /** Asks these, and later whomever the primary names in their place. */
+  /** Finds the primary, and registers as a pooler for which a switchover waits. */
+  static MemberWatch forPooler() {
+    String name = UUID.randomUUID().toString();
+    return new MemberWatch(
+        paused -> "pooler?name=%s&paused=%s".formatted(name, paused ? "yes" : "no"), POLL_INTERVAL);
+  }
+
+  /** Finds the primary without delaying switchovers. */
+  static MemberWatch forPrimary() {
+    return new MemberWatch(paused -> "pooler", POLL_INTERVAL);
+  }
+
+  /** Finds the standbys that accept read-only clients. */
+  static MemberWatch forStandbys() {
+    return new MemberWatch(paused -> "replica", STANDBY_POLL_INTERVAL);
+  }
+
+  @Override
+  public void close() {
+    pollers.values().forEach(Thread::interrupt);
+  }
+
+  /**
+   * Reports to the members whether this pooler is paused. The report is sent immediately, because
+   * the primary waits for it before a switchover.
+   */
+  void reportPaused(boolean now) {
+    paused = now;
+    pollers.values().forEach(LockSupport::unpark);
+  }
+
+  /** Watches these members, and later those that the primary reports instead. */
   void watch(List<Endpoint> named) {
     if (!named.equals(known.named())) {
       known = KnownMembers.of(named);
-      askThem();
+      updatePollers();
     }
   }
 
-  /** The members that admit clients, after the next answer or this time. */
-  Set<Endpoint> admitting(Duration atMost) throws InterruptedException {
-    Answer answer = answers.poll(atMost.toNanos(), TimeUnit.NANOSECONDS);
+  /** Waits up to the timeout for the next answer, and returns the members that accept clients. */
+  Set<Endpoint> admitting(Duration timeout) throws InterruptedException {
+    Answer answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     while (answer != null) {
-      if (asking.containsKey(answer.member())) {
-        take(answer);
+      if (pollers.containsKey(answer.member())) {
+        accept(answer);
       }
       answer = answers.poll();
     }
     return admitting;
   }
 
-  /** Whether a member says that PostgreSQL is being upgraded. */
+  /** Whether any member reports that a major upgrade is running. */
   boolean isUpgrading() {
     return !upgrading.isEmpty();
   }
 
-  /** Those that it asks now. */
-  List<Endpoint> asked() {
-    return known.asked();
+  /** Returns the members that are currently watched. */
+  List<Endpoint> watched() {
+    return known.watched();
   }
 
-  private void take(Answer answer) {
+  private void accept(Answer answer) {
     KnownMembers before = known;
     if (answer.upgrading()) {
       upgrading.add(answer.member());
@@ -113,22 +143,24 @@ final class MemberWatch {
       upgrading.remove(answer.member());
     }
     if (answer.itself().isPresent()) {
-      known = known.after(answer.member(), answer.itself().get());
+      known = known.withOwnAddress(answer.member(), answer.itself().get());
     }
     if (answer.status() == OK) {
       admitting.add(answer.member());
-      known = known.told(answer.members()); // Others may not have heard of a change.
+      known =
+          known.withReported(
+              answer.members()); // Only the primary's list is certain to be up to date.
     } else {
       admitting.remove(answer.member());
     }
     if (!known.equals(before)) {
-      askThem();
+      updatePollers();
     }
   }
 
-  private void askThem() {
-    List<Endpoint> members = known.asked();
-    asking
+  private void updatePollers() {
+    List<Endpoint> members = known.watched();
+    pollers
         .entrySet()
         .removeIf(
             each -> {
@@ -141,38 +173,39 @@ final class MemberWatch {
     admitting.retainAll(members);
     upgrading.retainAll(members);
     for (Endpoint member : members) {
-      asking.computeIfAbsent(
-          member, it -> Thread.ofPlatform().daemon().name("asks " + it).start(() -> ask(it)));
+      pollers.computeIfAbsent(
+          member, it -> Thread.ofPlatform().daemon().name("watch-" + it).start(() -> poll(it)));
     }
   }
 
-  private void ask(Endpoint member) {
+  private void poll(Endpoint member) {
     try {
       while (!Thread.interrupted()) {
         boolean waiting = paused;
-        String question = "pooler?name=%s&paused=%s".formatted(name, waiting ? "yes" : "no");
-        Answer answer = answer(member, question);
-        if (answer.status() == NOT_FOUND) { // A member of a former version.
+        String request = path.apply(waiting);
+        Answer answer = answer(member, request);
+        if (answer.status() == NOT_FOUND
+            && request.startsWith("pooler")) { // Older versions do not have /pooler.
           answer = answer(member, "primary");
         }
         answers.add(answer);
         if (waiting == paused) {
-          LockSupport.parkNanos(this, (waiting ? SHORT_PERIOD : PERIOD).toNanos());
+          LockSupport.parkNanos(this, (waiting ? SHORT_INTERVAL : interval).toNanos());
         }
       }
     } catch (InterruptedException e) {
-      // It is no member any more.
+      // The member is no longer watched.
     }
   }
 
-  private Answer answer(Endpoint member, String question) throws InterruptedException {
+  private Answer answer(Endpoint member, String request) throws InterruptedException {
     URI uri =
         URI.create(
-            "http://%s:%d/%s".formatted(member.hostInUri(), member.managementPort(), question));
+            "http://%s:%d/%s".formatted(member.hostInUri(), member.managementPort(), request));
     try {
       HttpResponse<?> response =
           http.send(
-              HttpRequest.newBuilder(uri).timeout(PATIENCE).build(), BodyHandlers.discarding());
+              HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), BodyHandlers.discarding());
       HttpHeaders headers = response.headers();
       return new Answer(
           member,
@@ -192,7 +225,7 @@ final class MemberWatch {
           .map(Endpoint::parse)
           .toList();
     } catch (IllegalArgumentException e) {
-      return List.of(); // A later version may write them differently.
+      return List.of(); // A later version may use another format.
     }
   }
 }

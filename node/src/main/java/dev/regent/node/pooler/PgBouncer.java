@@ -1,224 +1,242 @@
 package dev.regent.node.pooler;
 
-import dev.regent.node.runtime.Unprivileged;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running PgBouncer. It outlives this process if that dies, and the next one takes it over as it
- * is. For a single thread.
+ * Controls a running PgBouncer. PgBouncer survives a crash of this process, and the next follower
+ * takes it over with its clients. Only {@link #stop} may be called from another thread.
  */
 final class PgBouncer {
-  private static final Duration START = Duration.ofSeconds(5);
-  private static final Duration ANSWER = Duration.ofSeconds(2);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  /** How long to wait for logins to complete. PgBouncer counts one that a pause ends as failed. */
-  private static final int LOOKS_AT_LOGINS = 20;
+  /** Limits the wait for server logins. PgBouncer treats a login that PAUSE aborts as failed. */
+  private static final int MAX_LOGIN_POLLS = 20;
 
-  private static final List<Path> PROGRAMS =
-      List.of(Path.of("/usr/sbin/pgbouncer"), Path.of("/usr/bin/pgbouncer"));
-
+  private final PgBouncerProgram program;
   private final PoolerSettings settings;
   private final PoolerFiles files;
-  private final Pauses pauses;
+  private final PauseListener listener;
 
   private @Nullable Process process;
   private @Nullable Console console;
 
-  /** What it was told since the console was opened; null if nothing. */
+  /** The server that was last set through the current console session; null if none was. */
   private @Nullable Endpoint server;
 
-  private @Nullable Boolean pausing;
+  /** Whether PgBouncer was last told to pause; null if its state is unknown. */
+  private @Nullable Boolean paused;
 
-  /**
-   * The session that waits for the end of the transactions that were under way when clients began
-   * to wait.
-   */
-  private @Nullable Console waiting;
+  private boolean hasReconnectedForUpgrade;
+  private volatile boolean isStopped;
 
-  /** Hears whether clients wait and none of them has a transaction open. Must not block. */
+  /** The console session that runs PAUSE, which blocks until all open transactions have ended. */
+  private @Nullable Console pauseSession;
+
+  /** Learns whether PgBouncer is paused with no transaction left open. Must not block. */
   @FunctionalInterface
-  interface Pauses {
-    void now(boolean paused);
+  interface PauseListener {
+    void changed(boolean paused);
   }
 
-  PgBouncer(PoolerSettings settings, PoolerFiles files, Pauses pauses) {
+  PgBouncer(
+      PgBouncerProgram program,
+      PoolerSettings settings,
+      PoolerFiles files,
+      PauseListener listener) {
+    this.program = program;
     this.settings = settings;
     this.files = files;
-    this.pauses = pauses;
+    this.listener = listener;
   }
 
-  /** Whether the program is there. */
-  static boolean isInstalled() {
-    return program().isPresent();
-  }
-
-  private static java.util.Optional<Path> program() {
-    return PROGRAMS.stream().filter(Files::isExecutable).findFirst();
-  }
-
-  /** Has it do what the course says. After a failure the next call begins anew. */
-  void follow(Course course) throws IOException, InterruptedException {
+  /** Applies the route. After a failure, the next call reconnects and applies all of it again. */
+  void follow(Route route, boolean upgrading) throws IOException, InterruptedException {
     try {
-      Console open = console(course);
-      if (!course.server().equals(server)) {
-        files.writeServer(course.server());
-        open.ask("RELOAD", ANSWER); // Before clients go on: the first login must succeed.
-        server = course.server();
+      Console open = console(route);
+      boolean hasMoved = !route.server().equals(server);
+      boolean isNewPrimary = hasMoved && files.pointsElsewhereThan(route.server());
+      if (hasMoved) {
+        files.writeServer(route.server());
+        open.execute("RELOAD", TIMEOUT); // This precedes RESUME: the first login must succeed.
+        server = route.server();
       }
-      if (pausing == null || pausing != course.paused()) {
-        if (course.paused()) {
+      if (paused == null || paused != route.paused()) {
+        if (route.paused()) {
           pause(open);
         } else {
           resume(open);
         }
-        pausing = course.paused();
+        paused = route.paused();
       }
+      if (isNewPrimary && !route.paused()) {
+        StaleSessions.disconnect(open, TIMEOUT);
+      }
+      boolean waitsForUpgrade = upgrading && route.paused();
+      if (waitsForUpgrade && !hasReconnectedForUpgrade) {
+        forgetServerVersion(open); // New clients must now wait for the new version.
+      }
+      hasReconnectedForUpgrade = waitsForUpgrade;
     } catch (IOException e) {
-      forget();
+      disconnect();
       throw e;
     }
   }
 
-  /** Has it read its files again. */
-  void reload() throws IOException {
-    if (console != null) {
-      console.ask("RELOAD", ANSWER);
-    }
+  /** Makes PgBouncer read its files again. Without a console, the next {@link #follow} does. */
+  void reload() {
+    executeOrDisconnect("RELOAD");
   }
 
-  /** Ends it, and with it the sessions of all clients. */
+  /** Notices if PgBouncer has exited, so that the next {@link #follow} restarts it. */
+  void checkAlive() {
+    executeOrDisconnect("SHOW VERSION");
+  }
+
+  /** Stops PgBouncer, which disconnects all clients. */
   void stop() {
-    try (Console last = Console.open(settings.socket(), ANSWER)) {
-      last.ask("SHUTDOWN", ANSWER);
+    isStopped = true;
+    try (Console last = Console.open(settings.socket(), TIMEOUT)) {
+      last.execute("SHUTDOWN", TIMEOUT);
     } catch (IOException e) {
-      // It closes the session when it ends.
+      // PgBouncer closes the session when it exits.
     }
   }
 
-  private Console console(Course course) throws IOException, InterruptedException {
+  private void executeOrDisconnect(String command) {
+    try {
+      if (console != null) {
+        console.execute(command, TIMEOUT);
+      }
+    } catch (IOException e) {
+      disconnect();
+    }
+  }
+
+  private Console console(Route route) throws IOException, InterruptedException {
     Console open = console;
     if (open == null) {
-      open = connected(course);
+      open = connectOrStart(route);
       console = open;
     }
     return open;
   }
 
-  /** Takes over the one that runs, or starts it. */
-  private Console connected(Course course) throws IOException, InterruptedException {
+  private Console connectOrStart(Route route) throws IOException, InterruptedException {
     try {
-      return Console.open(settings.socket(), ANSWER);
+      return Console.open(settings.socket(), TIMEOUT);
     } catch (IOException e) {
-      if (process != null && process.isAlive()) {
+      if (isStopped || (process != null && process.isAlive())) {
         throw e;
       }
     }
-    files.writeServer(course.server());
-    Process started =
-        new ProcessBuilder(
-                Unprivileged.command(
-                    List.of(
-                        program().orElseThrow(() -> new IOException("no pgbouncer")).toString(),
-                        settings.configuration().toString())))
-            .inheritIO()
-            .start();
+    files.writeServer(route.server());
+    Process started = program.start(settings.configuration());
     process = started;
-    long end = System.nanoTime() + START.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {
       try {
-        Console open = Console.open(settings.socket(), ANSWER);
-        server = course.server();
-        pausing = false;
+        Console open = Console.open(settings.socket(), TIMEOUT);
+        server = route.server();
+        paused = false;
         return open;
       } catch (IOException e) {
-        if (!started.isAlive() || System.nanoTime() > end) {
-          throw new IOException("PgBouncer does not start: its last lines say why", e);
+        if (!started.isAlive() || System.nanoTime() > deadline) {
+          throw new IOException("PgBouncer did not start: see its messages above", e);
         }
       }
-      started.waitFor(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+      started.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
   private void pause(Console open) throws IOException, InterruptedException {
-    for (int i = 0; i < LOOKS_AT_LOGINS && hasLogins(open); i++) {
-      Thread.sleep(LOOK);
+    for (int i = 0; i < MAX_LOGIN_POLLS && hasLogins(open); i++) {
+      Thread.sleep(POLL_INTERVAL);
     }
-    Console session = Console.open(settings.socket(), ANSWER);
-    session.begin("PAUSE");
+    Console session = Console.open(settings.socket(), TIMEOUT);
+    session.send("PAUSE");
     synchronized (this) {
-      waiting = session;
+      pauseSession = session;
     }
     Thread.ofPlatform()
         .daemon()
-        .name("waits for transactions")
+        .name("pgbouncer-pause")
         .start(
             () -> {
               try {
-                session.end(Course.LONGEST_PAUSE.multipliedBy(2));
-              } catch (Console.RefusedException e) {
-                // It was paused before.
+                session.awaitResult(Route.MAX_PAUSE.multipliedBy(2));
+              } catch (Console.RejectedException e) {
+                // PgBouncer was already paused.
               } catch (IOException e) {
                 return;
               }
-              complete(session);
+              pauseCompleted(session);
             });
   }
 
-  private synchronized void complete(Console session) {
-    if (session == waiting) {
-      pauses.now(true);
+  private synchronized void pauseCompleted(Console session) {
+    if (session == pauseSession) {
+      listener.changed(true);
     }
   }
 
   private synchronized boolean isPausing() {
-    return waiting != null;
+    return pauseSession != null;
   }
 
   private static boolean hasLogins(Console open) throws IOException {
-    List<List<String>> pools = open.ask("SHOW POOLS", ANSWER);
-    int logins = pools.getFirst().indexOf("sv_login");
-    return logins >= 0 && pools.stream().skip(1).anyMatch(pool -> !pool.get(logins).equals("0"));
+    return open.show("POOLS", TIMEOUT).stream()
+        .anyMatch(pool -> !pool.getOrDefault("sv_login", "0").equals("0"));
   }
 
   /**
-   * Lets clients go on. PgBouncer may read the order to pause later than this one, since they come
-   * by two sessions: so this one is repeated until it has ended that pause.
+   * PgBouncer greets clients with the parameters of the first server that it logged in to, and
+   * pg_dump trusts that {@code server_version}. RECONNECT clears them. It also aborts server
+   * logins, so it is sent only during a pause, when there are none.
+   */
+  private static void forgetServerVersion(Console open) throws IOException {
+    open.execute("RECONNECT", TIMEOUT);
+  }
+
+  /**
+   * Lets clients continue. PAUSE was sent in another session, so PgBouncer may read it after this
+   * RESUME. RESUME is therefore repeated until it has ended that pause.
    */
   private void resume(Console open) throws IOException, InterruptedException {
-    long end = System.nanoTime() + ANSWER.toNanos();
+    if (isPausing()) {
+      forgetServerVersion(open); // The server may have been restarted with another version.
+    }
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
-        open.ask("RESUME", ANSWER);
+        open.execute("RESUME", TIMEOUT);
         break;
-      } catch (Console.RefusedException e) {
-        if (!isPausing() || System.nanoTime() > end) {
-          break; // It was not paused.
+      } catch (Console.RejectedException e) {
+        if (!isPausing() || System.nanoTime() > deadline) {
+          break; // PgBouncer was not paused.
         }
       }
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     }
     endPause();
   }
 
   private synchronized void endPause() {
-    Stream.ofNullable(waiting).forEach(Console::close);
-    waiting = null;
-    pauses.now(false);
+    Stream.ofNullable(pauseSession).forEach(Console::close);
+    pauseSession = null;
+    listener.changed(false);
   }
 
-  private void forget() {
+  private void disconnect() {
     endPause();
     Stream.ofNullable(console).forEach(Console::close);
     console = null;
     server = null;
-    pausing = null;
+    paused = null;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Runs PgBouncer for applications: shows it the primary, and has it pause while there is none, so
- * that no client notices a planned change. It needs no member on its machine.
+ * Gives applications a single address that follows the primary: a TCP proxy for whole sessions, or
+ * PgBouncer, which is paused during a switchover. Neither needs a member on its machine.
  */
 @NullMarked
 package dev.regent.node.pooler;

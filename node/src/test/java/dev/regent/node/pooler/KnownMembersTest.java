@@ -15,25 +15,26 @@ class KnownMembersTest {
 
   @Test
   void newMembersAreAsked_andRemovedOnesAreNot() {
-    KnownMembers known = KnownMembers.of(List.of(FIRST, SECOND)).after(SECOND, SECOND);
-    assertThat(known.asked()).containsExactly(FIRST, SECOND);
-    assertThat(known.told(List.of(FIRST, SECOND, THIRD)).asked())
+    KnownMembers known = KnownMembers.of(List.of(FIRST, SECOND)).withOwnAddress(SECOND, SECOND);
+    assertThat(known.watched()).containsExactly(FIRST, SECOND);
+    assertThat(known.withReported(List.of(FIRST, SECOND, THIRD)).watched())
         .containsExactly(FIRST, SECOND, THIRD);
-    assertThat(known.told(List.of(FIRST, THIRD)).asked()).containsExactly(FIRST, THIRD);
+    assertThat(known.withReported(List.of(FIRST, THIRD)).watched()).containsExactly(FIRST, THIRD);
   }
 
   /** Otherwise a pooler outside the members' network would lose them. */
   @Test
   void aMemberIsAskedOnce_byTheOperatorsAddress() {
-    KnownMembers known = KnownMembers.of(List.of(FIRST, ALIAS)).after(ALIAS, SECOND);
-    assertThat(known.told(List.of(FIRST, SECOND)).asked()).containsExactly(FIRST, ALIAS);
-    assertThat(known.told(List.of(FIRST, THIRD)).asked()).containsExactly(FIRST, THIRD);
+    KnownMembers known = KnownMembers.of(List.of(FIRST, ALIAS)).withOwnAddress(ALIAS, SECOND);
+    assertThat(known.withReported(List.of(FIRST, SECOND)).watched()).containsExactly(FIRST, ALIAS);
+    assertThat(known.withReported(List.of(FIRST, THIRD)).watched()).containsExactly(FIRST, THIRD);
   }
 
   /** It may not be a member yet, or only be down. */
   @Test
   void whoHasNeverAnsweredIsAskedFurther() {
-    KnownMembers known = KnownMembers.of(List.of(FIRST, ALIAS)).told(List.of(FIRST, SECOND));
-    assertThat(known.asked()).containsExactly(FIRST, ALIAS, SECOND);
+    KnownMembers known =
+        KnownMembers.of(List.of(FIRST, ALIAS)).withReported(List.of(FIRST, SECOND));
+    assertThat(known.watched()).containsExactly(FIRST, ALIAS, SECOND);
   }
 }

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With members that are no more than an HTTP server. */
+/** Each member is only an HTTP server. */
 class MemberWatchTest {
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration DEADLINE = Duration.ofSeconds(20);
 
   private HttpServer primary;
@@ -41,7 +41,7 @@ class MemberWatchTest {
 
   @Test
   void thePrimarySaysWhoTheMembersAre() throws InterruptedException {
-    MemberWatch watch = new MemberWatch();
+    MemberWatch watch = MemberWatch.forPooler();
     watch.watch(List.of(endpoint(primary), endpoint(removed)));
     await(watch, Set.of(endpoint(primary)), List.of(endpoint(primary), endpoint(removed)));
 
@@ -54,7 +54,7 @@ class MemberWatchTest {
 
   @Test
   void anyMemberSaysThatPostgresIsBeingUpgraded() throws InterruptedException {
-    MemberWatch watch = new MemberWatch();
+    MemberWatch watch = MemberWatch.forPooler();
     watch.watch(List.of(endpoint(primary), endpoint(removed)));
     await(watch, Set.of(endpoint(primary)), List.of(endpoint(primary), endpoint(removed)));
     assertThat(watch.isUpgrading()).isFalse();
@@ -69,7 +69,7 @@ class MemberWatchTest {
       throws InterruptedException {
     long end = System.nanoTime() + DEADLINE.toNanos();
     while (watch.isUpgrading() != wanted) {
-      watch.admitting(LOOK);
+      watch.admitting(POLL_INTERVAL);
       assertThat(System.nanoTime()).isLessThan(end);
     }
   }
@@ -77,8 +77,8 @@ class MemberWatchTest {
   private static void await(MemberWatch watch, Set<Endpoint> admitting, List<Endpoint> asked)
       throws InterruptedException {
     long end = System.nanoTime() + DEADLINE.toNanos();
-    while (!watch.admitting(LOOK).equals(admitting) || !watch.asked().equals(asked)) {
-      assertThat(System.nanoTime()).as("asks %s", watch.asked()).isLessThan(end);
+    while (!watch.admitting(POLL_INTERVAL).equals(admitting) || !watch.watched().equals(asked)) {
+      assertThat(System.nanoTime()).as("asks %s", watch.watched()).isLessThan(end);
     }
   }
 

@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class CourseTest {
+class RouteTest {
   private static final Endpoint FIRST = Endpoint.parse("10.0.0.1");
   private static final Endpoint SECOND = Endpoint.parse("10.0.0.2");
   private static final long NOW = 7;
 
-  private final Course begun = Course.begin(FIRST, NOW);
+  private final Route begun = Route.begin(FIRST, NOW);
 
   @Test
   void clientsFollowTheMemberThatAdmitsThem() {
-    Course course = begun.next(Set.of(SECOND), false, NOW);
-    assertThat(course.server()).isEqualTo(SECOND);
-    assertThat(course.paused()).isFalse();
+    Route route = begun.next(Set.of(SECOND), false, NOW);
+    assertThat(route.server()).isEqualTo(SECOND);
+    assertThat(route.paused()).isFalse();
   }
 
   /** For a moment both may seem to: an old answer of the one, a new one of the other. */
@@ -29,9 +29,9 @@ class CourseTest {
 
   @Test
   void clientsWaitWhileNobodyAdmitsThem_forTenSecondsAtMost() {
-    Course waiting = begun.next(Set.of(), false, NOW + Duration.ofSeconds(10).toNanos());
+    Route waiting = begun.next(Set.of(), false, NOW + Duration.ofSeconds(10).toNanos());
     assertThat(waiting.paused()).isTrue();
-    Course late = waiting.next(Set.of(), false, NOW + Duration.ofSeconds(11).toNanos());
+    Route late = waiting.next(Set.of(), false, NOW + Duration.ofSeconds(11).toNanos());
     assertThat(late.paused()).isFalse();
     assertThat(late.next(Set.of(), false, NOW + Duration.ofSeconds(12).toNanos()).paused())
         .isFalse();
@@ -40,7 +40,7 @@ class CourseTest {
   @Test
   void anUpgradeTakesAsLongAsItTakes_andThenATakeoverHasTenSeconds() {
     long minute = Duration.ofMinutes(1).toNanos();
-    Course upgrading = begun.next(Set.of(), true, NOW + minute);
+    Route upgrading = begun.next(Set.of(), true, NOW + minute);
     assertThat(upgrading.paused()).isTrue();
     assertThat(upgrading.next(Set.of(), false, NOW + minute + 1).paused()).isTrue();
     assertThat(upgrading.next(Set.of(), false, NOW + 2 * minute).paused()).isFalse();
@@ -51,6 +51,7 @@ class CourseTest {
   void aMemberIsAHostWithOrWithoutPorts() {
     assertThat(FIRST).isEqualTo(new Endpoint("10.0.0.1", 5432, 7626));
     assertThat(Endpoint.parse("[fd00::1]:6543:80")).isEqualTo(new Endpoint("fd00::1", 6543, 80));
-    assertThatThrownBy(() -> Endpoint.parse("fd00::1")).hasMessageContaining("is no member");
+    assertThatThrownBy(() -> Endpoint.parse("fd00::1"))
+        .hasMessageContaining("is not a member address");
   }
 }
