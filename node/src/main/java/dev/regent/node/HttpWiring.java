@@ -24,6 +24,7 @@ import dev.regent.node.management.StatusRoutes;
 import dev.regent.node.management.TimeLineRoutes;
 import dev.regent.node.management.UpgradeRoutes;
 import dev.regent.node.management.health.HealthRoutes;
+import dev.regent.node.management.health.PatroniRoutes;
 import dev.regent.node.management.health.PoolerRoutes;
 import dev.regent.node.management.port.HttpPort;
 import dev.regent.node.management.port.SharedSockets;
@@ -157,6 +158,7 @@ final class HttpWiring {
                 new PoolerRoutes(
                         member::admitsPoolers, member::isUpgrading, poolers, currentMembers)
                     .routes(),
+                PatroniRoutes.member(settings.cluster(), member::observe),
                 ApiRoutes.routes(),
                 new Gate(token(), settings.management().reading(), this::mayOrder)
                     .before(
@@ -164,6 +166,7 @@ final class HttpWiring {
                             sites.readable(
                                 concat(
                                     status.routes(),
+                                    PatroniRoutes.cluster(status::document),
                                     new LiveRoutes(status::document).routes(),
                                     new HourRoutes(hour).routes(),
                                     new HistoryRoutes(watchers.history()).routes(),

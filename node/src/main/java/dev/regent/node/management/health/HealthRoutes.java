@@ -93,7 +93,7 @@ public final class HealthRoutes {
   }
 
   /** In Patroni's words. */
-  private static ObjectNode document(Observation member) {
+  static ObjectNode document(Observation member) {
     ObjectNode document =
         PlainJson.NODES
             .objectNode()
@@ -102,6 +102,9 @@ public final class HealthRoutes {
                 "role",
                 member.status().role().equals("standby") ? "replica" : member.status().role())
             .put("timeline", member.status().timeline());
+    if (member.inSync() && member.status().role().equals("standby")) {
+      document.put("sync_standby", true);
+    }
     if (member.receiving()) {
       document.put("replication_state", "streaming");
     }
