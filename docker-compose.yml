@@ -4,6 +4,7 @@
 #   docker compose exec arbiter regent status           show the primary and the standbys
 #   docker compose --profile quorum up --build --wait   three databases and two arbiters, for a new cluster only
 #   docker compose up --detach --no-deps pg-slave-new   a third database for a running cluster: then regent add
+#   docker compose --profile proxy up --build --wait    also run the proxy: port 6433 always leads to the primary
 #   docker compose --profile pooler up --build --wait   PgBouncer, too: port 6432, for applications
 #   docker compose --profile haproxy up --build --wait  HAProxy, too: port 5000 is the primary, 5001 the standbys
 #   docker compose --profile observe up --build --wait  Prometheus, too: http://localhost:9090
@@ -249,6 +250,7 @@ services:
     command:
       - pooler
       - --listen=*
+      - --ini=/etc/regent/pgbouncer.ini # Optional: your own settings, next to application.conf.
       - ${REGENT_SUBNET:-172.28.76}.11
       - ${REGENT_SUBNET:-172.28.76}.12
       - ${REGENT_SUBNET:-172.28.76}.14
@@ -259,7 +261,27 @@ services:
     depends_on: *after-secrets
     networks: [regent]
     ports: ["${REGENT_POOLER_PORT:-6432}:6432"]
-    volumes: ["secrets:/etc/regent-pooler/passwords:ro", "tls-pooler:/etc/regent-pooler/tls:ro"]
+    volumes: ["secrets:/etc/regent-pooler/passwords:ro", "tls-pooler:/etc/regent-pooler/tls:ro", *configuration]
+
+  # One address for the primary (6433) and one for a standby (6434), with whole sessions: docs/applications/proxy.md
+  proxy:
+    profiles: [proxy]
+    image: *image
+    pull_policy: *ours
+    # The last member exists only with the profile `quorum`.
+    command:
+      - proxy
+      - --listen=*
+      - ${REGENT_SUBNET:-172.28.76}.11
+      - ${REGENT_SUBNET:-172.28.76}.12
+      - ${REGENT_SUBNET:-172.28.76}.14
+    restart: unless-stopped
+    cap_drop: [ALL]
+    read_only: true
+    tmpfs: ["/tmp:mode=1777"]
+    depends_on: *after-secrets
+    networks: [regent]
+    ports: ["${REGENT_PROXY_PORT:-6433}:6433", "${REGENT_PROXY_READ_PORT:-6434}:6434"]
 
   haproxy:
     profiles: [haproxy]

@@ -35,6 +35,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>src/regent-proxy.service</source>
+      <outputDirectory>usr/lib/systemd/system</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/needrestart.conf</source>
       <outputDirectory>etc/needrestart/conf.d</outputDirectory>
       <destName>regent.conf</destName>

@@ -76,6 +76,19 @@ final class PoolerIT {
     measure("through the pooler", pooled.finish().assertNothingLost());
   }
 
+  @Test
+  void theProxyFollowsASwitchover(Cluster cluster) {
+    cluster.redundant(REMOTE_APPLY);
+    cluster.startBeside("proxy", "proxy");
+    RunningWriter run = cluster.write().through("proxy:6433").start();
+
+    cluster.exec(Member.ARBITER, "regent", "switchover");
+    run.goesOn();
+    cluster.awaitRedundant();
+
+    run.finish().assertNothingLost();
+  }
+
   private static void measure(String way, Report report) {
     report
         .longestOutages(KILLS)

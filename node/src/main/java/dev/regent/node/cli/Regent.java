@@ -73,6 +73,7 @@ public final class Regent {
     commands.put("adopt", () -> new AdoptCommand(configuration));
     commands.put("passwords", () -> new PasswordsCommand(configuration));
     commands.put("certificates", CertificatesCommand::new);
+    commands.put("proxy", ProxyCommand::new);
     commands.put("pooler", PoolerCommand::new);
     commands.put("setup", SetupCommand::specification);
     return commands;

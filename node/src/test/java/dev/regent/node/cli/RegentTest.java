@@ -42,13 +42,21 @@ class RegentTest {
             new TypedCommand(
                 0,
                 """
-                JDBC      jdbc:postgresql://127.0.0.1:5432,127.0.0.2:5432/app?targetServerType=primary&connectTimeout=1&loginTimeout=3&tcpKeepAlive=true&hostRecheckSeconds=0&sslResponseTimeout=1000&sslmode=require
-                libpq     postgresql://app@127.0.0.1:5432,127.0.0.2:5432/app?target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&tcp_user_timeout=3000&sslmode=require
+                JDBC      jdbc:postgresql://127.0.0.1:5432,127.0.0.2:5432/app?targetServerType=primary&connectTimeout=1&loginTimeout=30&tcpKeepAlive=true&hostRecheckSeconds=0&sslResponseTimeout=1000&sslmode=require
+                libpq     postgresql://app@127.0.0.1:5432,127.0.0.2:5432/app?target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&sslmode=require
                 user      app
                 password  in the file /run/regent/secrets/app of every data member:
                           docker compose exec -T p cat /run/regent/secrets/app
                 """,
                 ""));
+  }
+
+  @Test
+  void url_for_the_proxy_waits_as_long_as_the_proxy_does() {
+    assertThat(run("url", "--hosts", "proxy").out())
+        .contains(
+            "jdbc:postgresql://localhost:6433/app?tcpKeepAlive=true&sslResponseTimeout=35000&")
+        .contains("postgresql://app@localhost:6433/app?connect_timeout=35&");
   }
 
   @Test
@@ -329,6 +337,7 @@ class RegentTest {
                                 "node",
                                 "arbiter",
                                 "pooler",
+                                "proxy",
                                 "watch",
                                 "setup",
                                 "help",

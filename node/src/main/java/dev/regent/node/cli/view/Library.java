@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The libraries by which applications connect, and the settings with which each finds the primary,
- * also after a failover. None of them contains a password: the environment has it as {@code
- * PGPASSWORD}.
+ * Client libraries, each with the settings that make it find the primary, including after a
+ * failover. The settings contain no password: most libraries read it from {@code PGPASSWORD}.
  */
 enum Library {
   LIBPQ("libpq") {
@@ -27,12 +26,12 @@ enum Library {
     @Override
     String settings(ConnectionUrls urls) {
       return """
-      # A file for new HikariConfig(FILE); in Spring each name follows spring.datasource.hikari.
+      # A file for new HikariConfig(FILE). In Spring, prefix each name with "spring.datasource.hikari.".
       jdbcUrl=%s
       username=%s
-      # A request waits so long for a new primary, in milliseconds.
+      # How long a request waits for a new primary, in milliseconds.
       connectionTimeout=30000
-      # A session that does not answer for so long is replaced before it is used.
+      # A connection that does not answer within this time is replaced before it is used.
       validationTimeout=1000
       """
           .formatted(urls.jdbc(), urls.user());
@@ -47,8 +46,8 @@ enum Library {
       if err != nil {
       \treturn err
       }
-      config.ConnConfig.ConnectTimeout = time.Second // for each server: a dead one says nothing
-      // While an answer is awaited, a dead server is noticed within some seconds.
+      config.ConnConfig.ConnectTimeout = time.Second // Per server, because a dead machine does not answer.
+      // Keepalives detect a dead server within seconds while a query is running.
       alive := net.KeepAliveConfig{Enable: true, Idle: 2 * time.Second, Interval: time.Second, Count: 3}
       config.ConnConfig.DialFunc = (&net.Dialer{KeepAliveConfig: alive}).DialContext
       pool, err := pgxpool.NewWithConfig(ctx, config)
@@ -66,7 +65,7 @@ enum Library {
       import psycopg
       from psycopg_pool import ConnectionPool
 
-      # By itself the pool would look for a new primary after 1, 2, 4 … seconds.
+      # The pool would back off for 1, 2, 4 … seconds between attempts. This class retries quickly.
       class Session(psycopg.Connection):
           @classmethod
           def connect(cls, *args, **settings):
@@ -79,7 +78,7 @@ enum Library {
                           raise
                   time.sleep(0.05)
 
-      # Without check=…, which waits for 1, 2, 4 … seconds after each session that has ended.
+      # Do not set check=…: it backs off for 1, 2, 4 … seconds after each broken connection.
       pool = ConnectionPool("%s", connection_class=Session)
       """
           .formatted(urls.libpq());
@@ -94,7 +93,7 @@ enum Library {
       return """
       from sqlalchemy import create_engine
 
-      # Each session is tested before it is used.
+      # Each connection is tested before it is used.
       engine = create_engine("postgresql+psycopg://%s@/%s?%s&%s", pool_pre_ping=True)
       """
           .formatted(
@@ -114,7 +113,7 @@ enum Library {
       return """
       const pg = require('pg')
       %s
-      // node-postgres takes one host. After a failed login, or one to a standby, these clients use the next one.
+      // node-postgres accepts only one host. This client moves on to the next one after an error or a standby.
       const hosts = [%s]
       class Client extends pg.Client {
         connect(done) {
@@ -133,7 +132,7 @@ enum Library {
         Client, user: %s, database: %s, ssl: %s,
         connectionTimeoutMillis: 1000, keepAlive: true, keepAliveInitialDelayMillis: 2000,
       })
-      pool.on('error', () => {}) // An idle session has ended; the pool replaces it.
+      pool.on('error', () => {}) // An idle connection was closed. The pool replaces it.
       """
           .formatted(
               urls.authority().isEmpty() ? "" : ca,
@@ -178,7 +177,6 @@ enum Library {
             keepalives_idle: 2
             keepalives_interval: 1
             keepalives_count: 3
-            tcp_user_timeout: 3000
           """
               .formatted(
                   joined(urls.hosts().stream().map(Library::hostOf).toList()),
@@ -195,10 +193,10 @@ enum Library {
     this.written = written;
   }
 
-  /** What an application has in its code or configuration, for the members of these URLs. */
+  /** Returns the code or configuration with which an application connects to these hosts. */
   abstract String settings(ConnectionUrls urls);
 
-  /** As an operator types it. */
+  /** Returns the name that an operator passes to {@code --for}. */
   @Override
   public String toString() {
     return written;

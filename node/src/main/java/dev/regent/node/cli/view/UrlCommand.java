@@ -40,8 +40,7 @@ public final class UrlCommand extends ConfiguredCommand {
       paramLabel = "WHERE",
       defaultValue = "inside",
       description =
-          "inside: the members' own addresses; published: those for clients outside the members' "
-              + "network. Default: ${DEFAULT-VALUE}")
+          "inside: the members' own addresses. published: their addresses for clients outside the members' network. proxy: regent proxy on the application's machine. Default: ${DEFAULT-VALUE}")
   private Hosts where = Hosts.inside;
 
   @Option(
@@ -72,7 +71,8 @@ public final class UrlCommand extends ConfiguredCommand {
   /** Where the client is. Named as the operator writes it. */
   private enum Hosts {
     inside,
-    published
+    published,
+    proxy
   }
 
   /** A member with a PostgreSQL. */
@@ -91,12 +91,14 @@ public final class UrlCommand extends ConfiguredCommand {
         switch (where) {
           case inside -> members.stream().map(Host::address).toList();
           case published -> published(members, SettingsReader.published(config));
+          case proxy -> List.of("localhost:6433");
         };
     boolean encrypted = settings.tls().enabled();
     if (!encrypted && !authority.isEmpty()) {
       throw new SettingsException("--verify-full needs regent.tls.enabled = true");
     }
-    ConnectionUrls urls = new ConnectionUrls(hosts, user, database, encrypted, authority);
+    ConnectionUrls urls =
+        new ConnectionUrls(hosts, user, database, encrypted, authority, where == Hosts.proxy);
     String password = settings.postgres().secrets().resolve(OWN).toString();
     PrintWriter out = spec.commandLine().getOut();
     if (library != null) {
