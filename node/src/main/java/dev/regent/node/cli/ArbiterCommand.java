@@ -3,6 +3,7 @@ package dev.regent.node.cli;
 import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.disk.Ownership;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.net.BindException;
@@ -44,8 +45,6 @@ final class ArbiterCommand implements Callable<Integer> {
   /** The default directory of the clusters' configuration files. */
   static final String FOLDER = "/var/lib/regent/clusters";
 
-  private static final int ROOT = 0;
-
   private final NodeEntry node;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -86,7 +85,7 @@ final class ArbiterCommand implements Callable<Integer> {
     if (!Files.isDirectory(folder)) {
       return ExitStatus.notDone(spec, folder + " is not a directory");
     }
-    if (owner(Path.of("/proc/self")) == ROOT && owner(folder) != ROOT) {
+    if (Ownership.ofProcess() == Ownership.ROOT && Ownership.of(folder) != Ownership.ROOT) {
       return ExitStatus.notDone(
           spec,
           ("%s belongs to %s, who could not read the files that root would create:"
@@ -100,9 +99,5 @@ final class ArbiterCommand implements Callable<Integer> {
     } catch (IOException e) {
       return ExitStatus.notDone(spec, Failures.describe(e));
     }
-  }
-
-  private static int owner(Path file) throws IOException {
-    return (int) Files.getAttribute(file, "unix:uid");
   }
 }

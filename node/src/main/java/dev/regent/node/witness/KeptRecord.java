@@ -88,11 +88,9 @@ public final class KeptRecord {
    * Blocks, and needs no lock.
    */
   public static Optional<String> obstacle(Path folder, Path journals) {
-    RecordFile file = new RecordFile(new LocalDisk(), folder);
+    Disk disk = new LocalDisk();
     try {
-      file.read()
-          .ifPresent(
-              it -> file.newest(it, Optional.of(new JournalFolder(new LocalDisk(), journals))));
+      new RecordFile(disk, folder).readNewest(Optional.of(new JournalFolder(disk, journals)));
       return Optional.empty();
     } catch (IllegalStateException e) {
       return Optional.of(String.valueOf(e.getMessage()));
@@ -110,7 +108,7 @@ public final class KeptRecord {
    */
   synchronized Optional<WitnessRecord> read() {
     last.join();
-    return file.read().map(found -> file.newest(found, journal.map(Journal::folder)));
+    return file.readNewest(journal.map(Journal::folder));
   }
 
   /**

@@ -50,12 +50,17 @@ final class RecordFile {
     }
   }
 
+  /** Like {@link #read}, but prefers a newer record from the journal. */
+  Optional<WitnessRecord> readNewest(Optional<JournalFolder> journals) {
+    return read().map(found -> newest(found, journals));
+  }
   /**
    * Returns the newer record from the journal if there is one, and otherwise the record from the
    * file.
    *
    * @throws IllegalStateException if the file refers to a journal that is missing or damaged
    */
+
   WitnessRecord newest(RecordFormat.Content found, Optional<JournalFolder> journals) {
     if (found.bookmark().isEmpty()) {
       return found.record();

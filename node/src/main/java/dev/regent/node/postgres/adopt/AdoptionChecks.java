@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.node.disk.Ownership;
 import dev.regent.node.postgres.directory.Tablespaces;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,13 +24,13 @@ final class AdoptionChecks {
 
   /** Checks the owner, because PostgreSQL starts only as the owner of its data directory. */
   List<String> ofOwner() throws IOException {
-    Object me = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    Object owner = Files.getAttribute(data, "unix:uid");
-    if (me.equals(0)) {
+    int me = Ownership.ofProcess();
+    int owner = Ownership.of(data);
+    if (me == Ownership.ROOT) {
       return List.of(
           "PostgreSQL refuses to run as root: run this command as the user that runs the node");
     }
-    return owner.equals(me)
+    return owner == me
         ? List.of()
         : List.of(
             "the directory belongs to user %s, but the node runs as user %s: run chown -R %s %s"

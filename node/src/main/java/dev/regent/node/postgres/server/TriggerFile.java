@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.disk.Ownership;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -74,8 +75,7 @@ public final class TriggerFile {
 
   /** Whether it is a regular file of this process's own user. */
   public static boolean isOwn(Path file) throws IOException {
-    Object own = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(own)
+    return Ownership.of(file, LinkOption.NOFOLLOW_LINKS) == Ownership.ofProcess()
         && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
   }
 
