@@ -1,7 +1,8 @@
 package dev.regent.node;
 
+import com.typesafe.config.Config;
 import dev.regent.node.cli.Regent;
-import dev.regent.node.database.Report;
+import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.decision.state.Effect;
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.disk.StoredFormat;
@@ -16,6 +17,7 @@ import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.witness.Witness;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -30,7 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -168,18 +172,13 @@ public final class Node {
               ? Optional.of(LocalDatabase.prepare(settings))
               : Optional.empty();
     } catch (CompletionException e) {
-      throw StartException.of(settings, Report.reason(e));
+      throw StartException.of(settings, Failures.describe(e));
     }
     Watchers watchers = new Watchers(settings, Guardian.rules(settings), surroundings);
     CompletableFuture<Guardian.Handles> started = new CompletableFuture<>();
     CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
     ActorSystem<Void> control =
-        node.systems()
-            .start(
-                Guardian.create(node, data, watchers, started, exit),
-                SYSTEM,
-                node.systems()
-                    .config("control.conf", settings.me().port(), surroundings.libraries()));
+        startControl(node, Guardian.create(node, data, watchers, started, exit));
     try {
       return new Node(settings, watchers, control, started.join(), exit);
     } catch (CompletionException e) {
@@ -188,7 +187,22 @@ public final class Node {
     }
   }
 
+  private static ActorSystem<Void> startControl(NodeContext node, Behavior<Void> guardian)
+      throws StartException {
+    Member me = node.settings().me();
+    Config config =
+        node.systems().config("control.conf", me.port(), node.surroundings().libraries());
+    try {
+      return node.systems().start(guardian, SYSTEM, config);
+    } catch (RemoteTransportException e) {
+      throw new StartException(
+          ExitStatus.NOT_DONE,
+          "%s cannot start: cannot listen on port %d: %s"
+              .formatted(me.name(), me.port(), Failures.describeRootCause(e)));
+    }
+  }
   /** Completes when the member has to exit. The caller must then call {@link #close}. */
+
   CompletionStage<Effect.Exit> ended() {
     return exit.copy();
   }

@@ -1,9 +1,9 @@
 package dev.regent.node;
 
-import dev.regent.node.database.Report;
 import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.messaging.ScatterGather;
 import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
@@ -82,7 +82,7 @@ final class RemoteWrite {
       postgres.relyOnMemory().toCompletableFuture().join();
       return Optional.empty();
     } catch (CompletionException e) {
-      return Optional.of("PostgreSQL accepts it: " + Report.reason(e));
+      return Optional.of("PostgreSQL accepts it: " + Failures.describe(e));
     }
   }
 

@@ -1,13 +1,13 @@
 package dev.regent.node;
 
 import com.typesafe.config.Config;
-import dev.regent.node.database.Report;
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.decision.state.Rules;
 import dev.regent.node.messaging.PendingReplies;
 import dev.regent.node.messaging.ScatterGather;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.PostgresSettings;
@@ -160,7 +160,7 @@ final class SettingsReload {
     } catch (CompletionException e) {
       // The failed reload may have interrupted the activation of the current level.
       applyCommitLevel(inForce.now().value(LEVEL));
-      return new Answer.Declined(Report.reason(e), false);
+      return new Answer.Declined(Failures.describe(e), false);
     }
   }
 

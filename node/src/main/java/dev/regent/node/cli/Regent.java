@@ -18,7 +18,10 @@ import dev.regent.node.cli.view.HistoryCommand;
 import dev.regent.node.cli.view.StatusCommand;
 import dev.regent.node.cli.view.UrlCommand;
 import dev.regent.node.cli.view.WatchCommand;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -108,7 +111,10 @@ public final class Regent {
                 command.getErr().println("regent: configuration: " + wrong.getMessage());
                 return ExitStatus.CONFIGURATION;
               }
-              throw failure;
+              if (failure instanceof IOException || failure instanceof UncheckedIOException) {
+                return ExitStatus.notDone(command.getCommandSpec(), Failures.describe(failure));
+              }
+              throw failure; // Anything else is a bug, and picocli prints its stack trace.
             });
   }
 

@@ -54,7 +54,7 @@ public final class StoredFormat {
       String line = new String(start, 0, length).lines().findFirst().orElse("");
       return Optional.of(FORMAT_MARKER.matcher(line)).filter(Matcher::matches);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + file, e);
+      throw new UncheckedIOException("cannot read " + file + ": " + e.getMessage(), e);
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.status.Statuses;
 import dev.regent.protocol.status.MemberRow;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -164,6 +165,16 @@ class RegentTest {
           .startsWith(
               "regent: configuration: regent.timing.lease = \"soon\" (String:1): a duration");
     }
+  }
+
+  @Test
+  void an_io_error_is_one_line_without_a_class_name() {
+    node =
+        (settings, written) -> {
+          throw new AccessDeniedException("/data");
+        };
+    assertThat(run("node"))
+        .isEqualTo(new TypedCommand(1, "", "regent: /data: Permission denied\n"));
   }
 
   @Test
