@@ -116,6 +116,8 @@ enum Library {
       // node-postgres accepts only one host. This client moves on to the next one after an error or a standby.
       const hosts = [%s]
       class Client extends pg.Client {
+        // Each server gets one second. The pool's own timeout also covers the wait for a free connection.
+        constructor(options) { super(Object.assign(Object.create(options), { connectionTimeoutMillis: 1000 })) }
         connect(done) {
           const host = hosts[0]
           Object.assign(this, host)
@@ -130,7 +132,7 @@ enum Library {
       }
       const pool = new pg.Pool({
         Client, user: %s, database: %s, ssl: %s,
-        connectionTimeoutMillis: 1000, keepAlive: true, keepAliveInitialDelayMillis: 2000,
+        connectionTimeoutMillis: 30000, keepAlive: true, keepAliveInitialDelayMillis: 2000,
       })
       pool.on('error', () => {}) // An idle connection was closed. The pool replaces it.
       """
