@@ -21,6 +21,7 @@ COPY machines/pom.xml machines/
 COPY docker/pom.xml docker/
 COPY protocol/src/main protocol/src/main
 COPY node/src/main node/src/main
+COPY docs/troubleshooting docs/troubleshooting
 COPY writer/src/main writer/src/main
 # EXTRA_CA holds the certificates of a TLS-intercepting proxy. They are imported in the step that needs them because secrets
 # are not part of the build cache key: a separate step could stay cached from an attempt without them.

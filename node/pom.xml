@@ -115,6 +115,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- regent explain prints the sections of these pages. -->
+        <directory>../docs/troubleshooting</directory>
+        <targetPath>troubleshooting</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- target/man and target/help: the commands' manual pages, and what their option help prints. -->

@@ -1,5 +1,7 @@
 package dev.regent.node.cli;
 
+import dev.regent.node.cli.explain.ExplainCommand;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.cli.command.ExitStatus;
@@ -62,7 +64,8 @@ public final class Regent {
     commands.put("history", () -> new HistoryCommand(configuration));
     commands.put("events", () -> new EventsCommand(configuration));
     commands.put("doctor", () -> new DoctorCommand(configuration));
-    commands.put("url", () -> new UrlCommand(configuration));
+    commands.put("explain", ExplainCommand::new);
+ commands.put("url", () -> new UrlCommand(configuration));
     commands.put("switchover", () -> new SwitchoverCommand(configuration));
     commands.put("promote", () -> new PromoteCommand(configuration));
     commands.put("pause", () -> PauseCommand.pause(configuration));

@@ -45,7 +45,8 @@ class DoctorCommandTest {
 
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.out())
-        .contains("a: it does not say how it is: connection refused, its node does not run [MEMBER_UNREACHABLE]\n")
+        .contains(
+            "a: it does not say how it is: connection refused, its node does not run [MEMBER_UNREACHABLE]\n")
         .contains("p, s: archiving fails [ARCHIVING_FAILED]\n    -> see archive_command\n")
         .endsWith("2 to mend\n");
   }

@@ -1,0 +1,135 @@
+package dev.regent.node.cli.explain;
+
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.protocol.text.PlainText;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Prints the manual's section for a problem code, without contacting any node. */
+@Command(
+    name = "explain",
+    description = {
+      "Explains a problem code: what it means, what to check, and how to fix it.",
+      "Lists all codes if you name none. Needs neither a running node nor a configuration."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {"", "Exit status: 0 success, 2 unknown code."})
+public final class ExplainCommand implements Callable<Integer> {
+  private static final int MAX_SUGGESTIONS = 5;
+  private static final int MAX_TYPOS = 3;
+  private static final int MAX_CODE_LENGTH = 60;
+
+  private final Supplier<List<Section>> sections;
+
+  @SuppressWarnings("NullAway.Init") // Set by picocli.
+  @Spec
+  private CommandSpec spec;
+
+  @Parameters(arity = "0..1", paramLabel = "CODE", description = "A code from regent status, regent doctor or an alert, such as NO_QUORUM.")
+  private @Nullable String code;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  public ExplainCommand() {
+    this(Section::packaged);
+  }
+
+  ExplainCommand(Supplier<List<Section>> sections) {
+    this.sections = sections;
+  }
+
+  @Override
+  public Integer call() {
+    List<Section> all = sections.get();
+    if (code == null) {
+      return print(json ? jsonList(all) : list(all));
+    }
+    // Accept a code as it was pasted from a message, with brackets, and in lower case.
+    String wanted = code.toUpperCase(Locale.ROOT).replaceAll("[\\[\\]]", "").strip().replaceAll("[- ]", "_");
+    Optional<Section> found = all.stream().filter(it -> it.code().equals(wanted)).findFirst();
+    if (found.isEmpty()) {
+      return unknown(PlainText.of(wanted, MAX_CODE_LENGTH), all);
+    }
+    return print(json ? json(found.get()).toPrettyString() : text(found.get()));
+  }
+
+  private int print(String text) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(text);
+    out.flush();
+    return ExitStatus.OK;
+  }
+
+  private static String text(Section section) {
+    return "%s%n%n%s%n%nSource: %s".formatted(section.code(), section.text(), section.page());
+  }
+
+  private static String list(List<Section> all) {
+    int width = all.stream().mapToInt(section -> section.code().length()).max().orElse(0);
+    return String.join("\n", all.stream()
+        .map(it -> it.code() + " ".repeat(width - it.code().length() + 2) + it.summary()).toList());
+  }
+
+  private static ObjectNode json(Section section) {
+    return JsonNodeFactory.instance.objectNode()
+        .put("code", section.code())
+        .put("summary", section.summary())
+        .put("text", section.text())
+        .put("page", section.page());
+  }
+
+  private static String jsonList(List<Section> all) {
+    ArrayNode list = JsonNodeFactory.instance.arrayNode();
+    all.forEach(section -> list.add(json(section)));
+    return list.toPrettyString();
+  }
+
+  private int unknown(String wanted, List<Section> all) {
+    List<String> similar =
+        all.stream()
+            .map(Section::code)
+            .filter(it -> (!wanted.isEmpty() && it.contains(wanted)) || editDistance(it, wanted) <= MAX_TYPOS)
+            .sorted(Comparator.comparingInt(it -> editDistance(it, wanted)))
+            .limit(MAX_SUGGESTIONS)
+            .toList();
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("regent: there is no problem code '%s'".formatted(wanted));
+    if (!similar.isEmpty()) {
+      err.println("Did you mean %s?".formatted(String.join(" or ", similar)));
+    }
+    err.println("Run regent explain to list all codes.");
+    err.flush();
+    return ExitStatus.USAGE;
+  }
+
+  /** The Levenshtein distance. */
+  private static int editDistance(String from, String to) {
+    int[] previous = IntStream.rangeClosed(0, to.length()).toArray();
+    for (int i = 0; i < from.length(); i++) {
+      int[] current = new int[previous.length];
+      current[0] = i + 1;
+      for (int j = 0; j < to.length(); j++) {
+        int substitution = previous[j] + (from.charAt(i) == to.charAt(j) ? 0 : 1);
+        current[j + 1] = Math.min(substitution, Math.min(previous[j + 1], current[j]) + 1);
+      }
+      previous = current;
+    }
+    return previous[to.length()];
+  }
+}

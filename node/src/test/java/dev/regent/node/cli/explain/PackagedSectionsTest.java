@@ -1,0 +1,13 @@
+package dev.regent.node.cli.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class PackagedSectionsTest {
+  @Test
+  void theBuildCopiesTheManualsPagesToTheClassPath() throws IOException {
+    assertThat(Section.packaged()).isEqualTo(ExplainCommandTest.manual());
+  }
+}
