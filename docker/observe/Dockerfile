@@ -12,7 +12,7 @@ RUN apt-get update -qq \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends prometheus \
  && rm -rf /var/lib/apt/lists/*
 COPY prometheus.yml alerts.yml alerts-test.yml /etc/prometheus/
-# Wrong rules are no image.
+# Fail the build if the alert rules are wrong.
 RUN promtool check config /etc/prometheus/prometheus.yml && promtool test rules /etc/prometheus/alerts-test.yml
 RUN install -d -o prometheus -g prometheus /var/lib/prometheus /var/lib/prometheus/data
 USER prometheus

@@ -2,7 +2,7 @@ rule_files: [alerts.yml]
 evaluation_interval: 5s
 
 tests:
-  - name: a failover within seconds alarms nobody but tells of itself
+  - name: a quick failover raises only the informational alert
     interval: 5s
     input_series:
       - {series: 'regent_client_access{member="pg-1"}', values: "1x11 0x60"}
@@ -16,7 +16,7 @@ tests:
           - exp_labels: {severity: info, member: pg-2, cause: unreachable}
             exp_annotations:
               summary: pg-2 took over (unreachable).
-              description: regent history tells each stage.
+              description: Run regent history for the cause and the duration of each stage.
 
   - name: no primary
     interval: 5s
@@ -29,10 +29,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, code: NO_PRIMARY}
             exp_annotations:
-              summary: No member lets clients write.
-              description: regent status says why, regent history since when.
+              summary: No member accepts writes.
+              description: Run regent status for the cause, and regent explain NO_PRIMARY for details.
 
-  - name: a member that is away, and nobody in sync
+  - name: a member is down, and no standby is in sync
     interval: 5s
     input_series:
       - {series: 'up{job="regent", member="pg-2"}', values: "0x60"}
@@ -47,14 +47,14 @@ tests:
           - exp_labels: {severity: warning, code: MEMBER_UNREACHABLE, job: regent, member: pg-2}
             exp_annotations:
               summary: pg-2 does not answer.
-              description: One more member away, and nobody may be able to take over.
+              description: Failover may be impossible. Run regent explain MEMBER_UNREACHABLE.
       - eval_time: 3m
         alertname: RegentNoStandbyInSync
         exp_alerts:
           - exp_labels: {severity: warning, code: NO_SYNC_STANDBY}
             exp_annotations:
               summary: No standby is in sync.
-              description: Commits are on the primary only, and nobody can take over.
+              description: Commits exist only on the primary, and no standby can take over. Run regent explain NO_SYNC_STANDBY.
 
   - name: a forgotten slot
     interval: 1m
@@ -67,7 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, code: SLOT_RETAINS_WAL, member: pg-1, slot: old}
             exp_annotations:
-              summary: "Nobody streams by the slot old on pg-1, which keeps much WAL."
+              summary: "The inactive slot old on pg-1 retains more than 1 GB of WAL."
 
   - name: a certificate in its last month
     interval: 1m
@@ -93,3 +93,16 @@ tests:
           - exp_labels: {severity: warning, code: BACKUP_OVERDUE, member: pg-1}
             exp_annotations:
               summary: "The last backup ended 10d 0h 0m 0s ago."
+
+  - name: a lasting problem raises an alert with its code
+    interval: 1m
+    input_series:
+      - {series: 'regent_problems{member="pg-1", code="UNLOGGED_TABLES", tone="warning"}', values: "1x10"}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RegentFinding
+        exp_alerts:
+          - exp_labels: {severity: warning, code: UNLOGGED_TABLES, tone: warning}
+            exp_annotations:
+              summary: Regent reports the problem UNLOGGED_TABLES.
+              description: Run regent status, and regent explain UNLOGGED_TABLES for details.

@@ -6,8 +6,8 @@ groups:
         for: 15s
         labels: {severity: critical, code: NO_PRIMARY}
         annotations:
-          summary: No member lets clients write.
-          description: "regent status says why, regent history since when."
+          summary: No member accepts writes.
+          description: "Run regent status for the cause, and regent explain NO_PRIMARY for details."
 
       - alert: RegentFinding
         expr: max by (code, tone) (regent_problems) > 0
@@ -15,7 +15,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Regent reports the problem {{ $labels.code }}."
-          description: "regent status says what is wrong, what it means and what to do."
+          description: "Run regent status, and regent explain {{ $labels.code }} for details."
 
       - alert: RegentMemberDown
         expr: up{job="regent"} == 0
@@ -23,7 +23,7 @@ groups:
         labels: {severity: warning, code: MEMBER_UNREACHABLE}
         annotations:
           summary: "{{ $labels.member }} does not answer."
-          description: One more member away, and nobody may be able to take over.
+          description: Failover may be impossible. Run regent explain MEMBER_UNREACHABLE.
 
       - alert: RegentNoStandbyInSync
         expr: max(regent_in_sync_standbys and on(member) regent_client_access == 1) < 1
@@ -31,7 +31,7 @@ groups:
         labels: {severity: warning, code: NO_SYNC_STANDBY}
         annotations:
           summary: No standby is in sync.
-          description: Commits are on the primary only, and nobody can take over.
+          description: Commits exist only on the primary, and no standby can take over. Run regent explain NO_SYNC_STANDBY.
 
       - alert: RegentStandbyLags
         expr: regent_standby_lag_bytes > 100e6
@@ -45,14 +45,14 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.member }} took over ({{ $labels.cause }})."
-          description: "regent history tells each stage."
+          description: "Run regent history for the cause and the duration of each stage."
 
       - alert: RegentSlotKeepsWal
         expr: regent_replication_slot_active == 0 and regent_replication_slot_retained_bytes > 1e9
         for: 10m
         labels: {severity: warning, code: SLOT_RETAINS_WAL}
         annotations:
-          summary: "Nobody streams by the slot {{ $labels.slot }} on {{ $labels.member }}, which keeps much WAL."
+          summary: "The inactive slot {{ $labels.slot }} on {{ $labels.member }} retains more than 1 GB of WAL."
 
       - alert: RegentArchiveStalls
         expr: increase(regent_archive_failures_total[10m]) > 0 and increase(regent_archive_segments_total[10m]) == 0

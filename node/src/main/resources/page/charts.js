@@ -9,11 +9,11 @@ const dashes = [[], [6, 4], [2, 3], [10, 3, 2, 3]];
 const clock = new Intl.DateTimeFormat(undefined, {timeStyle: 'short'});
 const milliseconds = number => `${number < 10 ? number.toFixed(1) : Math.round(number)} ms`;
 
-/** What each shows of the members that it is about, and up to where at least. */
+/** The charts: `of` returns a value per member, and `least` is the smallest maximum of the y axis. */
 const charts = [
   {title: 'WAL written', least: 1000, unit: number => `${bytes(number)}/s`, of: rate},
   {title: 'Replication delay per commit', least: 1, unit: milliseconds, of: status => standbys(status, member => member.delayMicros / 1000)},
-  {title: 'Standbys behind', least: 1000, unit: bytes, of: status => standbys(status, member => member.lagBytes)},
+  {title: 'Replication lag', least: 1000, unit: bytes, of: status => standbys(status, member => member.lagBytes)},
 ];
 
 let before = null;
@@ -51,7 +51,7 @@ function begin(chart) {
   chart.lines = new Map();
 }
 
-/** Again for each new member, and in other colours. */
+/** Creates the chart. Runs again when a member is added or the colour scheme changes. */
 function build(chart) {
   const axis = {stroke: colour('--muted'), grid: {stroke: colour('--line'), width: 1}, ticks: {show: false},
     font: '11px system-ui'};
@@ -88,7 +88,7 @@ function add(chart, now, values) {
 
 charts.forEach(begin);
 
-/** The hour before this page was opened, as the member that serves it remembers. */
+/** Loads the hour before the UI was opened from the member that serves it. */
 async function recall(origin) {
   try {
     const answer = await fetch(`${origin}/regent/hour`, {signal: AbortSignal.timeout(2000)});
@@ -96,7 +96,7 @@ async function recall(origin) {
       charts.forEach(chart => add(chart, moment.at / 1000, chart.of(moment, moment.at / 1000)));
     }
   } catch {
-    // The curves begin now.
+    // The charts start empty.
   }
   recalled = true;
 }
@@ -104,7 +104,7 @@ async function recall(origin) {
 let recalled = false;
 let recalling = null;
 
-/** One more moment; twice a second would show no more than once. */
+/** Adds a sample, at most once a second. */
 export function plot(status, origin) {
   const now = Date.now() / 1000;
   if (!recalled) {

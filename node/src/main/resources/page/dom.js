@@ -1,11 +1,11 @@
-/** An element with these properties and children. */
+/** Creates an element with these properties and children. */
 export function make(tag, properties = {}, ...children) {
   const element = Object.assign(document.createElement(tag), properties);
   element.append(...children);
   return element;
 }
 
-/** Changes a text only where it differs, so that nothing is drawn or read aloud for nothing. */
+/** Sets the text only if it differs, to avoid needless repaints and screen reader announcements. */
 export function say(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }

@@ -1,4 +1,4 @@
-// All clusters of an arbiter, a line each; the arbiter sorts them, those in trouble first.
+// Lists the clusters of a shared arbiter, which sorts those with problems first.
 const PERIOD = 2000;
 const SIGNS = { good: '✓', warning: '!', unknown: '?', bad: '✕' };
 
@@ -39,8 +39,8 @@ function row(line) {
 function show(fleet) {
   const all = fleet.clusters;
   const troubled = all.filter(line => line.tone !== 'good').length;
-  const room = fleet.room ? ` · room for about ${fleet.room.clusters} more` : '';
-  source.textContent = (troubled ? `${troubled} of ${all.length} need a look` : `${all.length}, all well`) + room;
+  const room = fleet.room ? ` · capacity for about ${fleet.room.clusters} more` : '';
+  source.textContent = (troubled ? `${troubled} of ${all.length} need attention` : `all ${all.length} healthy`) + room;
   document.title = troubled ? `(${troubled}) Regent: clusters` : 'Regent: clusters';
   warning.hidden = !fleet.warning;
   warning.textContent = `This arbiter: ${fleet.warning}`;
@@ -54,7 +54,7 @@ async function look() {
       throw new Error(`status ${answer.status}`);
     }
     const text = await answer.text();
-    if (text !== shown) { // Whoever reads, selects or is about to click is not disturbed.
+    if (text !== shown) { // Redrawing would disturb a selection or a click.
       show(JSON.parse(text));
       shown = text;
     }

@@ -1,25 +1,25 @@
-// The status as it changes, from whichever member tells it.
+// Streams the status from one member, and switches to another when necessary.
 
-/** Longer than a member takes when others do not answer it. */
+/** This timeout is longer than a member needs to answer while other members are down. */
 const SILENCE = 1500;
 
-/** Between two looks while the tab is in the background: its title stays true. */
+/** The polling interval of a background tab, which keeps its title current. */
 const GLANCE = 10000;
 
-/** Between two looks whether another member could tell it better. */
+/** The interval between searches for a member with a better view. */
 const PATIENCE = 3000;
 
 const home = location.origin;
 
-/** Where that member answers, encrypted as this page is. */
+/** Returns the member's origin, with the same protocol as this UI. */
 export const address = member => `${location.protocol}//${member.page}`;
 
 const answering = status => status.members.filter(member => member.reachable).length;
 
 /**
- * Hands over each status and the origin it comes from, and null while no member answers. When the
- * member that tells it falls silent, or is cut off from most of the others, all are asked, and the
- * first that knows better goes on. Where all know the same, it is the member that served the page.
+ * Calls `show` with each status and its origin, or with null while no member answers. If the current
+ * member stops answering or is cut off from the majority, switches to the first member with a better
+ * view. If all views are equally good, prefers the member that served the UI.
  */
 export function follow(show) {
   const streams = new Map();
@@ -88,7 +88,7 @@ export function follow(show) {
         if (answer.ok && document.hidden) show(status, origin);
         if (answer.ok) return;
       } catch {
-        // Another member may know.
+        // Try the other members.
       }
     }
     if (document.hidden) show(null);

@@ -1,13 +1,13 @@
 import {make, say} from './dom.js';
 
 const TOKEN = 'regent operator token';
-const PATIENCE = 10000;
+const RETRY_FOR = 10000;
 
-/** After this an order that was accepted is not carried out any more. */
+/** An accepted command that has not completed by this time is reported as failed. */
 const LIMIT = 60000;
 
-/** Others on the way could read a token. */
-const overheard = location.protocol === 'http:' && !['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
+/** Whether a token would cross the network unencrypted. */
+const insecure = location.protocol === 'http:' && !['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
 const find = id => document.getElementById(id);
 const dialog = find('order');
 const output = dialog.querySelector('output');
@@ -25,16 +25,16 @@ const ORDERS = {
   'switch-over': {
     title: 'Switch over',
     effect: () => `${inSync().join(' or ') || 'A standby'} becomes the primary, and ${primary()} its standby. `
-        + 'Clients cannot write for about a second, and have to connect again. No commit is lost.',
+        + 'Clients cannot write for about a second, and must reconnect. No commit is lost.',
     document: () => ({order: 'switch-over', during: status.clusterState.epoch, to: successors.value}),
     done: before => status.clusterState.epoch > before.epoch && status.summary[0].tone === 'good'
         && (primary() === before.primary ? `Not done: ${primary()} is the primary again` : `${primary()} is the primary now`),
   },
   pause: {
     title: 'Pause automatic failover',
-    effect: () => `${primary()} goes on serving clients. If it fails, nobody takes over until somebody resumes.`,
+    effect: () => `${primary()} keeps serving clients. If it fails, no standby takes over until you resume.`,
     document: () => ({order: 'pause'}),
-    done: () => status.clusterState.paused && 'Paused: nobody takes over until somebody resumes',
+    done: () => status.clusterState.paused && 'Paused: no standby takes over until you resume',
   },
   resume: {
     title: 'Resume automatic failover',
@@ -52,18 +52,18 @@ function ask(name) {
   say(confirm, order.title);
   say(output, '');
   find('order-to').hidden = name !== 'switch-over' || inSync().length < 2;
-  successors.replaceChildren(make('option', {value: '', textContent: 'whichever has most WAL'}),
+  successors.replaceChildren(make('option', {value: '', textContent: 'whichever has the most WAL'}),
       ...inSync().map(member => make('option', {value: member, textContent: member})));
   say(find('order-token').querySelector('small'),
-      `On ${status.answeredBy}: cat /var/lib/regent/witness/operator.token. Kept until this tab is closed.`);
-  settle(overheard);
-  find('order-by-https').hidden = !overheard;
+      `On ${status.answeredBy}: cat /var/lib/regent/witness/operator.token. The browser keeps the token until you close this tab.`);
+  settle(insecure);
+  find('order-by-https').hidden = !insecure;
   find('order-by-https').querySelector('a').href = location.href.replace('http:', 'https:');
   dialog.showModal();
 }
 
 function settle(over) {
-  find('order-token').hidden = overheard || Boolean(sessionStorage.getItem(TOKEN));
+  find('order-token').hidden = insecure || Boolean(sessionStorage.getItem(TOKEN));
   confirm.hidden = over;
   confirm.disabled = false;
   say(dialog.querySelector('[value=close]'), over ? 'Close' : 'Cancel');
@@ -76,34 +76,34 @@ async function send(text) {
   return answer.json();
 }
 
-/** What is declined for a reason that may pass is tried again for a while, as the commands do. */
+/** Sends the command, and retries a temporary rejection for a while, as the CLI does. */
 async function give() {
   if (input.value) sessionStorage.setItem(TOKEN, input.value.trim());
   input.value = '';
   confirm.disabled = true;
-  say(output, 'Asking …');
+  say(output, 'Sending …');
   const before = {...status.clusterState, at: performance.now()};
   const text = JSON.stringify(order.document());
   try {
     let answer = await send(text);
-    while (!answer.accepted && answer.passing && performance.now() - before.at < PATIENCE) {
+    while (!answer.accepted && answer.passing && performance.now() - before.at < RETRY_FOR) {
       await new Promise(then => setTimeout(then, 250));
       answer = await send(text);
     }
-    say(output, answer.accepted ? `${answer.sentence} …` : `Declined: ${answer.reason}`);
+    say(output, answer.accepted ? `${answer.sentence} …` : `Rejected: ${answer.reason}`);
     if (answer.accepted) waiting = before;
     settle(answer.accepted);
   } catch {
-    say(output, 'This member does not answer: the picture shows whether the order was carried out.');
+    say(output, 'This member did not answer. Check the status to see whether the command took effect.');
     settle(true);
   }
 }
 
-/** Orders go to the member that this page comes from: the token is that member's. */
+/** Updates the buttons. Commands go only to the member that served the UI, because each member has its own token. */
 export function offer(now, origin) {
   status = now;
   const away = origin !== location.origin;
-  const title = away ? `Open the page of ${status.answeredBy}, ${origin}, to give orders` : '';
+  const title = away ? `Open the web UI of ${status.answeredBy} at ${origin} to send commands` : '';
   const paused = Boolean(status.clusterState?.paused);
   say(find('pause'), paused ? 'Resume …' : 'Pause …');
   find('pause').value = paused ? 'resume' : 'pause';
@@ -115,12 +115,12 @@ export function offer(now, origin) {
   const took = waiting && performance.now() - waiting.at;
   const done = waiting && order.done(waiting);
   if (done || took > LIMIT) {
-    say(output, done ? `${done}, after ${(took / 1000).toFixed(1)} s.` : 'Not done within a minute: see what happened.');
+    say(output, done ? `${done}, after ${(took / 1000).toFixed(1)} s.` : 'The command did not complete within a minute. See the history.');
     waiting = null;
   }
 }
 
-/** Nobody would take one. */
+/** Disables the buttons while no member is reachable. */
 export function withdraw() {
   for (const button of find('orders').children) {
     button.disabled = true;

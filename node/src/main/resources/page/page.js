@@ -11,19 +11,19 @@ const clock = new Intl.DateTimeFormat(undefined, {timeStyle: 'long'});
 const SECOND = 1000;
 let heard = null;
 
-/** It may be this browser that is cut off, and the cluster be well. */
+/** Reports a lost connection. The cluster may be healthy, with only this browser cut off. */
 function lose() {
   const name = find('cluster').textContent;
   document.title = `? · ${name}`;
   say(find('source'), heard
-      ? `This browser has reached no member since ${clock.format(heard)}. What follows is from then.`
-      : 'This browser reaches no member.');
+      ? `This browser has not reached any member since ${clock.format(heard)}. The data below is from that time.`
+      : 'This browser cannot reach any member.');
   withdraw();
 }
 
 const changes = new Map();
 
-/** No sentence changes more than once a second: whoever reads it, or has it read aloud, gets to its end. */
+/** Updates a summary line at most once a second, so that people and screen readers can finish reading it. */
 function change(row, line) {
   const last = changes.get(row) ?? {at: -SECOND};
   clearTimeout(last.later);
@@ -52,7 +52,7 @@ function show(status, origin) {
   heard = new Date();
   document.title = `${status.summary[0].text} · ${status.cluster}`;
   say(find('cluster'), status.cluster);
-  say(find('source'), `${status.clusterState?.paused ? 'paused; ' : ''}live, as ${status.answeredBy} sees it`);
+  say(find('source'), `${status.clusterState?.paused ? 'paused; ' : ''}live, as seen by ${status.answeredBy}`);
   status.summary.forEach((line, row) => change(rows[row], line));
   const command = status.findings?.find(finding => finding.command && !finding.members.length)?.command;
   find('command').hidden = !command;

@@ -17,7 +17,7 @@ function card(name) {
   };
   const facts = make('dl');
   for (const [key, title] of Object.entries({
-    writes: 'Clients', copy: 'Copy', lease: 'Lease', vote: 'Vote', reaches: 'Reaches'})) {
+    writes: 'Clients', copy: 'Data', lease: 'Lease', vote: 'Vote', reaches: 'Can reach'})) {
     parts[key] = make('dd');
     facts.append(make('div', {className: key}, make('dt', {textContent: title}), parts[key]));
   }
@@ -32,20 +32,20 @@ function card(name) {
   return parts;
 }
 
-/** Logical replication slots and their readers; of a standby only what the primary does not have. */
+/** Lists the logical replication slots and their consumers. For a standby, lists only slots that the primary lacks. */
 function readers(member) {
   const slots = (member.slots ?? []).filter(slot => member.role === 'primary' || slot.state === 'former');
   const named = slots.slice(0, 10).map(slot =>
-    `${slot.slot}: ${slot.reader ?? 'nobody reads'}, keeps ${bytes(slot.retainedBytes)}, ${slot.state.replaceAll('-', ' ')}`);
+    `${slot.slot}: ${slot.reader ?? 'no consumer'}, retains ${bytes(slot.retainedBytes)}, ${slot.state.replaceAll('-', ' ')}`);
   return named.join('; ') + (slots.length > 10 ? ` and ${slots.length - 10} more` : '');
 }
 
 function reaches(member) {
-  if (!member.unreachable) return 'not known';
-  return member.unreachable.length ? `not ${member.unreachable.join(', ')}` : 'all';
+  if (!member.unreachable) return 'unknown';
+  return member.unreachable.length ? `all except ${member.unreachable.join(', ')}` : 'all members';
 }
 
-/** The lease runs out before one's eyes, until the next status shows that it was renewed. */
+/** Animates the remaining lease time until the next status shows a renewal. */
 function run(bar, member, whole) {
   const left = Math.min(1, (member.leaseLeftMillis ?? 0) / whole);
   bar.getAnimations().forEach(animation => animation.cancel());
@@ -56,7 +56,7 @@ function run(bar, member, whole) {
   }
 }
 
-/** When it began is worked out once, so that the text stays as it is. */
+/** The start time of each problem, computed once so that the text does not flicker. */
 const begun = new Map();
 
 function sentence(finding) {
@@ -73,13 +73,14 @@ function update(parts, member, status) {
   parts.item.className = [
     member.reachable ? member.role : 'silent', data ? 'data' : '', member.ready ? 'ready' : ''].join(' ');
   say(parts.role, member.reachable ? member.role.replace('none', '') : 'no answer');
-  say(parts.phase, member.reachable ? member.phase : `does not answer ${status.answeredBy}`);
-  say(parts.writes, member.fence ? (member.fence.open ? 'can write' : 'cannot write') : 'not known');
+  say(parts.phase, member.reachable ? member.phase : `unreachable from ${status.answeredBy}`);
+  say(parts.writes, member.fence ? (member.fence.open ? 'can write' : 'cannot write') : 'unknown');
   const primary = status.members.find(other => other.member === status.clusterState?.primary);
   const remote = primary && primary.site !== member.site;
-  say(parts.copy, member.inSync ? 'in sync' : remote ? `in site ${member.site || 'without a name'}` : 'not in sync');
+  say(parts.copy, member === primary ? (member.role === 'primary' ? 'primary' : 'last known primary')
+      : member.inSync ? 'in sync' : remote ? `remote standby, site ${member.site || '(unnamed)'}` : 'not in sync');
   say(parts.behind, member.lagBytes === null ? '' : `${bytes(member.lagBytes)} behind`);
-  say(parts.leaseText, member.leaseLeftMillis ? 'renewed' : 'none');
+  say(parts.leaseText, member.leaseLeftMillis ? 'valid' : member.reachable ? 'none' : 'unknown');
   run(parts.bar, member, status.leaseMillis);
   say(parts.vote, !voters.length || voters.includes(member.member) ? 'counts' : 'does not count');
   say(parts.reaches, reaches(member));
@@ -87,7 +88,7 @@ function update(parts, member, status) {
   say(parts.trouble, (status.findings ?? []).filter(finding => finding.members.includes(member.member)).map(sentence).join(' '));
 }
 
-/** A line between two cards, bent away from them; in two halves, one for each end. */
+/** Returns a curve between two cards, both whole and split into one half per end. */
 function halves(from, to, depth, sideways) {
   const bend = sideways
       ? [from[0] + 2 * depth, (from[1] + to[1]) / 2]
@@ -111,7 +112,7 @@ function shape(tag, attributes, text = '') {
   return element;
 }
 
-/** Where lines leave a card: above and below it, or beside it where cards stand in a column. */
+/** Returns where a line leaves a card: at its top or bottom, or at its side if the cards are stacked. */
 function anchor(name, edge, sideways, shift = 0) {
   const box = cards.get(name).item;
   const {offsetLeft: x, offsetTop: y, offsetWidth: width, offsetHeight: height} = box;
@@ -143,7 +144,7 @@ function connect(status) {
   }));
   members.filter(member => primary && member !== primary && member.lagBytes !== null).forEach(standby => {
     const source = standby.upstream ? members.find(member => member.member === standby.upstream) : primary;
-    if (!source) return; // The archive.
+    if (!source) return; // This standby restores from the WAL archive.
     const gap = Math.abs(members.indexOf(standby) - members.indexOf(source));
     const ahead = members.indexOf(standby) > members.indexOf(source) ? 1 : -1;
     const line = halves(anchor(source.member, 'wal', sideways, 14 * ahead),
@@ -160,8 +161,8 @@ function connect(status) {
   links.replaceChildren(arrow, ...shapes);
 }
 
-/** Draws lines anew only when one of them is another: they move by themselves. */
-function connectAnew(status) {
+/** Redraws the lines only if they have changed, because redrawing restarts their animation. */
+function reconnect(status) {
   const now = JSON.stringify([innerWidth, status.members.map(member =>
       [member.member, member.role, member.inSync, member.upstream, member.lagBytes, member.unreachable, cards.get(member.member).item.offsetHeight])]);
   if (now !== drawn) connect(status);
@@ -182,8 +183,8 @@ export function draw(status) {
     if (!cards.has(member.member)) cards.set(member.member, card(member.member));
     update(cards.get(member.member), member, status);
   }
-  list.classList.toggle('many', names.length > 3); // Words on the lines would overlap.
-  connectAnew(status);
+  list.classList.toggle('many', names.length > 3); // Labels on the lines would overlap.
+  reconnect(status);
 }
 
-addEventListener('resize', () => shown && connectAnew(shown));
+addEventListener('resize', () => shown && reconnect(shown));

@@ -1,9 +1,9 @@
 import {make, say} from './dom.js';
 
-/** Rows at first, and more with each click. */
+/** The number of rows shown initially, and added by each click. */
 const SHOWN = 50;
 
-/** What somebody looks for the morning after; of the rest, rows that follow one another are folded. */
+/** These kinds are always shown. Consecutive rows of other kinds are collapsed. */
 const NOTEWORTHY = new Set(['failover', 'switchover', 'start', 'outage', 'database', 'order', 'cluster', 'hook']);
 const CHANGES = new Set(['failover', 'switchover']);
 const FEW = 3;
@@ -51,7 +51,7 @@ function item(entry) {
       : make('div', {}, ...line));
 }
 
-/** Puts these elements in this order; whatever is open or has the focus stays so. */
+/** Arranges the elements in this order, without closing them or moving the focus. */
 function arrange(parent, elements) {
   elements.forEach((element, i) => {
     if (parent.children[i] !== element) parent.insertBefore(element, parent.children[i] ?? null);
@@ -59,7 +59,7 @@ function arrange(parent, elements) {
   while (parent.children.length > elements.length) parent.lastChild.remove();
 }
 
-/** One row for several, the newest first; it is known by its oldest one. */
+/** Collapses several rows, newest first, into one that is identified by its oldest row. */
 function fold(run) {
   const oldest = run.at(-1).element;
   if (!folds.has(oldest)) {
@@ -70,7 +70,7 @@ function fold(run) {
   }
   const {text, content, element} = folds.get(oldest);
   const members = [...new Set(run.map(({entry}) => entry.member))].sort();
-  say(text, `${run.length} smaller changes on ${members.join(', ')} until ${clock(run[0].entry.at)}`);
+  say(text, `${run.length} minor changes on ${members.join(', ')} until ${clock(run[0].entry.at)}`);
   arrange(content, run.map(({element: row}) => row));
   return element;
 }
@@ -100,10 +100,10 @@ function draw() {
   arrange(list, all.slice(0, shown));
   older.hidden = all.length <= shown;
   const last = entries.find(({entry}) => CHANGES.has(entry.kind))?.entry;
-  say(find('last-change'), last ? `Last change of the primary: ${clock(last.at)}, ${last.sentence}` : '');
+  say(find('last-change'), last ? `Last failover or switchover: ${clock(last.at)}, ${last.sentence}` : '');
 }
 
-/** The member that tells the status asks the others: this browser may not reach them. */
+/** Fetches all histories through one member, because this browser may not reach the others. */
 async function refresh(origin) {
   const answer = await fetch(`${origin}/regent/histories`, {signal: AbortSignal.timeout(5000)});
   const {entries, silent} = await answer.json();
@@ -111,14 +111,14 @@ async function refresh(origin) {
     const key = `${entry.member} ${entry.number}`;
     if (!items.has(key)) items.set(key, {at: Date.parse(entry.at), entry, element: item(entry)});
   });
-  say(find('missing'), silent.length ? `Entries of ${silent.join(' and ')} are missing: no answer.` : '');
+  say(find('missing'), silent.length ? `Entries are missing from unreachable members: ${silent.join(', ')}.` : '');
   draw();
 }
 
-/** Later ones follow: a member that does not answer now is no news. */
+/** Ignores a failure, because the next change triggers another request. */
 const ask = origin => refresh(origin).catch(() => {});
 
-/** Asks what happened when something has. */
+/** Refreshes the history when the status has changed. */
 export function remember(status, origin) {
   const state = status.clusterState;
   const now = JSON.stringify([state?.epoch, state?.revision,
@@ -126,7 +126,7 @@ export function remember(status, origin) {
   if (now === known) return;
   known = now;
   ask(origin);
-  setTimeout(ask, 3000, origin); // A failover is told once it is over.
+  setTimeout(ask, 3000, origin); // A failover is recorded only after it has completed.
 }
 
 older.addEventListener('click', () => {

@@ -54,7 +54,7 @@ final class PageIT {
           "failover: from the first client to the page that shows it",
           Duration.between(served, shown),
           RIGHT_WITHIN.plus(CALM));
-      shows(page, "If it fails", "nobody takes over: no standby is in sync");
+      shows(page, "If it fails", "failover is not possible: no standby is in sync");
       page.click("#timeline .failover summary");
       page.waitForSelector("#timeline .failover td");
 

@@ -38,7 +38,7 @@ final class HostsIT {
       PAGE.type("One container per host", HostsIT::type);
       await(ALL, "pg-2 is in sync", now -> now.serves("pg-1") && now.standsBy("pg-2"));
       assertThat(ARBITER.type("docker compose exec member regent doctor"))
-          .startsWith("Nothing to mend");
+          .startsWith("No problems found");
 
       PAGE.type(
           "One container per host",
@@ -54,7 +54,7 @@ final class HostsIT {
       FIRST.type("docker compose up --detach");
       await(ALL, "pg-1 is in sync", now -> now.serves("pg-2") && now.standsBy("pg-1"));
       assertThat(named(second, "arbiter").type("docker compose exec member regent doctor"))
-          .startsWith("Nothing to mend");
+          .startsWith("No problems found");
     } finally {
       second.forEach(Host::leave);
       Host.removeAll(ALL);

@@ -61,7 +61,7 @@ final class MachinesIT {
     assertThat(sql(SECOND, KEPT)).isEqualTo("1000");
     assertThat(FIRST.type("systemctl is-active regent postgresql@17-main || true"))
         .isEqualTo("active\ninactive\n");
-    assertThat(ARBITER.type("regent doctor")).startsWith("Nothing to mend");
+    assertThat(ARBITER.type("regent doctor")).startsWith("No problems found");
   }
 
   /** Here by a configuration that is larger than its memory. */

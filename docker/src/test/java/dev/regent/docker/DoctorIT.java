@@ -76,29 +76,29 @@ final class DoctorIT {
   /** What is planted, and what the doctor says of it. */
   private static final Map<String, String> PLANTED =
       Map.ofEntries(
-          Map.entry("a wrong clock", "its clock and that of the member on which this command runs"),
+          Map.entry("a wrong clock", "from the clock of the member that runs this command"),
           Map.entry(
               "closed ports", "cannot connect to arbiter (172.28.76.13), port 7355, 7356, 7626"),
           Map.entry("an unknown host name", "the host name pager.invalid cannot be resolved"),
           Map.entry("another firewall program", "removed or changed Regent's firewall rules"),
-          Map.entry("too little disk room", "more of WAL are kept for a member that is away"),
-          Map.entry("a slow disk", "until it is safe"),
+          Map.entry("too little disk room", "more WAL for a stopped standby"),
+          Map.entry("a slow disk", "a small synchronous write takes"),
           Map.entry("an older PostgreSQL", "PostgreSQL's version differs: "),
           Map.entry("settings that do not fit", "replication.confirmations = 2, but"),
           Map.entry("settings that differ", "regent.timing.probe-interval"),
           Map.entry("a role's weaker commits", "synchronous_commit is off for role app"),
           Map.entry("a table without WAL", "app.cart"),
-          Map.entry("a slot that holds WAL", "the replication slot forgotten keeps"),
+          Map.entry("a slot that holds WAL", "the replication slot forgotten retains"),
           Map.entry("a certificate about to end", "expires in 9 days"),
-          Map.entry("a password about to end", "the password of role batch is valid until"),
+          Map.entry("a password about to end", "the password of role batch is valid only until"),
           Map.entry("archiving that fails", "archiving fails"),
-          Map.entry("an archive with gaps", "after a failover the archive has a gap"),
+          Map.entry("an archive with gaps", "the WAL archive will have a gap after a failover"),
           Map.entry("an archive without a backup", "there is no backup"),
           Map.entry("a standby far behind", "is not in sync"));
 
   /** How the doctor says that one member, several, or a member's examination is late. */
   private static final List<String> SILENCES =
-      List.of("does not answer", "voters, itself included", "does not say how it is");
+      List.of("does not answer", "voters, including itself", "does not answer the doctor");
 
   @Test
   void findsEachFault_andNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {

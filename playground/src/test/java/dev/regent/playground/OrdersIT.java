@@ -168,7 +168,7 @@ final class OrdersIT {
     trial.cluster().start();
     Status before = trial.redundant();
     assertThat(before.primary()).as("nobody else was elected").contains(old.name());
-    assertThat(operator.types("status").out()).contains("paused: nobody else is elected");
+    assertThat(operator.types("status").out()).contains("paused: automatic failover is off");
 
     try (Load load = trial.write()) {
       old.kill();

@@ -1,10 +1,9 @@
 package dev.regent.node.cli;
 
-import dev.regent.node.cli.explain.ExplainCommand;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.explain.ExplainCommand;
 import dev.regent.node.cli.order.AddCommand;
 import dev.regent.node.cli.order.PauseCommand;
 import dev.regent.node.cli.order.PromoteCommand;
@@ -65,7 +64,7 @@ public final class Regent {
     commands.put("events", () -> new EventsCommand(configuration));
     commands.put("doctor", () -> new DoctorCommand(configuration));
     commands.put("explain", ExplainCommand::new);
- commands.put("url", () -> new UrlCommand(configuration));
+    commands.put("url", () -> new UrlCommand(configuration));
     commands.put("switchover", () -> new SwitchoverCommand(configuration));
     commands.put("promote", () -> new PromoteCommand(configuration));
     commands.put("pause", () -> PauseCommand.pause(configuration));

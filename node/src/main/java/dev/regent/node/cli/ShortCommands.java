@@ -27,7 +27,8 @@ import picocli.CommandLine;
  * exit} and the exit status.
  */
 public final class ShortCommands implements CommandRoutes.Commands {
-  private static final Set<String> READING = Set.of("status", "url", "history", "events", "doctor", "explain");
+  private static final Set<String> READING =
+      Set.of("status", "url", "history", "events", "doctor", "explain");
   private static final Set<String> ORDERS = Set.of("pause", "resume", "reload");
 
   /**

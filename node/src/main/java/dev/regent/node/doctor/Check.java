@@ -5,14 +5,16 @@ import static java.util.Locale.ROOT;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 
-/** One thing that a member examines when an operator asks. */
+/** One of the checks that a member runs for {@code regent doctor}. */
 @FunctionalInterface
 public interface Check {
 
-  /** What is wrong now. May block, on a thread of its own; must change nothing. */
+  /**
+   * Returns the current problems. Runs on its own thread and may block, but must change nothing.
+   */
   List<Finding> findings() throws Exception;
 
-  /** What it looks at, in a few words. */
+  /** Returns the check's name for messages, derived from the class name. */
   default String concern() {
     return getClass().getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(ROOT);
   }

@@ -1,34 +1,33 @@
 package dev.regent.node.doctor;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * All checks of a member, side by side. They run only when somebody asks, and once for all who ask
- * at the same time.
- */
+/** Runs all of a member's checks in parallel, on request. Concurrent requests share one run. */
 public final class Examination {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  /** An answer is reused for this time, because a request costs its sender nothing. */
-  private static final Duration FRESH = Duration.ofSeconds(1);
+  /** A result is reused for this long, so that a flood of requests cannot overload the member. */
+  private static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
-  /** No virtual ones: a disk or a name server that hangs would keep PostgreSQL's probes waiting. */
+  /**
+   * Platform threads: a hung disk or DNS lookup would pin the virtual threads' carriers and delay
+   * the probes of PostgreSQL.
+   */
   private static final Executor THREADS =
       work -> Thread.ofPlatform().daemon().name("doctor").start(work);
 
   private final List<Check> checks;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
   private CompletableFuture<List<Finding>> answer = CompletableFuture.completedFuture(List.of());
-  private long begun = System.nanoTime() - FRESH.toNanos();
+  private long begun = System.nanoTime() - CACHE_LIFETIME.toNanos();
 
-  /** Runs nothing yet. */
   public Examination(List<Check> checks) {
     this.checks = List.copyOf(checks);
   }
@@ -43,8 +42,8 @@ public final class Examination {
       try {
         return check.findings();
       } catch (Exception e) {
-        Throwable cause = e instanceof CompletionException ? e.getCause() : e;
-        return List.of(unknown(check, String.valueOf(cause)));
+
+        return List.of(unknown(check, Failures.describe(e)));
       }
     }
 
@@ -56,15 +55,15 @@ public final class Examination {
     private static Finding unknown(Check check, String reason) {
       return Finding.warning(
           ProblemCode.CHECK_FAILED,
-          "cannot examine %s: %s".formatted(check.concern(), reason),
-          "see whether this member's PostgreSQL, disk and name server answer, then ask again");
+          "cannot check %s: %s".formatted(check.concern(), reason),
+          "check that this member's PostgreSQL, disk and DNS server respond, then run regent doctor again");
     }
   }
 
-  /** What is wrong now; complete within a few seconds, whatever hangs. */
+  /** Returns the current problems within a few seconds, even if a check hangs. */
   public synchronized CompletableFuture<List<Finding>> findings() {
     long now = System.nanoTime();
-    if (ended.isDone() && now - begun >= FRESH.toNanos()) {
+    if (ended.isDone() && now - begun >= CACHE_LIFETIME.toNanos()) {
       begun = now;
       List<Running> all = checks.stream().map(Running::start).toList();
       ended =

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one member answers to the doctor.
+ * One member's answer to {@code regent doctor}.
  *
- * @param clockMillis its clock when it answered
+ * @param clockMillis its wall-clock time when it answered
  * @param postgres the version of its PostgreSQL; empty for an arbiter
- * @param settings {@link SharedSettings}
- * @param installed the versions of what its databases need, by name
+ * @param settings see {@link SharedSettings}
+ * @param installed the versions of the extensions and libraries that its databases need, by name
  */
 public record Report(
     String member,
@@ -20,14 +20,14 @@ public record Report(
     Map<String, String> installed,
     List<Finding> findings) {
 
-  /** Copies the collections. An earlier version does not know what is installed. */
+  /** Earlier versions do not send {@code installed}. */
   public Report {
     settings = Map.copyOf(settings);
     installed = installed == null ? Map.of() : Map.copyOf(installed);
     findings = List.copyOf(findings);
   }
 
-  /** This report with these findings, as of now. */
+  /** Returns a copy with these findings and the current time. */
   public Report with(List<Finding> found) {
     List<Finding> here = found.stream().map(each -> each.on(List.of(member))).toList();
     return new Report(member, System.currentTimeMillis(), postgres, settings, installed, here);

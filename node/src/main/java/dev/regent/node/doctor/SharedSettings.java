@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The settings that should be the same on all members, by their keys. Not their values, among which
- * an operator's secret may be: enough of a hash to see a difference, too little to find it by.
+ * Hashes the settings that should be the same on all members. A value may contain a secret, so the
+ * hash is long enough to show a difference but too short to reveal the value.
  */
 public final class SharedSettings {
   private static final int SIXTEEN_BITS = 0xffff;
@@ -14,9 +14,9 @@ public final class SharedSettings {
   private SharedSettings() {}
 
   /**
-   * Of those settings.
+   * Returns the hash of each shared setting, by key.
    *
-   * @param data whether the member has a PostgreSQL
+   * @param data whether this is a data member
    */
   public static Map<String, String> of(WrittenSettings written, boolean data) {
     Map<String, String> settings = new TreeMap<>();

@@ -1,4 +1,7 @@
-/** What an operator should mend, found when somebody asks; nothing is decided on it. */
+/**
+ * The checks behind {@code regent doctor}. They run only on request, and no decision depends on
+ * them.
+ */
 @NullMarked
 package dev.regent.node.doctor;
 

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one after the other, on a thread that it borrows while there are some. To start a
- * thread takes longer than most of them.
+ * Runs tasks in order, on a pooled thread that it holds only while tasks are queued. Starting a
+ * thread would take longer than maxQueued tasks.
  */
 public final class Background implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(Background.class);
@@ -21,18 +21,18 @@ public final class Background implements Executor {
 
   private final Runnable work = ClusterLog.current().wrap(this::work);
   private final Queue<Runnable> waiting = new ArrayDeque<>();
-  private final int most;
+  private final int maxQueued;
   private final Runnable skipped;
   private boolean working;
 
   /**
-   * Has no thread yet.
+   * Creates an idle executor.
    *
-   * @param most how many tasks may wait
-   * @param skipped runs instead of a task that exceeds this number
+   * @param maxQueued how many tasks may be queued
+   * @param skipped runs instead of a task that does not fit into the queue
    */
-  public Background(int most, Runnable skipped) {
-    this.most = most;
+  public Background(int maxQueued, Runnable skipped) {
+    this.maxQueued = maxQueued;
     this.skipped = skipped;
   }
 
@@ -44,7 +44,7 @@ public final class Background implements Executor {
   }
 
   private synchronized boolean offer(Runnable task) {
-    if (waiting.size() >= most) {
+    if (waiting.size() >= maxQueued) {
       return false;
     }
     waiting.add(task);
@@ -64,8 +64,8 @@ public final class Background implements Executor {
     for (Runnable task = next(); task != null; task = next()) {
       try {
         task.run();
-      } catch (RuntimeException | Error e) { // The other tasks are not to blame.
-        LOG.error("a task failed", e);
+      } catch (RuntimeException | Error e) { // One failed task must not stop the others.
+        LOG.error("a background task failed", e);
       }
     }
   }

@@ -22,7 +22,7 @@ public record Entry(long number, String kind, String json) {
   private static final ObjectMapper JSON = PlainJson.mapper();
 
   /** The longest sentence in characters. It may contain a message of PostgreSQL. */
-  private static final int LONGEST = 4000;
+  private static final int MAX_SENTENCE_LENGTH = 4000;
 
   static Entry of(long number, Instant at, MemberId member, Change change) {
     String json =
@@ -31,7 +31,7 @@ public record Entry(long number, String kind, String json) {
             .put("at", at.truncatedTo(ChronoUnit.MILLIS).toString())
             .put("member", member.name())
             .put("kind", change.kind().key())
-            .put("sentence", PlainText.of(change.sentence(), LONGEST))
+            .put("sentence", PlainText.of(change.sentence(), MAX_SENTENCE_LENGTH))
             .set("facts", JSON.valueToTree(change.facts()))
             .toString();
     return new Entry(number, change.kind().key(), json);

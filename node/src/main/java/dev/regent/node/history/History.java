@@ -15,28 +15,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's last changes, in memory and on disk. Adding a change never blocks, and followers do
- * not wait for the disk. If the disk hangs for long, changes are missing there.
+ * This member's recent changes, in memory and on disk. Adding a change never blocks, and followers
+ * do not wait for the disk. If the disk hangs for a long time, the file misses some changes.
  */
 public final class History {
-  /** The file's name in the folder of the witness's record. */
+  /** The name of the history file in the witness directory. */
   public static final String FILE = "history.jsonl";
 
   private static final Logger LOG = LoggerFactory.getLogger(History.class);
 
-  /** Entries have some hundred bytes. */
-  private static final int MOST = 500;
+  /** An entry has a few hundred bytes. */
+  private static final int MAX_ENTRIES = 500;
 
-  private static final int MOST_WAITING = 1000;
+  private static final int MAX_QUEUED = 1000;
 
   private final MemberId member;
   private final HistoryFile file;
-  private final Executor writer = new Background(MOST_WAITING, () -> {});
+  private final Executor writer = new Background(MAX_QUEUED, () -> {});
 
   /**
    * A separate thread, so that a disk that hangs can itself be recorded and reported as a change.
    */
-  private final Executor disk = new Background(MOST_WAITING, () -> {});
+  private final Executor disk = new Background(MAX_QUEUED, () -> {});
 
   // Used by the writer's thread only.
   private final List<Predicate<Entry>> followers = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class History {
   /** Continues the history in this folder. */
   public History(MemberId member, Path folder) {
     this.member = member;
-    this.file = new HistoryFile(folder.resolve(FILE), MOST);
+    this.file = new HistoryFile(folder.resolve(FILE), MAX_ENTRIES);
     writer.execute(() -> entries = file.read());
   }
 
@@ -64,7 +64,7 @@ public final class History {
     writer.execute(() -> write(time, change));
   }
 
-  /** All entries, with the newest last. */
+  /** Returns all entries, oldest first. */
   public List<Entry> entries() {
     return entries;
   }
@@ -110,7 +110,7 @@ public final class History {
     Entry entry = Entry.of(number, at, member, change);
     List<Entry> all = new ArrayList<>(entries);
     all.add(entry);
-    entries = List.copyOf(all.subList(Math.max(0, all.size() - MOST), all.size()));
+    entries = List.copyOf(all.subList(Math.max(0, all.size() - MAX_ENTRIES), all.size()));
     followers.removeIf(follower -> !follower.test(entry));
     List<Entry> now = entries;
     disk.execute(() -> save(entry, now));
@@ -119,7 +119,9 @@ public final class History {
   private void save(Entry entry, List<Entry> all) {
     String failure = file.append(entry, all);
     if (!failure.isEmpty()) {
-      LOG.warn("the history is kept in memory only: {}", failure);
+      LOG.warn(
+          "the history file cannot be written, so new entries are kept in memory only: {}",
+          failure);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.history;
 
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,15 +22,15 @@ final class HistoryFile {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFile.class);
 
   private final Path file;
-  private final int most;
+  private final int maxEntries;
   private int lines;
 
   /** Whether the last line is incomplete because of a crash or a full disk. */
   private boolean torn;
 
-  HistoryFile(Path file, int most) {
+  HistoryFile(Path file, int maxEntries) {
     this.file = file;
-    this.most = most;
+    this.maxEntries = maxEntries;
   }
 
   /** Reads the last entries; empty if that fails. */
@@ -39,13 +40,15 @@ final class HistoryFile {
       torn = !content.isEmpty() && !content.endsWith("\n");
       List<String> all = content.lines().toList();
       lines = all.size();
-      return all.subList(Math.max(0, lines - most), lines).stream()
+      return all.subList(Math.max(0, lines - maxEntries), lines).stream()
           .flatMap(line -> Entry.read(line).stream())
           .toList();
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      LOG.warn("the history so far cannot be read: {}", e.toString());
+      LOG.warn(
+          "the history file cannot be read, so earlier entries are missing: {}",
+          Failures.describe(e));
       return List.of();
     }
   }
@@ -53,7 +56,7 @@ final class HistoryFile {
   /** Appends an entry. Returns why that failed; empty if it succeeded. */
   String append(Entry entry, List<Entry> all) {
     try {
-      if (lines >= 2 * most) {
+      if (lines >= 2 * maxEntries) {
         Path complete = file.resolveSibling("history.new");
         Files.writeString(
             complete, all.stream().map(each -> each.json() + "\n").collect(Collectors.joining()));
@@ -71,7 +74,7 @@ final class HistoryFile {
       return "";
     } catch (IOException e) {
       torn = true;
-      return e.toString();
+      return Failures.describe(e);
     }
   }
 }

@@ -11,16 +11,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the page draws as curves, for whoever opens it after the alarm. Kept in memory only. */
+/**
+ * The data for the web UI's charts, so that they cover the hour before the UI was opened. Kept in
+ * memory only.
+ */
 public final class LastHour {
   private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
 
   private final Deque<Point> points = new ArrayDeque<>();
 
-  /** The members at that moment, in milliseconds since 1970. */
+  /** One sample of all members, taken at {@code at} milliseconds since 1970. */
   public record Point(long at, List<Row> members) {}
 
-  /** As in the status. */
+  /** The charted fields of a {@link MemberRow}. */
   public record Row(
       String member,
       String role,
@@ -32,7 +35,7 @@ public final class LastHour {
     }
   }
 
-  /** Adds that status as it is now, and forgets what is older than an hour. */
+  /** Adds a sample, and drops samples older than an hour. */
   public void add(ClusterStatus status) {
     add(status, System.currentTimeMillis());
   }
@@ -44,7 +47,7 @@ public final class LastHour {
     }
   }
 
-  /** How many bytes each member was behind in the newest status, where that was known. */
+  /** Returns each member's lag in bytes in the latest sample, where known. */
   public synchronized Map<String, Long> lags() {
     return Stream.ofNullable(points.peekLast())
         .flatMap(point -> point.members().stream())
@@ -52,7 +55,7 @@ public final class LastHour {
         .collect(Collectors.toMap(Row::member, row -> row.lagBytes().orElseThrow()));
   }
 
-  /** The oldest first. */
+  /** Returns the samples, oldest first. */
   public synchronized List<Point> points() {
     return List.copyOf(points);
   }

@@ -1,6 +1,4 @@
-/**
- * The history of this member's changes: a log of limited size on its disk, which others can follow.
- */
+/** This member's history: a size-limited log of changes on disk, which clients can follow. */
 @NullMarked
 package dev.regent.node.history;
 

@@ -9,13 +9,12 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code GET /regent/openapi}: what a member answers at which path, and what commands print for
- * programs, as an OpenAPI document.
+ * {@code GET /regent/openapi}: the OpenAPI document for the HTTP API and for the commands' JSON
+ * output.
  */
 public final class ApiRoutes {
   private ApiRoutes() {}
 
-  /** The route. */
   public static Route routes() {
     return path(
         segment("regent").slash("openapi"),

@@ -19,32 +19,29 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /regent/command}: what a command of {@code regent} prints, for somebody on this very
- * machine, who then need not wait for another JVM. {@code GET} for those that read, {@code POST}
- * for orders.
+ * {@code /regent/command}: runs a {@code regent} command inside the node, so that a user on the
+ * same machine need not wait for a JVM to start. Read-only commands use {@code GET}, the others
+ * {@code POST}.
  */
 public final class CommandRoutes {
   private final Commands commands;
 
-  /** Runs these commands. */
   public CommandRoutes(Commands commands) {
     this.commands = commands;
   }
 
-  /** Carries commands out in this process. */
+  /** Runs commands in this process. */
   public interface Commands {
     /**
-     * What the command says; nothing when it needs a process of its own, or there is no time for
-     * it.
+     * Returns the command's output; empty if it needs its own process or the node is too busy.
      *
-     * @param order whether it may change the cluster
-     * @param words as they were typed after {@code regent}
-     * @param terminal whether somebody looks, and no program reads
+     * @param order whether the command may change the cluster
+     * @param words the arguments after {@code regent}
+     * @param terminal whether the output goes to a terminal
      */
     CompletionStage<Optional<String>> run(boolean order, List<String> words, boolean terminal);
   }
 
-  /** Both. */
   public Route routes() {
     return path(
         segment("regent").slash("command"),
@@ -56,7 +53,7 @@ public final class CommandRoutes {
         request ->
             Connection.of(request).local()
                 ? parameterList(typed -> answer(order, typed))
-                : complete(StatusCodes.FORBIDDEN, "This is for commands on this very machine.\n"));
+                : complete(StatusCodes.FORBIDDEN, "This route accepts only local connections.\n"));
   }
 
   private Route answer(boolean order, List<Entry<String, String>> typed) {
@@ -68,6 +65,8 @@ public final class CommandRoutes {
         said ->
             said.isSuccess() && said.get().isPresent()
                 ? complete(said.get().get())
-                : complete(StatusCodes.SERVICE_UNAVAILABLE, "Not here: run regent itself.\n"));
+                : complete(
+                    StatusCodes.SERVICE_UNAVAILABLE,
+                    "The node cannot run this command now; run it as a separate process.\n"));
   }
 }

@@ -22,16 +22,15 @@ public final class DoctorRoutes {
   private final Examination examination;
 
   /**
-   * Of that examination.
+   * Serves the findings of this examination.
    *
-   * @param blank the report without findings
+   * @param blank supplies the report to which the findings are added
    */
   public DoctorRoutes(Supplier<Report> blank, Examination examination) {
     this.blank = blank;
     this.examination = examination;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         segment("regent").slash("doctor"),

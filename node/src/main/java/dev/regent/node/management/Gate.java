@@ -20,21 +20,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guards every restricted route. Any request that is not read-only counts as an order, and needs
- * the proof of an operator over a connection that cannot be overheard.
+ * Guards every restricted route. Any request that is not read-only counts as a command, and needs
+ * an operator's credentials and a local or encrypted connection.
  */
 public final class Gate {
   private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
 
-  /** The last is a browser's question whether it may ask; it brings no token. */
+  /** {@code OPTIONS} is a browser's CORS preflight request, which carries no token. */
   private static final Set<HttpMethod> READING =
       Set.of(HttpMethods.GET, HttpMethods.HEAD, HttpMethods.OPTIONS);
 
   private static final String IN_PLAIN_TEXT =
-      "this needs a connection that nobody can listen to: use https (regent.tls.enabled), or run the"
+      "this request needs an encrypted or local connection: use https (regent.tls.enabled), or run the"
           + " command regent on a member";
-  private static final String UNPROVED =
-      "this needs the header Authorization: Bearer TOKEN, with the token in this member's file"
+  private static final String UNAUTHENTICATED =
+      "this request needs the header Authorization: Bearer TOKEN, with the token in this member's file"
           + " regent.management.token-file, or a certificate of the cluster's authority";
 
   private final OperatorToken token;
@@ -43,9 +43,9 @@ public final class Gate {
   private final OncePerMinute<InetAddress> refused = new OncePerMinute<>();
 
   /**
-   * For those with that token.
+   * Creates a gate that accepts this token.
    *
-   * @param trusted which certificates of the cluster's authority do as well
+   * @param trusted which certificates from the cluster's certificate authority it also accepts
    */
   public Gate(OperatorToken token, Reading reading, Predicate<CertificateName> trusted) {
     this.token = token;
@@ -53,7 +53,7 @@ public final class Gate {
     this.trusted = trusted;
   }
 
-  /** These, for whom they are for. */
+  /** Wraps the routes so that only authorized requests reach them. */
   public Route before(Route routes) {
     return extractRequest(
         request -> {
@@ -68,10 +68,11 @@ public final class Gate {
             return mapRequest(operator::mark, () -> routes);
           }
           if (order && refused.isDue(connection.network(), System.nanoTime())) {
-            LOG.warn("refused an order from {}", connection.from().getHostAddress());
+            LOG.warn(
+                "rejected an unauthorized command from {}", connection.from().getHostAddress());
           }
           return connection.isPrivate()
-              ? JsonPage.declined(StatusCodes.UNAUTHORIZED, UNPROVED, false)
+              ? JsonPage.declined(StatusCodes.UNAUTHORIZED, UNAUTHENTICATED, false)
               : JsonPage.declined(StatusCodes.FORBIDDEN, IN_PLAIN_TEXT, false);
         });
   }
@@ -81,7 +82,7 @@ public final class Gate {
         .certificate()
         .map(CertificateName::of)
         .filter(trusted)
-        .filter(shown -> !Sites.isForeign(request)) // The browser shows it for every site.
+        .filter(shown -> !Sites.isForeign(request)) // A browser sends it for any site's requests.
         .map(shown -> "certificate of " + shown)
         .or(() -> hasToken(request) ? Optional.of("operator's token") : Optional.empty());
   }

@@ -29,25 +29,23 @@ import org.apache.pekko.stream.QueueOfferResult;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code /regent/history}: this member's last changes. {@code /regent/events}: the new ones, each
- * when it happens, as server-sent events.
+ * {@code /regent/history} returns this member's recent changes. {@code /regent/events} streams new
+ * ones as server-sent events.
  */
 public final class HistoryRoutes {
-  private static final int MOST_WAITING = 1000;
-  private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(10);
+  private static final int MAX_QUEUED = 1000;
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   /** These streams may be open to everyone, so their number is limited. */
-  private static final int MOST_STREAMS = 16;
+  private static final int MAX_STREAMS = 16;
 
   private final History history;
   private final AtomicInteger streams = new AtomicInteger();
 
-  /** Serves this history. */
   public HistoryRoutes(History history) {
     this.history = history;
   }
 
-  /** Both of them. */
   public Route routes() {
     return concat(
         path(segment("regent").slash("history"), () -> get(this::all)),
@@ -63,28 +61,30 @@ public final class HistoryRoutes {
   }
 
   private Route stream(Optional<String> last) {
-    return streams.get() < MOST_STREAMS
+    return streams.get() < MAX_STREAMS
         ? completeOK(events(last), EventStreamMarshalling.toEventStream())
-        : complete(StatusCodes.SERVICE_UNAVAILABLE, "too many follow the events already\n");
+        : complete(
+            StatusCodes.SERVICE_UNAVAILABLE,
+            "too many clients are following the events; try again later\n");
   }
 
-  /** A client that was cut off names the last event it got, and misses none. */
+  /** A client that reconnects sends the ID of its last event, and so misses none. */
   private Source<ServerSentEvent, NotUsed> events(Optional<String> last) {
     long after =
         last.filter(number -> number.matches("[0-9]{1,18}"))
             .map(Long::parseLong)
             .orElseGet(this::newest);
-    return Source.<Entry>queue(MOST_WAITING)
+    return Source.<Entry>queue(MAX_QUEUED)
         .watchTermination((queue, end) -> follow(after, queue, end))
         .map(
             entry ->
                 ServerSentEvent.create(entry.json(), entry.kind(), String.valueOf(entry.number())))
-        .keepAlive(SIGN_OF_LIFE, ServerSentEvent::heartbeat);
+        .keepAlive(KEEP_ALIVE_INTERVAL, ServerSentEvent::heartbeat);
   }
 
   private NotUsed follow(long after, BoundedSourceQueue<Entry> queue, CompletionStage<Done> end) {
     Predicate<Entry> follower = entry -> queue.offer(entry) == QueueOfferResult.enqueued();
-    if (streams.incrementAndGet() > MOST_STREAMS) { // Some came at once.
+    if (streams.incrementAndGet() > MAX_STREAMS) { // Concurrent requests passed the first check.
       queue.complete();
     } else {
       history.follow(after, follower);

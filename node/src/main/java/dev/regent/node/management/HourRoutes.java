@@ -13,18 +13,16 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** {@code GET /regent/hour}: what the page's curves begin with. */
+/** {@code GET /regent/hour}: the initial data of the web UI's charts. */
 public final class HourRoutes {
   private static final ObjectMapper JSON = PlainJson.mapper();
 
   private final LastHour hour;
 
-  /** Serves these points. */
   public HourRoutes(LastHour hour) {
     this.hour = hour;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         segment("regent").slash("hour"),

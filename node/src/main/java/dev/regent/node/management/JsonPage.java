@@ -8,7 +8,7 @@ import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** A document as an answer over HTTP, for programs and for people. */
+/** Builds HTTP responses with pretty-printed JSON. */
 public final class JsonPage {
   private JsonPage() {}
 
@@ -18,9 +18,9 @@ public final class JsonPage {
   }
 
   /**
-   * That an order is not carried out, and why.
+   * Responds that a command was rejected.
    *
-   * @param passing whether it may be of use to repeat it
+   * @param passing whether the reason is temporary, so that a retry may succeed
    */
   public static Route declined(StatusCode code, String reason, boolean passing) {
     return of(

@@ -29,33 +29,31 @@ import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code /regent/live}: the status again and again, as server-sent events. It is asked for once for
- * all viewers, and only while there is one.
+ * {@code /regent/live}: streams the status as server-sent events. One poll serves all viewers, and
+ * polling stops when there are none.
  */
 public final class LiveRoutes {
-  private static final Duration CALM = Duration.ofMillis(500);
+  private static final Duration NORMAL_INTERVAL = Duration.ofMillis(500);
 
-  /** While something is amiss: the picture is to be right within a second. */
-  private static final Duration BRISK = Duration.ofMillis(250);
+  /** The interval while there is a problem, so that the web UI is less than a second behind. */
+  private static final Duration FAST_INTERVAL = Duration.ofMillis(250);
 
   /** These streams may be open to everyone, so their number is limited. */
-  private static final int MOST_VIEWERS = 64;
+  private static final int MAX_VIEWERS = 64;
 
   static final int MOST_OF_ONE = 32;
 
   private final Supplier<CompletionStage<ClusterStatus>> status;
   private final Map<BoundedSourceQueue<ServerSentEvent>, InetAddress> viewers = new HashMap<>();
-  private boolean looking;
-  private Duration period = CALM;
-  private long looks;
-  private long told;
+  private boolean polling;
+  private Duration period = NORMAL_INTERVAL;
+  private long polls;
+  private long lastPublished;
 
-  /** Streams the status that this source gives. */
   public LiveRoutes(Supplier<CompletionStage<ClusterStatus>> status) {
     this.status = status;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         segment("regent").slash("live"),
@@ -66,13 +64,15 @@ public final class LiveRoutes {
                         request -> {
                           InetAddress from = Connection.of(request).network();
                           return isFull(from)
-                              ? complete(StatusCodes.SERVICE_UNAVAILABLE, "too many look already\n")
+                              ? complete(
+                                  StatusCodes.SERVICE_UNAVAILABLE,
+                                  "too many clients are watching the status; try again later\n")
                               : completeOK(events(from), EventStreamMarshalling.toEventStream());
                         })));
   }
 
   private Source<ServerSentEvent, NotUsed> events(InetAddress from) {
-    return Source.<ServerSentEvent>queue(1) // A slow viewer misses some.
+    return Source.<ServerSentEvent>queue(1) // A slow viewer skips updates.
         .watchTermination(
             (queue, end) -> {
               join(queue, from);
@@ -82,19 +82,19 @@ public final class LiveRoutes {
   }
 
   private synchronized boolean isFull(InetAddress from) {
-    return viewers.size() >= MOST_VIEWERS
+    return viewers.size() >= MAX_VIEWERS
         || Collections.frequency(viewers.values(), from) >= MOST_OF_ONE;
   }
 
   private synchronized void join(BoundedSourceQueue<ServerSentEvent> viewer, InetAddress from) {
-    if (isFull(from)) { // Many have asked at once.
+    if (isFull(from)) { // Concurrent requests passed the first check.
       viewer.complete();
       return;
     }
     viewers.put(viewer, from);
-    if (!looking) {
-      looking = true;
-      look();
+    if (!polling) {
+      polling = true;
+      poll();
     }
   }
 
@@ -102,23 +102,26 @@ public final class LiveRoutes {
     viewers.remove(viewer);
   }
 
-  private synchronized void look() {
+  private synchronized void poll() {
     if (viewers.isEmpty()) {
-      looking = false;
+      polling = false;
       return;
     }
-    // Not after the answer: that takes long when a member is gone.
-    CompletableFuture.delayedExecutor(period.toMillis(), TimeUnit.MILLISECONDS).execute(this::look);
-    long look = ++looks;
-    var unused = status.get().thenAccept(document -> tell(look, document));
+    // Schedule the next poll now, because the answer is slow while a member is down.
+    CompletableFuture.delayedExecutor(period.toMillis(), TimeUnit.MILLISECONDS).execute(this::poll);
+    long poll = ++polls;
+    var unused = status.get().thenAccept(document -> publish(poll, document));
   }
 
-  private synchronized void tell(long look, ClusterStatus document) {
-    if (look < told) { // A member that did not answer has held it up: it is old.
+  private synchronized void publish(long poll, ClusterStatus document) {
+    if (poll < lastPublished) { // A newer status overtook this one while it waited for a member.
       return;
     }
-    told = look;
-    period = document.summary().stream().allMatch(line -> line.tone() == Tone.GOOD) ? CALM : BRISK;
+    lastPublished = poll;
+    period =
+        document.summary().stream().allMatch(line -> line.tone() == Tone.GOOD)
+            ? NORMAL_INTERVAL
+            : FAST_INTERVAL;
     ServerSentEvent event = ServerSentEvent.create(StatusDocument.json(document).toString());
     viewers.keySet().forEach(viewer -> viewer.offer(event));
   }

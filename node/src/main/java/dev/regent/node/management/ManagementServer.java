@@ -1,5 +1,6 @@
 package dev.regent.node.management;
 
+import dev.regent.node.runtime.Failures;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -13,20 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member's HTTP port. It belongs to the control system, which lives as long as the node, so
- * that no load balancer misses a healthy primary while gossip is restarted.
+ * Opens the member's HTTP port. The port belongs to the control actor system, which lives as long
+ * as the node, so that load balancers still see a healthy primary while gossip restarts.
  */
 public final class ManagementServer {
   private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
-  private static final Duration AGAIN = Duration.ofSeconds(5);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
   private ManagementServer() {}
 
   /**
-   * Serves until the actor system ends. Tries again until the port can be had.
+   * Serves until the actor system terminates. Retries until the port can be bound.
    *
-   * @param bind opens the port, and makes what it needs only then: that takes processor time
-   * @param after witnesses and PostgreSQL need it first when a node starts
+   * @param bind creates the routes, which costs CPU time, and opens the port
+   * @param after a delay that leaves the CPU to the witness and PostgreSQL while the node starts
    */
   public static CompletionStage<Tcp.ServerBinding> open(
       ClassicActorSystemProvider system,
@@ -46,9 +47,9 @@ public final class ManagementServer {
               LOG.error(
                   "port {} for status and health checks cannot be opened, trying again every {} s: {}",
                   port,
-                  AGAIN.toSeconds(),
-                  String.valueOf(failure.getMessage()));
-              return open(system, port, bind, AGAIN);
+                  RETRY_INTERVAL.toSeconds(),
+                  Failures.describe(failure));
+              return open(system, port, bind, RETRY_INTERVAL);
             });
   }
 

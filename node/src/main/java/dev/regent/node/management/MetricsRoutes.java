@@ -13,16 +13,14 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** {@code /metrics}, as Prometheus reads it. */
+/** {@code GET /metrics}: the endpoint that Prometheus scrapes. */
 public final class MetricsRoutes {
   private final Metrics metrics;
 
-  /** Serves these metrics. */
   public MetricsRoutes(Metrics metrics) {
     this.metrics = metrics;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         "metrics",

@@ -5,9 +5,9 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Who gives an order.
+ * The authenticated sender of a command.
  *
- * @param proof what shows that they may
+ * @param proof a description of the credentials that were presented
  */
 record Operator(String proof, InetAddress from) {
   private static final AttributeKey<Operator> KEY = AttributeKey.create("operator", Operator.class);
@@ -21,7 +21,6 @@ record Operator(String proof, InetAddress from) {
     return request.addAttribute(KEY, this);
   }
 
-  /** For people. */
   @Override
   public String toString() {
     return "%s, from %s".formatted(proof, from.getHostAddress());

@@ -12,15 +12,14 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /**
- * Proves that an order comes from an operator: a text in a file that only this node's user and root
- * can read, unless an operator has put it elsewhere.
+ * The bearer token that authenticates an operator. It is stored in a file that by default only the
+ * node's user and root can read.
  */
 public record OperatorToken(String word) {
   private static final String BEARER = "Bearer ";
   private static final int BYTES = 16;
-  private static final int LONGEST = 4096;
+  private static final int MAX_BYTES = 4096;
 
-  /** A new random one. */
   public static OperatorToken random() {
     byte[] random = new byte[BYTES];
     new SecureRandom().nextBytes(random);
@@ -28,9 +27,9 @@ public record OperatorToken(String word) {
   }
 
   /**
-   * The one in that file; a new one where there is none. Blocks.
+   * Reads the token from the file, and creates the file if it does not exist. Blocks.
    *
-   * @throws IOException when it can neither be read nor written
+   * @throws IOException if the file can be neither read nor written
    */
   public static OperatorToken in(Path file) throws IOException {
     if (Files.notExists(file)) {
@@ -41,19 +40,19 @@ public record OperatorToken(String word) {
   }
 
   /**
-   * The one in that file. Blocks.
+   * Reads the token from the file. Blocks.
    *
-   * @throws IOException when there is none, or it is not this user's to read
+   * @throws IOException if the file is missing, empty or not readable by this user
    */
   public static OperatorToken read(Path file) throws IOException {
     Path real = file.toRealPath();
-    // Root must not read, and send, what the node's user has only set a link to.
+    // The node's user could otherwise plant a link and make root read and send any file.
     if (!Files.getOwner(real).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))) {
       throw new IOException(file + " is a link to another user's file");
     }
     String word;
     try (InputStream in = Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS)) {
-      word = new String(in.readNBytes(LONGEST), StandardCharsets.UTF_8).strip();
+      word = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
     }
     if (word.isEmpty()) {
       throw new IOException(file + " is empty");
@@ -61,18 +60,18 @@ public record OperatorToken(String word) {
     return new OperatorToken(word);
   }
 
-  /** As the header {@code Authorization} shows it. */
+  /** Returns the value of the {@code Authorization} header. */
   public String header() {
     return BEARER + word;
   }
 
-  /** Whether that header shows the same one, compared in constant time. */
+  /** Whether the header carries this token. The comparison takes constant time. */
   boolean isIn(String header) {
     return MessageDigest.isEqual(
         header().getBytes(StandardCharsets.UTF_8), header.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Without the token: this may end up in a log. */
+  /** Omits the token, because this text may be logged. */
   @Override
   public String toString() {
     return "operator's token";

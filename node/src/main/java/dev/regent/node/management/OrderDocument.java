@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** An order as JSON: <code>{"order": "switch-over", "to": "pg-slave", "during": 3}</code>. */
+/**
+ * Converts an {@link Order} to and from JSON, such as <code>
+ * {"order": "switch-over", "to": "pg-2", "during": 3}</code>.
+ */
 public final class OrderDocument {
   private OrderDocument() {}
 
   /**
-   * Reads it.
+   * Parses a request body.
    *
-   * @throws IllegalArgumentException when it is not an order; the message is for its sender
+   * @throws IllegalArgumentException if it is invalid; the message is meant for the sender
    */
   static Order read(String text) {
     JsonNode document;
@@ -65,7 +68,7 @@ public final class OrderDocument {
     };
   }
 
-  /** What {@link #read} reads as the same order. */
+  /** Returns the JSON that {@link #read} parses. */
   public static String write(Order order) {
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     switch (order) {
@@ -108,7 +111,7 @@ public final class OrderDocument {
     return document.toString();
   }
 
-  /** As in the configuration's list of members. */
+  /** Uses the same keys as the member list in the configuration. */
   private static ObjectNode written(Member member) {
     boolean data = member.role() == Member.Role.DATA;
     ObjectNode written =
@@ -144,7 +147,8 @@ public final class OrderDocument {
   private static String host(JsonNode document) {
     String host = document.path("host").asText("");
     if (!host.matches("[A-Za-z0-9._:\\[\\]-]{1,253}")) {
-      throw new IllegalArgumentException("\"host\" is missing, or is none");
+      throw new IllegalArgumentException(
+          "\"host\" is missing, or is not a valid host name or address");
     }
     return host;
   }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Records who ordered what, from where, before it is done. Commands repeat an order until it is
- * accepted; that is one.
+ * Writes each command to the history before it runs, with its sender's credentials and address. The
+ * CLI retries a command until it is accepted, so retries get no entry of their own.
  */
 public final class OrderRecord {
   private static final long REPEATED = Duration.ofSeconds(10).toNanos();
@@ -19,7 +19,6 @@ public final class OrderRecord {
   private String last = "";
   private long at;
 
-  /** Writes to this history. */
   public OrderRecord(Consumer<Change> history) {
     this.history = history;
   }

@@ -4,11 +4,11 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Order;
 import java.util.concurrent.CompletionStage;
 
-/** Forwards operators' orders. Must not block, and must answer within some seconds. */
+/** Forwards operators' commands. Must not block, and must answer within a few seconds. */
 public interface OrderRouter {
 
   /**
-   * Brings the order to the member that can carry it out.
+   * Sends the command to the member that can execute it.
    *
    * @return {@link Answer.Accepted} or {@link Answer.Declined}
    */

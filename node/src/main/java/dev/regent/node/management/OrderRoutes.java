@@ -8,6 +8,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.post;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.text.PlainJson;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code POST /regent/orders}: an {@link OrderDocument}, from an {@link Operator}. Answers 200
- * accepted, 409 declined, 400 not understood.
+ * {@code POST /regent/orders}: takes an {@link OrderDocument} from an {@link Operator}. Responds
+ * with 200 if it is accepted, 409 if it is rejected, and 400 if it is invalid.
  */
 public final class OrderRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(OrderRoutes.class);
@@ -27,13 +28,12 @@ public final class OrderRoutes {
   private final OrderRouter router;
   private final OrderRecord orders;
 
-  /** Records orders, and hands them to that router. */
   public OrderRoutes(OrderRouter router, OrderRecord orders) {
     this.router = router;
     this.orders = orders;
   }
 
-  /** The route, which belongs behind the {@link Gate}. */
+  /** Returns the route, which must be placed behind the {@link Gate}. */
   public Route routes() {
     return path(
         segment("regent").slash("orders"),
@@ -74,18 +74,21 @@ public final class OrderRoutes {
                 document.set("changes", ReloadSummary.written(read));
                 yield JsonPage.of(StatusCodes.OK, document);
               }
-              case Answer.StatusReported other -> notUnderstood(other);
-              case Answer.WithRecord other -> notUnderstood(other);
-              case Answer.Confirmation other -> notUnderstood(other);
+              case Answer.StatusReported other -> unexpectedAnswer();
+              case Answer.WithRecord other -> unexpectedAnswer();
+              case Answer.Confirmation other -> unexpectedAnswer();
             });
   }
 
-  private static Route notUnderstood(Answer answer) {
-    return JsonPage.declined(StatusCodes.CONFLICT, "not understood: " + answer, false);
+  private static Route unexpectedAnswer() {
+    return JsonPage.declined(
+        StatusCodes.CONFLICT,
+        "a member gave an unexpected answer: check that all members run the same version of Regent",
+        false);
   }
 
   private static Answer unknown(Throwable failure) {
-    LOG.warn("the order failed: {}", failure.toString());
-    return new Answer.Declined("the order failed: this member's log says why", true);
+    LOG.warn("the command failed: {}", Failures.describe(failure));
+    return new Answer.Declined("the command failed: see this member's log", true);
   }
 }

@@ -22,8 +22,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /} for whoever accepts HTML: the page that shows the cluster, with its files in {@code
- * /page}. Load balancers get the health check of that path.
+ * Serves the web UI at {@code /} to clients that accept HTML, and its files under {@code /page}.
+ * Load balancers get the health check at {@code /} instead.
  */
 public final class PageRoutes {
   private static final String OWN = "page/";
@@ -39,13 +39,11 @@ public final class PageRoutes {
   private final Management management;
   private final CurrentMembers members;
 
-  /** Serves the page of a member that knows these others. */
   public PageRoutes(Management management, CurrentMembers members) {
     this.management = management;
     this.members = members;
   }
 
-  /** The page and its files. */
   public Route routes() {
     return concat(
         pathSingleSlash(
@@ -71,9 +69,9 @@ public final class PageRoutes {
             : name.endsWith(".css") ? STYLE : ContentTypes.parse("image/svg+xml"));
   }
 
-  /** It runs no script but its own, and speaks to members only. */
+  /** Adds headers that restrict the web UI to its own scripts and to connections to members. */
   private Route secured(Route inner) {
-    String all = // This one too: the browser may know it by another name.
+    String all = // Includes this member, which the browser may know by another name.
         members.memberList().members().stream()
             .map(management::page)
             .collect(Collectors.joining(" "));

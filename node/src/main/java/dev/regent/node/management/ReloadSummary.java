@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What all members together answer when they are to read their configuration again. */
+/** Combines the members' answers to {@code regent reload}. */
 public final class ReloadSummary {
   private ReloadSummary() {}
 
-  /** Combines the answers of all members; a missing answer is an entry, too. */
+  /** Merges the answers. A member that did not answer gets an entry that says so. */
   public static Answer of(Collection<MemberId> members, Map<MemberId, Answer> answers) {
     List<SettingChange> changes = new ArrayList<>();
     Map<MemberId, Map<String, String>> shared = new TreeMap<>();
@@ -38,8 +38,11 @@ public final class ReloadSummary {
         case null ->
             changes.add(
                 unread(
-                    member, "it does not answer in time: regent reload again shows what it uses"));
-        case Answer other -> changes.add(unread(member, "not understood: " + other));
+                    member,
+                    "it did not answer in time: run regent reload again to see its settings"));
+        case Answer other ->
+            changes.add(
+                unread(member, "it gave an unexpected answer: check its version of Regent"));
       }
     }
     changes.addAll(differences(shared));

@@ -8,8 +8,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /cluster/members}: Pekko Management's view of the gossip ring, while there is one. The
- * ring's actor system may be made anew at any time; this outlives it.
+ * {@code /cluster/members}: Pekko Management's view of the gossip ring. This route outlives the
+ * ring's actor system, which may be restarted at any time.
  */
 public final class RingRoutes {
   private static final Route NONE =
@@ -21,17 +21,17 @@ public final class RingRoutes {
 
   private volatile Route current = NONE;
 
-  /** From now on these, of a ring system that runs. */
+  /** Forwards requests to the routes of a running ring system. */
   public void mount(Route ring) {
     current = ring;
   }
 
-  /** There is no ring system until the next one is mounted. */
+  /** Responds with 503 until the next ring system is mounted. */
   public void unmount() {
     current = NONE;
   }
 
-  /** Whatever is mounted when a request comes. */
+  /** Returns a route that looks up the mounted routes for each request. */
   public Route routes() {
     return extract(request -> current, route -> route);
   }

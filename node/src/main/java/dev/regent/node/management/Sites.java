@@ -20,54 +20,55 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * Tells the members' own pages from other web sites in the same browser, which sends an operator's
- * certificate, and reaches this member, for any of them.
+ * Protects against cross-site requests. A browser connects to this member, and presents an
+ * operator's certificate, on behalf of any web site, so only the members' own web UIs are trusted.
  */
 public final class Sites {
   private static final Pattern LOOPBACK =
       Pattern.compile("^(127\\.0\\.0\\.1|\\[::1]|localhost)(?=:|$)");
 
-  /** An address, or a name without a domain: no site on the Internet is called so. */
-  private static final Pattern NEAR = Pattern.compile("\\[.*|[\\d.]+|[^.]+");
+  /**
+   * Matches an IP address or a name without a domain, which no Internet site can use as its name.
+   */
+  private static final Pattern LOCAL_NAME = Pattern.compile("\\[.*|[\\d.]+|[^.]+");
 
-  /** The page's own scripts, and addresses that are typed or bookmarked. */
+  /** The {@code Sec-Fetch-Site} values of the UI's own scripts and of typed or bookmarked URLs. */
   private static final Set<String> OWN = Set.of("same-origin", "none");
 
-  /** The second is for what a page embeds as an object or a frame. */
-  private static final List<HttpHeader> HIDING =
+  /** The second header covers embedding as an object or a frame. */
+  private static final List<HttpHeader> ISOLATION_HEADERS =
       List.of(
           RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
           RawHeader.create("Content-Security-Policy", "frame-ancestors 'none'"));
 
-  private static final String MISTAKEN =
-      "no member is known by that name: open this page by the member's address or by https, or set"
+  private static final String UNKNOWN_HOST =
+      "no member is known by this host name: open the web UI by the member's address or over https, or set"
           + " published-page in the list of members";
 
   private final Management management;
   private final CurrentMembers members;
 
-  /** Knows the pages of these members. */
   public Sites(Management management, CurrentMembers members) {
     this.management = management;
     this.members = members;
   }
 
   /**
-   * No other site learns what these answer. A browser would tell it whether an answer can be
-   * loaded, and so who is primary; and a site whose owner had its name point here could read all.
+   * Hides the responses from other sites. Otherwise a site could learn which member is the primary
+   * from whether a health check loads, or read everything through DNS rebinding.
    */
   public Route hidden(Route routes) {
     return respondWithHeaders(
-        HIDING,
+        ISOLATION_HEADERS,
         () ->
             extractRequest(
                 request ->
                     isMistaken(request)
-                        ? JsonPage.declined(StatusCodes.FORBIDDEN, MISTAKEN, false)
+                        ? JsonPage.declined(StatusCodes.FORBIDDEN, UNKNOWN_HOST, false)
                         : routes));
   }
 
-  /** The page of another member may read what these answer, and no other site. */
+  /** Allows cross-origin reads from the web UIs of other members, and from no other site. */
   public Route readable(Route routes) {
     return optionalHeaderValueByName(
         "Origin",
@@ -88,7 +89,7 @@ public final class Sites {
     return names().anyMatch(name -> name.equals(plain(host(origin))));
   }
 
-  /** Whether another site has the browser send this, with whatever proof the browser has. */
+  /** Whether the browser sent this request on behalf of another site. */
   static boolean isForeign(HttpRequest request) {
     String own = header(request, "Host").orElse("");
     return header(request, "Origin").filter(from -> !host(from).equals(own)).isPresent()
@@ -100,19 +101,19 @@ public final class Sites {
   }
 
   /**
-   * Whether a browser takes this member for a site on the Internet, whose owner had the site's name
-   * point here. Over TLS the browser has checked the name.
+   * Detects DNS rebinding: a browser that reaches this member under an unknown Internet name. Over
+   * TLS, the browser has already verified the name.
    */
   boolean isMistaken(HttpRequest request) {
     boolean browser = header(request, "Accept-Language").isPresent();
     String host = header(request, "Host").orElse("");
     return browser
         && Connection.of(request).tls().isEmpty()
-        && !NEAR.matcher(host.replaceFirst(":\\d+$", "")).matches()
+        && !LOCAL_NAME.matcher(host.replaceFirst(":\\d+$", "")).matches()
         && names().noneMatch(plain(host)::equals);
   }
 
-  /** As members' pages are called: those who have another name for this member can add it. */
+  /** Returns the members' known addresses. Operators can add one with {@code published-page}. */
   private Stream<String> names() {
     return members.memberList().members().stream()
         .flatMap(
@@ -123,7 +124,7 @@ public final class Sites {
         .map(Sites::plain);
   }
 
-  /** A browser has three names for this very machine. */
+  /** Normalizes the three names of the loopback address to {@code localhost}. */
   private static String plain(String address) {
     return LOOPBACK.matcher(address.toLowerCase(Locale.ROOT)).replaceFirst("localhost");
   }

@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import dev.regent.node.membership.CurrentMembers;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.status.StatusDocument;
 import dev.regent.protocol.status.ClusterStatus;
@@ -22,21 +23,19 @@ import org.slf4j.LoggerFactory;
 public final class StatusRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(StatusRoutes.class);
 
-  /** A backstop: the source has a deadline of its own. */
+  /** A safety net only, because the source has its own deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
   private final CurrentMembers currentMembers;
   private final StatusSource source;
 
-  /** The status of that cluster, as this member sees it. */
   public StatusRoutes(NodeSettings settings, CurrentMembers currentMembers, StatusSource source) {
     this.settings = settings;
     this.currentMembers = currentMembers;
     this.source = source;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         segment("regent").slash("status"),
@@ -51,7 +50,7 @@ public final class StatusRoutes {
                                 : failed(answer.failed().get()))));
   }
 
-  /** The document now. */
+  /** Collects the current status. */
   public CompletionStage<ClusterStatus> document() {
     return source
         .all()
@@ -61,11 +60,11 @@ public final class StatusRoutes {
   }
 
   private static Route failed(Throwable failure) {
-    LOG.warn("cannot report the status: {}", failure.toString());
+    LOG.warn("cannot report the status: {}", Failures.describe(failure));
     return JsonPage.of(
         StatusCodes.SERVICE_UNAVAILABLE,
         PlainJson.NODES
             .objectNode()
-            .put("error", "this member cannot report its status now: its log says why"));
+            .put("error", "this member cannot report its status now: see its log"));
   }
 }

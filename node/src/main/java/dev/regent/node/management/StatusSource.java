@@ -4,14 +4,14 @@ import dev.regent.node.status.Answers;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Supplies the data of the status. Must not block, and must answer within a second whatever is
- * wrong, because operators ask when something is.
+ * Supplies the members' statuses. Must not block, and must answer within a second under any
+ * failure, because that is when operators need the status.
  */
 public interface StatusSource {
 
   /**
-   * The status of all members, this one included. The others are asked with a short deadline; of
-   * those that do not answer it has for how long.
+   * Returns the status of every member, including this one. For a member that misses the short
+   * deadline, returns how long it has been unreachable.
    */
   CompletionStage<Answers> all();
 }

@@ -15,27 +15,26 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code GET /regent/histories}: the last changes of all members. Who reaches one member only,
- * through a tunnel for instance, sees what happened all the same.
+ * {@code GET /regent/histories}: the recent changes of all members, for clients that can reach only
+ * one member, for example through a tunnel.
  */
 public final class TimeLineRoutes {
   private final Supplier<TimeLine> reader;
   private CompletableFuture<ObjectNode> reading = CompletableFuture.completedFuture(null);
 
   /**
-   * What the members told.
+   * The merged history.
    *
-   * @param entries the oldest first
-   * @param silent the members whose entries are missing
+   * @param entries all entries, oldest first
+   * @param silent the members that did not answer, whose entries are missing
    */
   public record TimeLine(List<JsonNode> entries, List<String> silent) {}
 
-  /** Serves what this source reads from all members, which may take seconds. */
+  /** Creates the routes. The reader may block for several seconds. */
   public TimeLineRoutes(Supplier<TimeLine> reader) {
     this.reader = reader;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         segment("regent").slash("histories"),
@@ -51,10 +50,12 @@ public final class TimeLineRoutes {
                                     StatusCodes.SERVICE_UNAVAILABLE,
                                     PlainJson.NODES
                                         .objectNode()
-                                        .put("error", "the members could not be asked")))));
+                                        .put(
+                                            "error",
+                                            "cannot read the members' histories; try again")))));
   }
 
-  /** One reading serves all requests meanwhile: they may come from everyone. */
+  /** Concurrent requests share one read, because this route may be open to everyone. */
   private synchronized CompletableFuture<ObjectNode> read() {
     if (reading.isDone()) {
       reading =

@@ -18,12 +18,10 @@ public final class UpgradeRoutes {
 
   private final Supplier<UpgradeReport> report;
 
-  /** Shows how far that check has come. */
   public UpgradeRoutes(Supplier<UpgradeReport> report) {
     this.report = report;
   }
 
-  /** The route. */
   public Route routes() {
     return path(
         segment("regent").slash("upgrade"),

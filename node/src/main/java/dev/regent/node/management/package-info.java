@@ -1,4 +1,4 @@
-/** A member's HTTP interface: its own status and the others', its health, and operators' orders. */
+/** A member's HTTP API: status, history, health checks, metrics, the web UI, and commands. */
 @NullMarked
 package dev.regent.node.management;
 

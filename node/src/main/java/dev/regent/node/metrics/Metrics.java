@@ -36,16 +36,16 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * A member's metrics. Nothing is measured between two scrapes; PostgreSQL is asked about its slots
- * and its archive during one, and not waited for when it hangs.
+ * A member's Prometheus metrics. Values are read only during a scrape. A scrape queries PostgreSQL
+ * for slots and archiving, and uses the previous values if PostgreSQL hangs.
  */
 public final class Metrics {
   private static final List<String> ROLES = List.of("primary", "standby", "arbiter", "none");
-  private static final long PATIENCE_MILLIS = 500;
+  private static final long QUERY_TIMEOUT_MILLIS = 500;
   private static final double MILLIS = 1000;
 
-  /** An answer is good for so long: each question is a session of PostgreSQL's. */
-  private static final long FRESH_NANOS = 1_000_000_000L;
+  /** How long a query's result is reused, because each query costs a PostgreSQL session. */
+  private static final long CACHE_NANOS = 1_000_000_000L;
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ExpositionFormats formats = ExpositionFormats.init();
@@ -53,9 +53,9 @@ public final class Metrics {
   private final Supplier<CompletionStage<WalUsage>> wal;
   private volatile WalUsage usage = WalUsage.NONE;
   private CompletableFuture<WalUsage> asked = CompletableFuture.completedFuture(usage);
-  private long askedAt = System.nanoTime() - FRESH_NANOS;
+  private long askedAt = System.nanoTime() - CACHE_NANOS;
 
-  /** All that can be said of a member. */
+  /** Registers the metrics that every member has. */
   public Metrics(
       Supplier<Observation> member, Supplier<CompletionStage<WalUsage>> wal, Tally tally) {
     this.member = member;
@@ -73,7 +73,7 @@ public final class Metrics {
     JvmGarbageCollectorMetrics.builder().register(registry);
   }
 
-  /** Adds when this member's certificate expires. */
+  /** Adds the expiry time of this member's certificate. */
   public Metrics withCertificate(Supplier<Instant> expires) {
     gauge(
         "regent_certificate_expiration_timestamp_seconds",
@@ -83,11 +83,11 @@ public final class Metrics {
   }
 
   /**
-   * Adds how far other sites are behind.
+   * Adds the replication lag of the other sites.
    *
-   * @param siteOf the site of a member; empty if it was removed since
-   * @param lastSeen how many bytes each member was behind at the last look at the status: for those
-   *     that a standby or the archive feeds
+   * @param siteOf returns a member's site; empty if the member has been removed
+   * @param lastSeen each member's lag in bytes in the latest status, which also covers standbys
+   *     that receive WAL from another standby or from the archive
    */
   public Metrics withSites(
       Function<String, Optional<String>> siteOf, Supplier<Map<String, Long>> lastSeen) {
@@ -120,11 +120,11 @@ public final class Metrics {
     return least;
   }
 
-  /** Adds how much is wrong with the cluster, as this member sees it. */
+  /** Adds the cluster's current problems, as this member sees them. */
   public Metrics withFindings(Supplier<List<Finding>> findings) {
     GaugeWithCallback.builder()
         .name("regent_findings")
-        .help("What regent status names as wrong: bad now, or a warning before the next failure.")
+        .help("The number of problems that regent status reports, by severity.")
         .labelNames("tone")
         .callback(
             gauge -> {
@@ -157,25 +157,25 @@ public final class Metrics {
     return tone.name().toLowerCase(Locale.ROOT);
   }
 
-  /** In the format that the header {@code Accept} asks for. */
+  /** The metrics in the format that the {@code Accept} header asked for. */
   public record Page(String contentType, String content) {}
 
-  /** The metrics now. */
+  /** Collects and formats the current metrics. */
   public CompletionStage<Page> scrape(String accept) {
     return ask()
-        .completeOnTimeout(usage, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(usage, QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .thenApplyAsync(
             now -> {
               usage = now;
               return write(formats.findWriter(accept));
             },
-            Thread::startVirtualThread); // Not on the thread of the actors: it takes milliseconds.
+            Thread::startVirtualThread); // Formatting takes too long for the actors' thread.
   }
 
-  /** One question at a time, however often metrics are scraped. */
+  /** Runs at most one query at a time, however often the metrics are scraped. */
   private synchronized CompletableFuture<WalUsage> ask() {
     long now = System.nanoTime();
-    if (asked.isDone() && now - askedAt >= FRESH_NANOS) {
+    if (asked.isDone() && now - askedAt >= CACHE_NANOS) {
       askedAt = now;
       asked = wal.get().exceptionally(failure -> WalUsage.NONE).toCompletableFuture();
     }
@@ -218,7 +218,7 @@ public final class Metrics {
     value("regent_client_access", "1 while clients can write here.", now -> is(now.serves()));
     value(
         "regent_lease_remaining_seconds",
-        "What is left of the primary's lease.",
+        "The remaining time of the primary's lease.",
         now -> now.status().leaseLeftMillis() / MILLIS);
     value(
         "regent_witnesses_answering",
@@ -226,14 +226,14 @@ public final class Metrics {
         now -> now.answering().size());
     value(
         "regent_heartbeat_round_trip_seconds",
-        "From a heartbeat to its acknowledgement by a majority, the last time.",
+        "The time that a majority took to acknowledge the last heartbeat.",
         now -> tally.roundTripSeconds());
   }
 
   private void ofReplication() {
     value(
         "regent_wal_position_bytes",
-        "How far this member's WAL reaches.",
+        "This member's WAL position (LSN).",
         now -> now.status().lsn().bytesAfter(Lsn.ZERO));
     gauge(
         "regent_replication_lag_bytes",
@@ -245,7 +245,7 @@ public final class Metrics {
         gauge -> member.get().lag().ifPresent(lag -> gauge.call((double) lag.unreplayed())));
     value(
         "regent_replay_delay_seconds",
-        "How long after each commit this standby replays that, as configured.",
+        "The configured apply delay of a delayed standby.",
         now -> now.status().replayDelayMillis() / MILLIS);
     value("regent_in_sync", "1 for a standby that may take over.", now -> is(now.inSync()));
     value(
@@ -260,7 +260,7 @@ public final class Metrics {
         "standby");
     gauge(
         "regent_standby_lag_seconds",
-        "For how long a standby has not confirmed what it should, as the primary sees it.",
+        "How long a standby has left WAL unconfirmed, as the primary sees it.",
         gauge ->
             member.get().lateSeconds().forEach((standby, late) -> gauge.call(late, standby.name())),
         "standby");
@@ -279,12 +279,13 @@ public final class Metrics {
         "slot");
     gauge(
         "regent_replication_slot_active",
-        "1 while somebody streams by that slot.",
+        "1 while a client streams from this slot.",
         gauge -> usage.slots().forEach(slot -> gauge.call(is(slot.active()), slot.name())),
         "slot");
     gauge(
         "regent_replication_slot_state",
-        "1 for the state of each logical slot: failover, local, unsupported or lost, on a standby copy or former.",
+        "1 for the state of each logical slot: failover, local, unsupported or lost, on a"
+            + " standby copy or former.",
         gauge ->
             usage.slots().stream()
                 .flatMap(slot -> slot.logical().stream())
@@ -295,7 +296,7 @@ public final class Metrics {
         "state");
     lastTime(
         "regent_archive_last_success_timestamp_seconds",
-        "When a WAL segment was last archived; nothing if none ever was.",
+        "When a WAL segment was last archived; absent before the first.",
         WalUsage.Archive::lastSeconds);
     counter(
         "regent_archive_segments_total",
@@ -314,11 +315,11 @@ public final class Metrics {
         gauge -> usage.archive().ifPresent(archive -> gauge.call((double) archive.waiting())));
     lastTime(
         "regent_backup_last_end_timestamp_seconds",
-        "When the last backup ended; nothing if none ever did.",
+        "When the last backup ended; absent before the first.",
         archive -> (double) archive.backupSeconds());
   }
 
-  /** Nothing as long as it has not happened. */
+  /** Registers a timestamp that is absent until the event has happened once. */
   private void lastTime(String name, String help, Function<WalUsage.Archive, Double> seconds) {
     gauge(
         name,

@@ -11,7 +11,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.Map;
 
-/** Counts what passes and cannot be asked for later. */
+/** Counts events as they happen, for metrics that cannot be read at scrape time. */
 public final class Tally {
   private static final double MILLIS = 1000;
   private static final double NANOS = 1e9;
@@ -46,14 +46,15 @@ public final class Tally {
   private final Counter rejected =
       Counter.builder()
           .name("regent_messages_rejected_total")
-          .help("Messages that this member rejected: of another cluster, or of no member.")
+          .help(
+              "Messages that this member rejected because they came from another cluster or a non-member.")
           .build();
   private volatile double roundTrip;
 
-  /** For a member that asks for such a lease. */
+  /** Creates the counters for a member with this lease duration. */
   public Tally(Duration lease) {
     this.leaseNanos = lease.toNanos();
-    // Prometheus sees no increase of what was not there before.
+    // Start every series at zero, or Prometheus would miss its first increase.
     ChangeRecorder.causes().forEach((cause, kind) -> promotions.initLabelValues(kind.key(), cause));
     refused.initLabelValues("heartbeat");
     refused.initLabelValues("other");
@@ -70,7 +71,7 @@ public final class Tally {
     registry.register(rejected);
   }
 
-  /** A majority acknowledged a heartbeat so long after it was sent, the last time; 0 for never. */
+  /** Returns how long a majority took to acknowledge the last heartbeat; 0 before the first. */
   double roundTripSeconds() {
     return roundTrip;
   }
@@ -87,12 +88,12 @@ public final class Tally {
     }
   }
 
-  /** A message of a stranger. */
+  /** Counts a message from another cluster or from a non-member. */
   public void countRejected() {
     rejected.inc();
   }
 
-  /** An entry of the history. */
+  /** Counts a history entry. */
   public void count(Change change) {
     changes.labelValues(change.kind().key()).inc();
     if (change.facts().get("stagesMillis") instanceof Map<?, ?> millis) {

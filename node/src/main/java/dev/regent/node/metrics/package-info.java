@@ -1,4 +1,4 @@
-/** A member in numbers, for Prometheus: read from memory when somebody asks. */
+/** A member's Prometheus metrics. */
 @NullMarked
 package dev.regent.node.metrics;
 

@@ -3,39 +3,39 @@ package dev.regent.node.report;
 import java.util.Map;
 
 /**
- * Something that happened to this member or, where it is the primary, to the cluster: for the
- * history, metrics and hooks.
+ * An event for the history, the metrics and the hooks. It concerns this member or, if this member
+ * is the primary, the cluster.
  *
- * @param sentence for people
- * @param facts for programs: texts, numbers, lists and maps of these
+ * @param sentence the description for operators
+ * @param facts the details for programs: strings, numbers, and lists and maps of these
  */
 public record Change(Kind kind, String sentence, Map<String, Object> facts) {
 
-  /** What it is about. */
+  /** The kinds of change. Hooks are configured per kind. */
   public enum Kind {
-    /** Another member became the primary because the last one was lost. */
+    /** This member became the primary because the previous one failed. */
     FAILOVER("failover"),
-    /** Another member became the primary as planned. */
+    /** This member became the primary in a planned switchover. */
     SWITCHOVER("switchover"),
-    /** The first primary, or the same one again. */
+    /** This member became the first primary, or was re-elected. */
     START("start"),
-    /** For longer than a takeover takes there is no primary, as far as this member sees. */
+    /** This member has seen no primary for longer than a failover takes. */
     OUTAGE("outage"),
-    /** Clients are let in, or blocked. */
+    /** Client access was opened or blocked. */
     ACCESS("access"),
-    /** A primary gave up, or was replaced. */
+    /** A primary stepped down or was replaced. */
     DEMOTION("demotion"),
-    /** Commits wait for other standbys. */
+    /** The set of synchronous standbys changed. */
     IN_SYNC("in-sync"),
-    /** Members, voters, or a pause. */
+    /** The members or the voters changed, or failover was paused or resumed. */
     CLUSTER("cluster"),
-    /** A copy that did not fit was rewound or cloned. */
+    /** A diverged or outdated copy was rewound or cloned. */
     REJOIN("rejoin"),
-    /** PostgreSQL ended by itself, does not answer, or answers again. */
+    /** PostgreSQL exited unexpectedly, stopped responding, or responds again. */
     DATABASE("database"),
-    /** Something that an operator should mend, for longer than a moment; or its end. */
+    /** A problem has lasted for two status checks, or has been resolved. */
     FINDING("finding"),
-    /** An operator's order. */
+    /** An operator sent a command. */
     ORDER("order"),
     /** A hook failed. */
     HOOK("hook");
@@ -46,7 +46,7 @@ public record Change(Kind kind, String sentence, Map<String, Object> facts) {
       this.key = key;
     }
 
-    /** As in the configuration and in documents. */
+    /** The name used in the configuration and in JSON. */
     public String key() {
       return key;
     }

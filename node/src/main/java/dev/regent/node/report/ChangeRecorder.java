@@ -36,15 +36,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Sees in a member's decisions what an operator wants to know the morning after. Compares states
- * and decides nothing; for one thread.
+ * Derives history entries by comparing a member's state before and after each decision. Not
+ * thread-safe.
  */
 public final class ChangeRecorder {
-  /** How an entry begins that says why a switchover, though accepted, did not take place. */
-  public static final String CANCELLED = "switchover cancelled: ";
+  /** Begins the entry for a cancelled switchover. Commands of 0.3.0 and earlier match on it. */
+  private static final String CANCELLED = "switchover cancelled: ";
 
-  /** The same for an upgrade to another major version. */
-  public static final String UPGRADE_CANCELLED = "PostgreSQL is not upgraded: ";
+  /** Begins the entry for a cancelled major upgrade. Commands of 0.3.0 match on it. */
+  private static final String UPGRADE_CANCELLED = "PostgreSQL is not upgraded: ";
 
   private final Rules rules;
   private final List<Change> changes = new ArrayList<>();
@@ -52,42 +52,41 @@ public final class ChangeRecorder {
   private Optional<Takeover> takeover = Optional.empty();
   private Lsn opened = Lsn.ZERO;
 
-  /** Why the last rewind or clone failed: a repetition is not reported. */
+  /** Why the last rewind or clone failed, so that the same failure is reported only once. */
   private String rejoinFailure = "";
 
   private long undone;
 
-  /** Whether the last copy to be used anew was that from before an upgrade. */
+  /** Whether the last rejoin restored the data from before an upgrade. */
   private boolean back;
 
-  /** For a member with these rules. */
   public ChangeRecorder(Rules rules) {
     this.rules = rules;
     this.outage = new Outage(rules);
   }
 
-  /** Why a member may become the primary, and which kind of change each is. */
+  /** Returns the possible causes of a promotion, each with its kind of change. */
   public static Map<String, Change.Kind> causes() {
     return Arrays.stream(Takeover.Cause.values())
         .collect(Collectors.toMap(Takeover.Cause::key, Takeover.Cause::kind));
   }
 
-  /** To be called with every decision; most change nothing. */
+  /** Returns the changes that a decision caused, usually none. Call it for every decision. */
   public List<Change> decided(State before, Event event, State after, long now) {
-    look(before, event, after, now);
+    record(before, event, after, now);
     List<Change> told = List.copyOf(changes);
     changes.clear();
     return told;
   }
 
-  private void look(State before, Event event, State after, long now) {
+  private void record(State before, Event event, State after, long now) {
     if (before.phase() instanceof Primary was && !(after.phase() instanceof Primary)) {
-      tellTakeover(was, after); // It ended before its first write.
+      addTakeover(was, after); // It stepped down before its first write.
     }
     takeover = follow(before, event, after, now);
     if (after.phase() instanceof Primary primary
         && takeover.filter(way -> isOver(way, now)).isPresent()) {
-      tellTakeover(primary, after);
+      addTakeover(primary, after);
     }
     if (before.phase() instanceof Primary was && after.phase() instanceof Primary is) {
       compare(was.committed(), is.committed());
@@ -100,7 +99,7 @@ public final class ChangeRecorder {
         && after.phase() instanceof Primary) {
       boolean upgrade =
           before.phase() instanceof HandingOver handing && handing.upgrade().isPresent();
-      tell(
+      add(
           Change.Kind.ORDER,
           (upgrade ? UPGRADE_CANCELLED : CANCELLED) + hindrance.get(),
           Map.of("cancelled", hindrance.get()));
@@ -111,20 +110,20 @@ public final class ChangeRecorder {
       String reason =
           event instanceof Event.Failed failed
               ? failed.reason()
-              : "clients would have waited too long, or this member is to stop";
-      tell(Change.Kind.ORDER, UPGRADE_CANCELLED + reason, Map.of("cancelled", reason));
+              : "the upgrade exceeded its time limit, or this member is stopping";
+      add(Change.Kind.ORDER, UPGRADE_CANCELLED + reason, Map.of("cancelled", reason));
     }
     access(before.facts(), after);
     health(before, after);
     outage.decided(event, after, now).ifPresent(changes::add);
   }
 
-  private void tellTakeover(Primary primary, State after) {
+  private void addTakeover(Primary primary, State after) {
     back = false;
     Rules.Commits commits = rules.with(after.facts().commits()).commits();
     Optional<Takeover> over = takeover;
     takeover = Optional.empty();
-    over.ifPresent(way -> changes.add(way.told(primary, commits.asynchronous())));
+    over.ifPresent(way -> changes.add(way.toChange(primary, commits.asynchronous())));
   }
 
   private Optional<Takeover> follow(State before, Event event, State after, long now) {
@@ -133,7 +132,7 @@ public final class ChangeRecorder {
       Takeover begun =
           Takeover.noticed(
               after.facts(), rules.me(), back, standby.candidacyRequest().isPresent(), now);
-      // A candidate that did not get the votes stands again: it is the same outage.
+      // A candidate that lost an election runs again, but the outage is the same one.
       way = way.filter(same -> same.since() == begun.since()).or(() -> Optional.of(begun));
     }
     if (before.phase() instanceof Candidate candidate
@@ -200,12 +199,12 @@ public final class ChangeRecorder {
         || (open != null && now - open > Pace.FIRST_WRITE_NANOS);
   }
 
-  /** What a majority has recorded anew, by this primary. */
+  /** Reports the changes that this primary has had a majority record. */
   private void compare(ClusterState before, ClusterState after) {
     if (!before.inSync().equals(after.inSync())) {
       List<String> members =
           after.inSync().copies().stream().map(Copy::member).map(MemberId::name).toList();
-      tell(
+      add(
           Change.Kind.IN_SYNC,
           members.isEmpty()
               ? "no standby is in sync: commits are on the primary only"
@@ -213,19 +212,19 @@ public final class ChangeRecorder {
           Map.of("inSync", members, "confirmations", after.inSync().acks()));
     }
     if (before.paused() != after.paused()) {
-      tell(
+      add(
           Change.Kind.CLUSTER,
           after.paused() ? "automatic failover is paused" : "automatic failover is resumed",
           Map.of("paused", after.paused()));
     }
     if (!before.voters().equals(after.voters())) {
-      tell(
+      add(
           Change.Kind.CLUSTER,
           "the voters are " + after.voters(),
           Map.of("voters", after.voters().members().stream().map(MemberId::name).toList()));
     }
     if (!before.memberList().equals(after.memberList()) && after.memberList().isPresent()) {
-      tell(
+      add(
           Change.Kind.CLUSTER,
           "the members are " + after.memberList().get(),
           Map.of(
@@ -235,10 +234,10 @@ public final class ChangeRecorder {
 
   private void phase(Phase before, State after) {
     if (after.phase() instanceof Demoting demoting && !(before instanceof Demoting)) {
-      tell(
+      add(
           Change.Kind.DEMOTION,
           switch (demoting.reason()) {
-            case REPLACED -> "no longer primary: another one was elected";
+            case REPLACED -> "no longer primary: another member was elected";
             case CRASHED -> "no longer primary: PostgreSQL crashed or did not answer";
             case FAILED -> "not promoted: the promotion failed";
           },
@@ -251,19 +250,22 @@ public final class ChangeRecorder {
     if (after.phase() instanceof HandingOver handing
         && handing.step() == HandoverStep.STOPPING
         && !(before instanceof HandingOver old && old.step() == HandoverStep.STOPPING)) {
-      tell(
+      add(
           Change.Kind.DEMOTION,
           handing.upgrade().isPresent()
-              ? "no clients: PostgreSQL is being upgraded"
-              : "no longer primary: it hands over"
-                  + handing.target().map(to -> " to " + to).orElse(", and nobody can take over"),
+              ? "clients are blocked: PostgreSQL is being upgraded"
+              : "no longer primary: handing over"
+                  + handing
+                      .target()
+                      .map(to -> " to " + to)
+                      .orElse(", but no standby can take over"),
           Map.of("reason", "handover", "epoch", handing.before().committed().epoch().number()));
     }
     if (after.phase() instanceof Rejoining rejoining
         && !(before instanceof Rejoining old && old.step() == rejoining.step())) {
       back = rejoining.step() == RejoinStep.GOING_BACK;
       switch (rejoining.step()) {
-        case REWINDING -> rejoin("rewinding the copy to the primary's history", "rewind", after);
+        case REWINDING -> rejoin("rewinding the data to the primary's timeline", "rewind", after);
         case CLONING -> rejoin("cloning the primary's data", "clone", after);
         case GOING_BACK -> rejoin("using the data from before the upgrade again", "back", after);
         case ENDING_TO_REWIND, ENDING_TO_CLONE, ENDING_AS_ORDERED, ENDING_TO_GO_BACK -> {}
@@ -274,7 +276,7 @@ public final class ChangeRecorder {
       if (failure.isEmpty()) {
         rejoin("the standby has new data" + undone(after), "done", after);
       } else if (!failure.equals(rejoinFailure)) {
-        rejoin("the copy could not be renewed: " + failure, "failed", after);
+        rejoin("the rewind or clone failed: " + failure, "failed", after);
       }
       rejoinFailure = failure;
     }
@@ -284,19 +286,21 @@ public final class ChangeRecorder {
     long bytes = after.facts().data().rejoinAttempts().givenUp();
     boolean news = bytes != undone && bytes > 0;
     undone = bytes;
-    return news ? "; %d bytes of WAL that only it had are undone".formatted(bytes) : "";
+    return news
+        ? "; %d bytes of WAL that only this member had were discarded".formatted(bytes)
+        : "";
   }
 
   private void rejoin(String sentence, String step, State after) {
     long givenUp = after.facts().data().rejoinAttempts().givenUp();
-    tell(Change.Kind.REJOIN, sentence, Map.of("step", step, "walGivenUpBytes", givenUp));
+    add(Change.Kind.REJOIN, sentence, Map.of("step", step, "walGivenUpBytes", givenUp));
   }
 
   private void access(Facts before, State after) {
     boolean open = after.facts().fence().open();
     if (before.fence().open() != open) {
       String lsn = after.facts().data().position().lsn().toString();
-      tell(
+      add(
           Change.Kind.ACCESS,
           open ? "clients are let in" : "clients are blocked",
           Map.of("open", open, "lsn", lsn));
@@ -305,26 +309,29 @@ public final class ChangeRecorder {
 
   private void health(State before, State after) {
     if (after.facts().health().exited() && !before.facts().health().exited()) {
-      tell(Change.Kind.DATABASE, "PostgreSQL exited", Map.of("state", "exited"));
+      add(Change.Kind.DATABASE, "PostgreSQL exited", Map.of("state", "exited"));
     }
     if (isUnresponsive(after) && !isUnresponsive(before)) {
       String reason = after.facts().health().reason();
-      tell(
+      add(
           Change.Kind.DATABASE,
           "PostgreSQL does not answer: " + reason,
           Map.of("state", "unresponsive", "reason", reason));
     }
     if (isUnresponsive(before) && !isUnresponsive(after)) {
-      tell(Change.Kind.DATABASE, "PostgreSQL answers again, or was ended", Map.of("state", "over"));
+      add(
+          Change.Kind.DATABASE,
+          "PostgreSQL answers again, or has been stopped",
+          Map.of("state", "over"));
     }
   }
 
-  /** While it starts, or is cloned, it is not expected to answer. */
+  /** PostgreSQL is not expected to respond while it is starting or being cloned. */
   private static boolean isUnresponsive(State state) {
     return Observation.isUp(state.phase()) && state.facts().health().since().isPresent();
   }
 
-  private void tell(Change.Kind kind, String sentence, Map<String, Object> facts) {
+  private void add(Change.Kind kind, String sentence, Map<String, Object> facts) {
     changes.add(new Change(kind, sentence, facts));
   }
 }

@@ -16,15 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a member is at one moment, for health checks and metrics; nothing is decided on it.
+ * A snapshot of a member for health checks and metrics. No failover decision depends on it.
  *
- * @param running whether its PostgreSQL runs and answers
- * @param readable whether a standby lets read-only clients in
- * @param receiving whether it receives WAL
- * @param inSync whether the recorded in-sync set has its copy
- * @param lag how far a standby is behind the primary; empty where nobody tells it
+ * @param running whether its PostgreSQL is running and responding
+ * @param readable whether a standby accepts read-only clients
+ * @param receiving whether it is receiving WAL
+ * @param inSync whether its copy is in the recorded in-sync set
+ * @param lag a standby's replication lag; empty while it receives no WAL
  * @param answering the witnesses that acknowledge this primary's heartbeats
- * @param lateSeconds for how long each standby of this primary has not confirmed what it should
+ * @param lateSeconds how long each standby of this primary has left WAL unconfirmed
  */
 public record Observation(
     MemberStatus status,
@@ -37,14 +37,14 @@ public record Observation(
     Map<MemberId, Double> lateSeconds) {
 
   /**
-   * WAL of the primary, in bytes.
+   * Replication lag in bytes of WAL.
    *
-   * @param unreceived what this standby does not have
-   * @param unreplayed what its queries do not see
+   * @param unreceived WAL that this standby has not received
+   * @param unreplayed WAL that it has not replayed, and that its queries therefore do not see
    */
   public record Lag(long unreceived, long unreplayed) {}
 
-  /** The member in that state. */
+  /** Takes a snapshot of a member in this state. */
   public static Observation of(Rules rules, State state, long now) {
     Facts facts = state.facts();
     Facts.Data data = facts.data();
@@ -93,7 +93,7 @@ public record Observation(
     };
   }
 
-  /** Whether it is the primary and clients get in, by a lease that still runs. */
+  /** Whether this member is the primary, holds a valid lease and accepts clients. */
   public boolean serves() {
     return status.role().equals("primary")
         && status.ready()
@@ -101,7 +101,7 @@ public record Observation(
         && status.leaseLeftMillis() > 0;
   }
 
-  /** Whether it is a standby that read-only clients can use. */
+  /** Whether this member is a standby that accepts read-only clients. */
   public boolean servesReaders() {
     return status.role().equals("standby") && running && readable;
   }

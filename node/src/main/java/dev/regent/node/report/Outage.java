@@ -24,18 +24,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Why this member neither serves clients nor receives heartbeats of a primary. Each reason that
- * lasts longer than a takeover is reported once.
+ * Explains why this member neither serves clients nor receives a primary's heartbeats. Each reason
+ * that lasts longer than a normal failover is reported once.
  */
 final class Outage {
-  private static final long PATIENCE_NANOS = 5_000_000_000L;
+  private static final long REPORT_AFTER_NANOS = 5_000_000_000L;
 
-  /** Members that answer are asked more often than that. */
+  /** A candidate polls the members more often than this, so an older answer is stale. */
   private static final long FRESH_NANOS = 3_000_000_000L;
 
   private final Rules rules;
   private final Map<MemberId, Heard> answers = new HashMap<>();
-  private final Set<Reason> told = EnumSet.noneOf(Reason.class);
+  private final Set<Reason> reported = EnumSet.noneOf(Reason.class);
   private Optional<Reason> reason = Optional.empty();
   private long since;
   private Optional<Long> candidateAt = Optional.empty();
@@ -50,14 +50,15 @@ final class Outage {
   private enum Reason {
     BLOCKED("%s is primary and blocks clients"),
     PAUSED("automatic failover is paused"),
-    DATABASE("PostgreSQL on %s does not run"),
+    DATABASE("PostgreSQL on %s is not running"),
     NOT_IN_SYNC("%s cannot take over: its copy of the data is not in sync"),
     WAITS("%s lets another member take over first"),
     VOTES("%s cannot take over: no majority votes for it"),
-    STANDBYS("%s was elected, but too few of the in-sync standbys say how much WAL they have"),
+    STANDBYS(
+        "%s was elected, but too few of the in-sync standbys have reported their WAL position"),
     MISSING_WAL("%s was elected, but lacks WAL that the old primary has"),
     RECORDING("%s was elected, but no majority records it"),
-    ARBITER("%s hears no primary");
+    ARBITER("%s receives no heartbeats from a primary");
 
     private final String sentence;
 
@@ -73,14 +74,14 @@ final class Outage {
     }
     Optional<Reason> next = reason(after, now);
     if (next.isEmpty()) {
-      told.clear();
+      reported.clear();
     }
     if (!next.equals(reason)) {
       reason = next;
       since = now;
     }
     return reason
-        .filter(why -> now - since > PATIENCE_NANOS && told.add(why))
+        .filter(why -> now - since > REPORT_AFTER_NANOS && reported.add(why))
         .map(why -> change(why, after, now));
   }
 
@@ -123,7 +124,7 @@ final class Outage {
     };
   }
 
-  /** Between two vote rounds, or without any. */
+  /** Returns the reason while a standby is between vote rounds, or is not running for election. */
   private Reason idle(Phase.Standby standby, ClusterState known, Facts facts, long now) {
     if (StandbyPolicy.mayBeCandidate(standby, known, new DecisionContext(rules, facts, now))) {
       return isFresh(candidateAt, now) ? unelected(known, facts, now) : Reason.WAITS;
@@ -160,7 +161,7 @@ final class Outage {
         Change.Kind.OUTAGE,
         "no primary is known to serve clients for %d s: %s (%s)"
             .formatted(
-                PATIENCE_NANOS / 1_000_000_000,
+                REPORT_AFTER_NANOS / 1_000_000_000,
                 why.sentence.formatted(rules.me()),
                 voters.entrySet().stream()
                     .map(each -> each.getKey() + ": " + each.getValue())

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A member's status in words and numbers, for people and programs. */
+/** Builds a member's own status from the state of its coordinator. */
 public final class StatusBuilder {
   private StatusBuilder() {}
 
@@ -38,7 +38,10 @@ public final class StatusBuilder {
   private static final long MINUTE = 60;
   private static final long HOUR = 60 * MINUTE;
 
-  /** How the member is now; what only the actuators know (fence, versions) is added by others. */
+  /**
+   * Returns the status. The caller adds what only the actuators know, such as the fence kind and
+   * versions.
+   */
   public static MemberStatus of(Rules rules, State state, long now) {
     Facts facts = state.facts();
     Position position = facts.data().position();
@@ -57,7 +60,8 @@ public final class StatusBuilder {
             position.lsn(),
             facts.copy().map(Copy::id).orElse(""),
             leaseLeft / 1_000_000,
-            new MemberStatus.Fence("", passes(state, now), (now - fence.since()) / 1_000_000, ""),
+            new MemberStatus.Fence(
+                "", admitsClients(state, now), (now - fence.since()) / 1_000_000, ""),
             state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
             facts.lost(),
             "",
@@ -111,7 +115,7 @@ public final class StatusBuilder {
         : MemberFindings.cloneFailed(reason);
   }
 
-  /** Why a standby gets no WAL, as soon as PostgreSQL has said it. */
+  /** Returns why a standby receives no WAL, once PostgreSQL has logged a reason. */
   private static Optional<Finding> notStreaming(State state) {
     Facts.Data data = state.facts().data();
     return state.phase() instanceof Phase.Standby standby
@@ -124,10 +128,10 @@ public final class StatusBuilder {
   }
 
   /**
-   * Whether clients get in. A member that was frozen finds its lease over before the fence reports
-   * that the kernel has blocked them.
+   * Whether clients can connect. After a pause of the process, the lease has expired before the
+   * fence reports that the kernel has blocked them.
    */
-  private static boolean passes(State state, long now) {
+  private static boolean admitsClients(State state, long now) {
     boolean lapsed = access(state.phase()).filter(it -> it.ordered() - now <= 0).isPresent();
     return state.facts().fence().open() && !lapsed;
   }
@@ -163,7 +167,7 @@ public final class StatusBuilder {
                   upstream ->
                       new Description(
                           PhaseCode.FOLLOWING,
-                          "following " + upstream + way(state.facts().data().remote())))
+                          "following " + upstream + remoteDetails(state.facts().data().remote())))
               .orElseGet(() -> idle(p.server()));
       case Phase.Rejoining p ->
           switch (p.step()) {
@@ -191,7 +195,7 @@ public final class StatusBuilder {
           new Description(
               PhaseCode.PROMOTING,
               "promoting for epoch %s: %s".formatted(p.clusterState().epoch(), step(p.step())));
-      case Phase.Primary p -> primary(p, passes(state, now), state.facts());
+      case Phase.Primary p -> primary(p, admitsClients(state, now), state.facts());
       case HandingOver p -> handingOver(p);
       case Phase.Upgrading p ->
           p.end().isEmpty()
@@ -230,7 +234,10 @@ public final class StatusBuilder {
         : new Description(PhaseCode.HANDING_OVER, "handing over: " + step);
   }
 
-  /** The other members ignore one that is not added yet, so it looks as if none of them ran. */
+  /**
+   * The other members ignore a node that has not been added yet, so to that node they all appear to
+   * be down.
+   */
   private static String starting(Rules rules, Phase.Starting phase) {
     boolean alone = phase.known().keySet().stream().allMatch(rules.me()::equals);
     return alone
@@ -239,15 +246,15 @@ public final class StatusBuilder {
         : "starting: waits for the other members to answer";
   }
 
-  /** How it follows a primary in another site. */
-  private static String way(ReplicationView.Remote remote) {
+  /** Describes a remote standby's upstream and apply delay. */
+  private static String remoteDetails(ReplicationView.Remote remote) {
     String upstream = remote.upstream().isEmpty() ? "" : " by way of " + remote.upstream();
     return remote.delay().isZero()
         ? upstream
         : "%s, delayed by %s as configured".formatted(upstream, inWords(remote.delay()));
   }
 
-  /** In the largest unit that needs no fraction. */
+  /** Formats the delay in the largest unit that gives a whole number. */
   private static String inWords(Duration delay) {
     long seconds = delay.toSeconds();
     return seconds % HOUR == 0
@@ -305,16 +312,16 @@ public final class StatusBuilder {
   }
 
   /**
-   * A primary is ready when clients get in, a standby when it could take over: it streams, is
-   * recorded and has room. In another site than the primary it need not be recorded. An arbiter is
-   * ready when it votes.
+   * A primary is ready when it accepts clients, and an arbiter when it votes. A standby is ready
+   * when it streams WAL, has enough disk space, and is either in the in-sync set or in another
+   * site.
    */
   private static boolean isReady(Rules rules, State state, long now) {
     Facts facts = state.facts();
     return switch (state.phase()) {
       case Phase.Arbiter p -> true;
-      case Primary p -> passes(state, now);
-      case HandingOver p -> p.step() == HandoverStep.CHECKPOINTING && passes(state, now);
+      case Primary p -> admitsClients(state, now);
+      case HandingOver p -> p.step() == HandoverStep.CHECKPOINTING && admitsClients(state, now);
       case Phase.Standby p ->
           facts.data().receiving()
               && facts.health().since().isEmpty()

@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One member's way to being the primary: why, by whose votes, and how long each stage took.
+ * The progress of one member's promotion: its cause, its voters, and the time of each stage.
  *
- * @param since when the old primary was last heard
- * @param stages when each was reached, in order
- * @param missing how much WAL of the old primary this copy is known to lack
+ * @param since when the old primary was last heard from
+ * @param stages when each stage was completed
+ * @param missing how many bytes of the old primary's WAL this copy is known to lack
  */
 record Takeover(
     Cause cause,
@@ -31,13 +31,13 @@ record Takeover(
     Map<Stage, Long> stages,
     long missing) {
 
-  /** Why a member stood for election. */
+  /** Why a member became a candidate. */
   enum Cause {
     FOUNDING("a new cluster begins", Change.Kind.START),
     RESTART("it was the primary before", Change.Kind.START),
     HANDOVER("%s handed over", Change.Kind.SWITCHOVER),
     UPGRADED("PostgreSQL was upgraded to another major version", Change.Kind.SWITCHOVER),
-    WENT_BACK("it has the data from before the upgrade of PostgreSQL", Change.Kind.SWITCHOVER),
+    WENT_BACK("the PostgreSQL upgrade was rolled back", Change.Kind.SWITCHOVER),
     REQUESTED("its promotion was requested", Change.Kind.SWITCHOVER),
     DATABASE("PostgreSQL on %s crashed or did not answer", Change.Kind.FAILOVER),
     UNREACHABLE("%s was unreachable", Change.Kind.FAILOVER),
@@ -52,7 +52,7 @@ record Takeover(
       this.kind = kind;
     }
 
-    /** As in documents. */
+    /** The name used in JSON and in metrics. */
     String key() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -62,7 +62,7 @@ record Takeover(
     }
   }
 
-  /** Each begins where the one before ended. */
+  /** The stages of a promotion. Each begins when the previous one ends. */
   enum Stage {
     NOTICED("noticed"),
     VOTED("voted"),
@@ -85,9 +85,9 @@ record Takeover(
   }
 
   /**
-   * A standby becomes a candidate.
+   * Starts tracking when a standby becomes a candidate.
    *
-   * @param back whether it does so with the data from before an upgrade, as ordered
+   * @param back whether it has just restored its data from before an upgrade
    */
   static Takeover noticed(Facts facts, MemberId me, boolean back, boolean requested, long now) {
     ClusterState known = facts.clusterState().orElseThrow();
@@ -120,7 +120,7 @@ record Takeover(
         .at(Stage.NOTICED, now);
   }
 
-  /** A promotion without an election among others. */
+  /** Starts tracking a promotion without a vote: a new cluster's first, or a forced one. */
   static Takeover alone(Facts facts, long now) {
     return new Takeover(
         facts.clusterState().isPresent() ? Cause.FORCED : Cause.FOUNDING,
@@ -131,7 +131,7 @@ record Takeover(
         0);
   }
 
-  /** The primary promotes the copy that it has upgraded. */
+  /** Starts tracking the promotion of a copy that the primary has just upgraded. */
   static Takeover upgraded(Facts facts, long now) {
     return new Takeover(
         Cause.UPGRADED,
@@ -149,9 +149,9 @@ record Takeover(
   }
 
   /**
-   * It was elected.
+   * Records the votes that elected this member.
    *
-   * @param cutShort whether the old primary died while it handed over
+   * @param cutShort whether the old primary failed during its switchover
    */
   Takeover votes(Set<MemberId> some, boolean cutShort) {
     Cause known = cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause;
@@ -162,8 +162,8 @@ record Takeover(
     return stages.containsKey(stage);
   }
 
-  /** What is to be told once it is over. */
-  Change told(Phase.Primary primary, boolean asynchronous) {
+  /** Returns the history entry for the completed promotion. */
+  Change toChange(Phase.Primary primary, boolean asynchronous) {
     PromotionRecord promotion = primary.promotion();
     Map<String, Long> millis = millis();
     boolean atRisk = cause == Cause.FORCED || (asynchronous && cause.kind == Change.Kind.FAILOVER);
@@ -196,7 +196,7 @@ record Takeover(
             promotion.primary(),
             all,
             from.filter(old -> !old.equals(promotion.primary()) && cause != Cause.REQUESTED)
-                .map(old -> "the last sign of " + old)
+                .map(old -> "the last contact with " + old)
                 .orElse("its election began"),
             cause.sentence.formatted(from.map(MemberId::name).orElse("")),
             promotion.epoch(),

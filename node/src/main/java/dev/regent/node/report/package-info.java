@@ -1,6 +1,6 @@
 /**
- * How a member is and what happened to it, read from its decisions: the status, the changes for the
- * history, and why there is no primary. Nothing here is decided on.
+ * Derives a member's own status and history entries from its decisions. No decision depends on this
+ * package.
  */
 @NullMarked
 package dev.regent.node.report;

@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What members say of themselves.
+ * The members' answers to a status request.
  *
- * @param members of each that answers, or did so a moment ago
- * @param silence for how long the others have not answered, as far as is known
+ * @param members the status of each member that answered now or very recently
+ * @param silence how long each other member has been unreachable, if known
  */
 public record Answers(List<MemberStatus> members, Map<MemberId, Duration> silence) {
-  /** Copies the collections. */
   public Answers {
     members = List.copyOf(members);
     silence = Map.copyOf(silence);

@@ -14,20 +14,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is wrong with a cluster, what that means and what to do, by what its members say together.
- * Status, page, doctor, metrics and log have their sentences from here. Pure: the same status gets
- * the same diagnosis.
+ * Derives a cluster's problems, their consequences and their remedies from the members' combined
+ * status. The same status always gets the same diagnosis.
  */
 public final class Diagnosis {
-  /** Several segments of WAL: one that is fed by the archive is always a segment behind. */
-  private static final long FAR_MEGABYTES = 100;
+  /**
+   * This spans several WAL segments, because a standby that restores from the archive is always one
+   * behind.
+   */
+  private static final long LAG_WARNING_MEGABYTES = 100;
 
   private final ClusterStatus status;
   private final Optional<MemberRow> primary;
   private final Optional<Finding> outage;
   private final Optional<Finding> obstacle;
 
-  /** Diagnoses this status, without regard to its summary and findings. */
+  /** Diagnoses the status, ignoring any summary and findings that it already has. */
   public Diagnosis(ClusterStatus status) {
     this.status = status;
     this.primary = status.servingPrimary();
@@ -35,14 +37,16 @@ public final class Diagnosis {
     this.obstacle = primary.flatMap(serving -> new Successors(status, serving).obstacle());
   }
 
-  /** Three answers: who is primary, are commits safe, who takes over or what to do. */
+  /**
+   * Returns three lines: the primary, the safety of commits, and the successor or the next step.
+   */
   public List<SummaryLine> summary() {
     return primary
         .map(serving -> List.of(access(serving), commits(serving), successor(serving)))
-        .orElseGet(this::without);
+        .orElseGet(this::summaryWithoutPrimary);
   }
 
-  /** All that an operator should know or mend, the worst first. */
+  /** Returns all problems, most severe first. */
   public List<Finding> findings() {
     return Stream.of(
             outage.stream(),
@@ -55,13 +59,15 @@ public final class Diagnosis {
         .toList();
   }
 
-  private List<SummaryLine> without() {
+  private List<SummaryLine> summaryWithoutPrimary() {
     Finding why = outage.orElseThrow();
     boolean known = why.tone() == Tone.BAD;
     return List.of(
         new SummaryLine(
             "Primary",
-            known ? "no member accepts clients" : "not known here: it may accept clients",
+            known
+                ? "no member accepts clients"
+                : "not known here: a primary may still accept clients",
             why.tone(),
             Optional.empty()),
         new SummaryLine(
@@ -80,7 +86,7 @@ public final class Diagnosis {
   }
 
   private static SummaryLine access(MemberRow primary) {
-    return isHindered(primary)
+    return isDegraded(primary)
         ? new SummaryLine(
             "Primary",
             primary.member() + ", " + primary.phase(),
@@ -95,7 +101,7 @@ public final class Diagnosis {
     if (isAsynchronous(primary)) {
       return new SummaryLine(
           "Commits",
-          "the last ones may be lost in a crash: synchronous_commit = "
+          "the latest ones may be lost in a crash: synchronous_commit = "
               + primary.synchronousCommit().orElse(""),
           Tone.WARNING,
           Optional.of(ProblemCode.ASYNCHRONOUS_COMMIT));
@@ -103,7 +109,7 @@ public final class Diagnosis {
     if (inSync.isEmpty()) {
       return new SummaryLine(
           "Commits",
-          "in one place only, %s: no standby is in sync".formatted(primary.member()),
+          "stored only on %s: no standby is in sync".formatted(primary.member()),
           Tone.WARNING,
           Optional.of(ProblemCode.NO_SYNC_STANDBY));
     }
@@ -131,7 +137,7 @@ public final class Diagnosis {
             why ->
                 new SummaryLine(
                     "If it fails",
-                    "nobody takes over: "
+                    "failover is not possible: "
                         + why.problem()
                         + (why.remedy().isEmpty() ? "" : "; " + why.remedy()),
                     Tone.WARNING,
@@ -148,7 +154,7 @@ public final class Diagnosis {
                     Optional.empty()));
   }
 
-  /** An operator decides when the way back from an upgrade is no longer needed. */
+  /** Only an operator can decide that a rollback of the upgrade is no longer needed. */
   private Optional<Finding> formerData() {
     List<String> keepers =
         status.clusterState().map(ClusterStatus.RecordedState::formerData).orElse(List.of());
@@ -158,23 +164,24 @@ public final class Diagnosis {
             Finding.of(
                     ProblemCode.UPGRADE_NOT_FINISHED,
                     Tone.WARNING,
-                    "keeps the data from before the upgrade of PostgreSQL",
-                    "it takes room, and is the way back",
-                    "once the new version has proved itself, have it deleted")
+                    "keeps the data from before the PostgreSQL upgrade",
+                    "that data uses disk space, and allows a rollback",
+                    "delete it when you trust the new version")
                 .withCommand("regent upgrade --finish")
                 .on(keepers));
   }
 
   private Stream<Finding> ofPrimary(MemberRow primary) {
     Stream.Builder<Finding> found = Stream.builder();
-    if (isHindered(primary)) {
+    if (isDegraded(primary)) {
       found.add(
           Finding.of(
                   ProblemCode.PRIMARY_DEGRADED,
                   Tone.BAD,
                   primary.phase(),
-                  "clients cannot work as they should",
-                  "see PostgreSQL's log there; if it lasts, a standby takes over by itself")
+                  "logins, queries or writes may fail",
+                  "check this member's log, disk and connections; a standby takes over if"
+                      + " PostgreSQL stays unresponsive")
               .on(List.of(primary.member())));
     }
     if (isAsynchronous(primary)) {
@@ -183,8 +190,9 @@ public final class Diagnosis {
                   ProblemCode.ASYNCHRONOUS_COMMIT,
                   Tone.WARNING,
                   "synchronous_commit = " + primary.synchronousCommit().orElse(""),
-                  "the last commits are lost when the primary crashes",
-                  "set replication.synchronous-commit = on in application.conf, unless that is meant")
+                  "the latest commits may be lost if the primary crashes",
+                  "set replication.synchronous-commit = on in application.conf, unless you"
+                      + " accept that loss")
               .withCommand("regent reload"));
     }
     return found.build();
@@ -201,10 +209,10 @@ public final class Diagnosis {
                   primary.isEmpty()
                       ? ""
                       : status.isRemote(member)
-                          ? "nothing changes in the primary's site"
+                          ? "the primary's site is not affected"
                           : "one more failure may stop the cluster",
                   Silence.isLong(member)
-                      ? "if its node is off, start it; else see its log and its network"
+                      ? "start its node if it is stopped; otherwise check its log and its network"
                       : "")
               .since(member.silentMillis())
               .on(List.of(member.member())));
@@ -212,7 +220,7 @@ public final class Diagnosis {
         && primary.isPresent()
         && !member.inSync()
         && !status.isRemote(member)
-        && member.findings().isEmpty() // That is why.
+        && member.findings().isEmpty() // Its own problem is the more useful explanation.
         && !member.nosync()
         && !member.leaving()) {
       found.add(
@@ -221,8 +229,8 @@ public final class Diagnosis {
                   Tone.WARNING,
                   "is not in sync",
                   "commits do not wait for it, and it cannot take over",
-                  "it catches up by itself; if not: see its disk, the network to the primary, and"
-                      + " whether its replay is paused")
+                  "if it does not catch up, check its disk, its network link to the primary,"
+                      + " and whether WAL replay is paused")
               .on(List.of(member.member())));
     }
     if (isFarBehind(member)) {
@@ -230,10 +238,10 @@ public final class Diagnosis {
           Finding.of(
                   ProblemCode.REPLICATION_LAG,
                   Tone.WARNING,
-                  "is more than %d MB behind, in another site".formatted(FAR_MEGABYTES),
-                  "so much would be lost with the primary's site",
-                  "see the line between the sites, and its disk; it is cloned anew once the primary"
-                      + " no longer keeps its WAL")
+                  "is more than %d MB behind, in another site".formatted(LAG_WARNING_MEGABYTES),
+                  "this data will be lost if the primary's site fails",
+                  "check the network link between the sites, and this member's disk; it will"
+                      + " be cloned again if the primary removes WAL that it needs")
               .on(List.of(member.member())));
     }
     member.findings().stream()
@@ -245,10 +253,10 @@ public final class Diagnosis {
   private boolean isFarBehind(MemberRow member) {
     return status.isRemote(member)
         && member.replayDelayMillis().isEmpty()
-        && member.lagBytes().filter(bytes -> bytes > FAR_MEGABYTES << 20).isPresent();
+        && member.lagBytes().filter(bytes -> bytes > LAG_WARNING_MEGABYTES << 20).isPresent();
   }
 
-  private static boolean isHindered(MemberRow primary) {
+  private static boolean isDegraded(MemberRow primary) {
     return primary.phaseCode() == PhaseCode.DEGRADED;
   }
 

@@ -12,27 +12,26 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Has log, history and hooks tell of findings that last, and of their end. All members look; the
- * first one that answers tells, so that each is told once.
+ * Reports lasting problems and their resolution to the log, the history and the hooks. Every member
+ * checks, but only the first reachable one reports, so that each problem is reported once.
  */
 public final class FindingsWatch {
-  /** Between two looks. What is seen in one look only was passing. */
+  /** The interval between checks. A problem that appears in only one check is not reported. */
   public static final Duration PERIOD = Duration.ofSeconds(10);
 
   private final Consumer<Change> changes;
-  private final Map<String, Finding> told = new LinkedHashMap<>();
+  private final Map<String, Finding> reported = new LinkedHashMap<>();
   private Map<String, Finding> before = Map.of();
 
-  /** Each change goes there. */
   public FindingsWatch(Consumer<Change> changes) {
     this.changes = changes;
   }
 
-  /** Compares that status with the ones before. */
+  /** Compares this status with the previous ones, and reports the differences. */
   public synchronized void look(ClusterStatus status) {
     Map<String, Finding> now = new LinkedHashMap<>();
     status.findings().forEach(finding -> now.put(sentence(finding), finding));
-    boolean mine =
+    boolean isReporter =
         status.members().stream()
             .filter(MemberRow::reachable)
             .findFirst()
@@ -40,15 +39,18 @@ public final class FindingsWatch {
             .isPresent();
     now.forEach(
         (sentence, finding) -> {
-          if (before.containsKey(sentence) && told.putIfAbsent(sentence, finding) == null && mine) {
+          if (before.containsKey(sentence)
+              && reported.putIfAbsent(sentence, finding) == null
+              && isReporter) {
             changes.accept(change(sentence, finding));
           }
         });
-    told.entrySet()
+    reported
+        .entrySet()
         .removeIf(
             each -> {
               boolean over = !now.containsKey(each.getKey()) && !before.containsKey(each.getKey());
-              if (over && mine) {
+              if (over && isReporter) {
                 changes.accept(change("over: " + each.getKey(), each.getValue()));
               }
               return over;

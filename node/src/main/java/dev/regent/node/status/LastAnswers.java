@@ -12,15 +12,18 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers what members said last, so that an answer that is late changes nothing that an operator
- * sees. A member that gossip has lost is silent at once. Safe to use from several threads.
+ * Caches each member's last status, so that one late answer does not make the member appear
+ * unreachable. The cache is not used for a member that gossip reports as unreachable. Thread-safe.
  */
 public final class LastAnswers {
-  /** So long the last answer stands for one that is missing. */
-  private static final Duration GOOD_FOR = Duration.ofSeconds(3);
+  /** How long a cached answer may replace a missing one. */
+  private static final Duration CACHE_LIFETIME = Duration.ofSeconds(3);
 
-  /** No member is waited for so long, so what is heard later was asked for after an order. */
-  private static final Duration UNDER_WAY = Duration.ofSeconds(1);
+  /**
+   * Status requests time out sooner, so an answer that arrives later was requested after the
+   * command.
+   */
+  private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
 
   private record Heard(MemberStatus status, long at) {}
 
@@ -30,29 +33,29 @@ public final class LastAnswers {
   private Set<MemberId> lost = Set.of();
   private long outdatedUntil;
 
-  /** By that clock, in nanoseconds. */
+  /** Creates an empty cache that reads this clock, in nanoseconds. */
   public LastAnswers(LongSupplier clock) {
     this.clock = clock;
     this.outdatedUntil = clock.getAsLong();
   }
 
   /**
-   * An order was accepted. Whoever waits for its end would take an earlier answer for a sign that
-   * it was cancelled.
+   * Clears the cache because a command was accepted. A client that waits for the command would
+   * mistake an older status for its cancellation.
    */
   public synchronized void ordered() {
     last.clear();
-    outdatedUntil = clock.getAsLong() + UNDER_WAY.toNanos();
+    outdatedUntil = clock.getAsLong() + MAX_REQUEST_TIME.toNanos();
   }
 
-  /** Gossip has lost these members, and no others. */
+  /** Sets the members that gossip currently reports as unreachable. */
   public synchronized void lost(Set<MemberId> now) {
     long at = clock.getAsLong();
     now.stream().filter(member -> !lost.contains(member)).forEach(it -> silentSince.put(it, at));
     lost = Set.copyOf(now);
   }
 
-  /** What is known once these of all members have answered. */
+  /** Stores the fresh answers, and completes them from the cache for the other members. */
   public synchronized Answers with(List<MemberStatus> fresh, Set<MemberId> all) {
     long now = clock.getAsLong();
     Set<MemberId> missing = new HashSet<>(all);
@@ -68,7 +71,7 @@ public final class LastAnswers {
     for (MemberId member : missing) {
       silentSince.putIfAbsent(member, now);
       Heard heard = last.get(member);
-      if (heard != null && !lost.contains(member) && now - heard.at < GOOD_FOR.toNanos()) {
+      if (heard != null && !lost.contains(member) && now - heard.at < CACHE_LIFETIME.toNanos()) {
         known.add(heard.status);
       } else {
         silence.put(member, Duration.ofNanos(now - silentSince.getOrDefault(member, now)));

@@ -10,11 +10,10 @@ import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Why no primary is seen that serves clients. A view that lacks a majority knows nothing of that:
- * clients may be served all the while.
+ * Explains why the status shows no primary that accepts clients. A member that reaches no majority
+ * cannot be sure: the primary may still be accepting connections.
  */
 record NoPrimary(ClusterStatus status) {
 
@@ -23,30 +22,30 @@ record NoPrimary(ClusterStatus status) {
         .clusterState()
         .map(
             state ->
-                unseen(state)
-                    .or(() -> cutOff(state))
+                unreachableFromHere(state)
+                    .or(() -> withoutQuorum(state))
                     .or(this::upgrading)
                     .or(this::blocked)
                     .or(() -> paused(state))
-                    .or(() -> without(state))
-                    .or(() -> hindered(state))
+                    .or(() -> withoutCandidate(state))
+                    .or(() -> withoutHealthyCandidate(state))
                     .orElseGet(this::election))
-        .orElseGet(this::founding);
+        .orElseGet(this::notInitialized);
   }
 
-  private Finding founding() {
+  private Finding notInitialized() {
     String silent = names(Silence.of(status));
-    boolean most = 2 * Silence.of(status).size() < status.members().size();
+    boolean majority = 2 * Silence.of(status).size() < status.members().size();
     return Finding.of(
         ProblemCode.CLUSTER_NOT_INITIALIZED,
-        most ? Tone.BAD : Tone.UNKNOWN,
-        "no primary was elected yet, as far as is known",
-        "a new cluster begins once all members answer",
+        majority ? Tone.BAD : Tone.UNKNOWN,
+        "no primary has been elected yet, as far as this member knows",
+        "a new cluster starts only after all members have answered",
         silent.isEmpty() ? "" : "start " + silent);
   }
 
-  /** Only this member may have lost the primary: a standby gets its WAL. */
-  private Optional<Finding> unseen(RecordedState state) {
+  /** If a standby still receives the primary's WAL, only this member may be cut off from it. */
+  private Optional<Finding> unreachableFromHere(RecordedState state) {
     Optional<MemberRow> primary = status.member(state.primary()).filter(row -> !row.reachable());
     Optional<MemberRow> follower =
         status.members().stream().filter(row -> row.isStandby() && row.ready()).findFirst();
@@ -54,13 +53,13 @@ record NoPrimary(ClusterStatus status) {
         ? Optional.of(
             unknown(
                 ProblemCode.PRIMARY_UNREACHABLE,
-                "%s does not answer %s, but %s gets its WAL"
+                "%s does not answer %s, but %s is receiving its WAL"
                     .formatted(state.primary(), status.answeredBy(), follower.get().member()),
-                "ask %s: regent status there shows it".formatted(state.primary())))
+                "run regent status on %s".formatted(state.primary())))
         : Optional.empty();
   }
 
-  private Optional<Finding> cutOff(RecordedState state) {
+  private Optional<Finding> withoutQuorum(RecordedState state) {
     List<MemberRow> voters =
         status.members().stream()
             .filter(row -> state.witnesses().isEmpty() || state.witnesses().contains(row.member()))
@@ -72,9 +71,9 @@ record NoPrimary(ClusterStatus status) {
     Finding finding =
         unknown(
             ProblemCode.NO_QUORUM,
-            "%s reaches %d of %d voters, itself included"
+            "%s reaches %d of %d voters, including itself"
                 .formatted(status.answeredBy(), voters.size() - silent.size(), voters.size()),
-            "look at %s: where they run, ask regent status there; where they do not, start them"
+            "check %s: start any that are stopped, and run regent status on the others"
                 .formatted(names(silent)));
     return Optional.of(
         silent.stream().allMatch(Silence::isGone)
@@ -85,14 +84,14 @@ record NoPrimary(ClusterStatus status) {
   private Optional<MemberRow> candidate(RecordedState state) {
     return status.members().stream()
         .filter(row -> row.reachable() && row.copy().isPresent())
-        .min((a, b) -> Boolean.compare(hasAll(b, state), hasAll(a, state)));
+        .min((a, b) -> Boolean.compare(hasAllCommits(b, state), hasAllCommits(a, state)));
   }
 
-  private static boolean hasAll(MemberRow row, RecordedState state) {
+  private static boolean hasAllCommits(MemberRow row, RecordedState state) {
     return row.inSync() || row.member().equals(state.primary());
   }
 
-  /** Nothing else helps where a majority is lost: only an operator can know that. */
+  /** Suggests a forced promotion. Only an operator can know that the majority is really lost. */
   private Finding lastResort(
       Finding finding, RecordedState state, MemberRow left, List<MemberRow> silent) {
     return Finding.of(
@@ -100,13 +99,13 @@ record NoPrimary(ClusterStatus status) {
             finding.tone(),
             finding.problem(),
             finding.meaning(),
-            ("%s. No answer does not mean off: only if %s are off for good, promote %s; commits that"
-                    + " it %s are lost")
+            ("%s. An unreachable member may still be running. Only if %s are permanently off,"
+                    + " promote %s; commits that it %s will be lost")
                 .formatted(
                     finding.remedy(),
                     names(silent),
                     left.member(),
-                    hasAll(left, state) ? "has not confirmed" : "has not received"))
+                    hasAllCommits(left, state) ? "has not confirmed" : "has not received"))
         .withCommand(
             status.isRemote(left) && !left.site().isEmpty()
                 ? "regent promote --site " + left.site()
@@ -122,8 +121,8 @@ record NoPrimary(ClusterStatus status) {
                 bad(
                     ProblemCode.UPGRADE_IN_PROGRESS,
                     "%s is %s".formatted(row.member(), row.phase()),
-                    "clients wait until that is done; if it fails, a standby takes over with the"
-                        + " present version",
+                    "clients are blocked until the upgrade ends; if it fails, a standby takes"
+                        + " over with the old version",
                     ""));
   }
 
@@ -136,7 +135,7 @@ record NoPrimary(ClusterStatus status) {
                 bad(
                     ProblemCode.PRIMARY_BLOCKS_CLIENTS,
                     "%s is primary but %s".formatted(row.member(), row.phase()),
-                    "clients get in as soon as it has that",
+                    "clients can connect as soon as that condition is met",
                     Silence.start(status)));
   }
 
@@ -145,36 +144,46 @@ record NoPrimary(ClusterStatus status) {
         ? Optional.of(
             bad(
                     ProblemCode.FAILOVER_PAUSED,
-                    "the cluster is paused, so nobody but %s can be elected"
-                        .formatted(state.primary()),
+                    "the cluster is paused, so only %s can be elected".formatted(state.primary()),
                     "",
-                    "regent resume ends that")
+                    "run regent resume to enable failover again")
                 .withCommand("regent resume"))
         : Optional.empty();
   }
 
-  private Optional<Finding> without(RecordedState state) {
-    boolean eligible =
-        status.members().stream().anyMatch(row -> row.reachable() && hasAll(row, state));
-    String holders =
-        Stream.concat(
-                Stream.of(state.primary()),
-                state.inSyncMembers().stream().map(member -> member + "'s in-sync copy"))
-            .collect(Collectors.joining(" or "));
-    return eligible
-        ? Optional.empty()
-        : Optional.of(
-            bad(
-                ProblemCode.NO_ELIGIBLE_CANDIDATE,
-                "only %s is sure to have every commit".formatted(holders),
-                "nobody else is promoted",
-                "start " + names(Silence.of(status))));
+  /**
+   * S4: a standby is promoted only if so many in-sync standbys answer that one of them has the last
+   * commit. The recorded primary needs none of them.
+   */
+  private Optional<Finding> withoutCandidate(RecordedState state) {
+    if (status.member(state.primary()).filter(MemberRow::reachable).isPresent()
+        || hasEnoughStandbys(state)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        bad(
+            ProblemCode.NO_ELIGIBLE_CANDIDATE,
+            "no reachable member is known to have every commit",
+            "no other standby is promoted, because acknowledged commits could be lost",
+            "start " + names(Silence.of(status))));
   }
 
-  /** Nobody can be elected while something hinders each member that has every commit. */
-  private Optional<Finding> hindered(RecordedState state) {
+  private boolean hasEnoughStandbys(RecordedState state) {
+    long reachable =
+        status.members().stream().filter(row -> row.reachable() && row.inSync()).count();
+    return reachable > 0 && reachable > state.inSync().size() - state.acks();
+  }
+
+  /**
+   * No election can succeed while every member with all commits has a problem that prevents its
+   * promotion.
+   */
+  private Optional<Finding> withoutHealthyCandidate(RecordedState state) {
     List<MemberRow> eligible =
-        status.members().stream().filter(row -> row.reachable() && hasAll(row, state)).toList();
+        status.members().stream()
+            .filter(row -> row.reachable() && hasAllCommits(row, state))
+            .filter(row -> row.member().equals(state.primary()) || hasEnoughStandbys(state))
+            .toList();
     if (!eligible.stream().allMatch(row -> obstacle(row).isPresent())) {
       return Optional.empty();
     }
@@ -197,21 +206,21 @@ record NoPrimary(ClusterStatus status) {
   }
 
   private Finding election() {
-    Finding under =
+    Finding inProgress =
         bad(
             ProblemCode.ELECTION_IN_PROGRESS,
             "a new primary is being elected",
-            "that takes about a second",
+            "this takes about a second",
             "");
     Optional<MemberRow> former = status.member(status.recordedPrimary());
     return former.filter(Silence::isLong).isPresent()
         ? bad(
                 ProblemCode.NO_PRIMARY,
-                "no primary was elected for some time",
-                "the members that answer could do without the others",
-                "the history says what is in the way")
+                "no primary has been elected for some time",
+                "enough members are reachable to elect a primary",
+                "look up the reason in the history")
             .withCommand("regent history")
-        : under.since(former.flatMap(MemberRow::silentMillis));
+        : inProgress.since(former.flatMap(MemberRow::silentMillis));
   }
 
   private static Finding bad(ProblemCode code, String problem, String meaning, String remedy) {
@@ -219,7 +228,8 @@ record NoPrimary(ClusterStatus status) {
   }
 
   private static Finding unknown(ProblemCode code, String problem, String remedy) {
-    return Finding.of(code, Tone.UNKNOWN, problem, "clients may be served all the while", remedy);
+    return Finding.of(
+        code, Tone.UNKNOWN, problem, "the primary may still be accepting connections", remedy);
   }
 
   private static String names(List<MemberRow> rows) {

@@ -6,22 +6,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Members that do not answer, and whether that has lasted long enough for an operator to act. */
+/** Tells whether members have been unreachable long enough for an operator to act. */
 final class Silence {
-  /** A member that restarts is back before. */
-  private static final Duration LONG = Duration.ofSeconds(10);
+  /** A member that is merely restarting is back within this time. */
+  private static final Duration ADVISE_START_AFTER = Duration.ofSeconds(10);
 
-  /** Nothing that may lose data is proposed before. */
-  private static final Duration GONE = Duration.ofMinutes(1);
+  /** No remedy that may lose data is suggested before this time has passed. */
+  private static final Duration ADVISE_PROMOTION_AFTER = Duration.ofMinutes(1);
 
   private Silence() {}
 
   static boolean isLong(MemberRow member) {
-    return lasts(member, LONG);
+    return lasts(member, ADVISE_START_AFTER);
   }
 
   static boolean isGone(MemberRow member) {
-    return lasts(member, GONE);
+    return lasts(member, ADVISE_PROMOTION_AFTER);
   }
 
   private static boolean lasts(MemberRow member, Duration time) {
@@ -32,7 +32,9 @@ final class Silence {
     return status.members().stream().filter(member -> !member.reachable()).toList();
   }
 
-  /** What to do about them: nothing before they have been silent for a while. */
+  /**
+   * Returns advice to start the members that have long been unreachable; empty if there are none.
+   */
   static String start(ClusterStatus status) {
     String names =
         of(status).stream()

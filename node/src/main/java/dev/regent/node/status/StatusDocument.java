@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Puts the members' answers together. Every member appears; of one that does not answer, only what
- * is configured and recorded.
+ * Combines the members' answers into the cluster's status. An unreachable member appears with only
+ * its configured and recorded values.
  */
 public final class StatusDocument {
   private static final ObjectMapper JSON = PlainJson.mapper();
@@ -69,14 +69,14 @@ public final class StatusDocument {
         .build();
   }
 
-  /** As JSON, with what earlier releases called it. */
+  /** Returns the status as JSON, including the keys that earlier releases used. */
   public static ObjectNode json(ClusterStatus status) {
     ObjectNode document = JSON.valueToTree(status);
     FormerNames.STATUS.forEach((former, now) -> document.set(former, document.get(now)));
     return document;
   }
 
-  /** All members, and this node if it is none: it reports why itself. */
+  /** Returns all members, plus this node if it is not a member, so that it can report why. */
   private static Stream<Member> shown(CurrentMembers currentMembers) {
     return Stream.concat(
         currentMembers.memberList().members().stream(),
@@ -138,7 +138,7 @@ public final class StatusDocument {
   private MemberRowBuilder reachable(MemberRowBuilder row, MemberStatus answer) {
     boolean database = !answer.copy().isEmpty();
     if (answer.replayDelayMillis() > 0) {
-      row.delayMicros(Optional.empty()); // It takes as long as configured.
+      row.delayMicros(Optional.empty()); // The configured delay would distort this figure.
     }
     return row.reachable(true)
         .role(answer.role())
@@ -180,7 +180,7 @@ public final class StatusDocument {
     return new MemberRow.Slot(slot.name(), some(slot.reader()), slot.retainedBytes(), state(slot));
   }
 
-  /** The primary says that a slot is to survive, and a standby in sync that it would. */
+  /** A failover slot survives only once an in-sync standby reports a copy of it. */
   private String state(MemberStatus.Slot slot) {
     boolean copied =
         clusterState.stream()
@@ -198,7 +198,7 @@ public final class StatusDocument {
     };
   }
 
-  /** If a member has two sessions, the one that is further counts. */
+  /** If a member has two replication connections, uses the more advanced one. */
   private Optional<Long> asSeenByPrimary(MemberId member, Function<Standby, Long> what) {
     return clusterState.flatMap(known -> answerOf(known.primary())).stream()
         .flatMap(primary -> primary.standbys().stream())
@@ -207,7 +207,7 @@ public final class StatusDocument {
         .map(what);
   }
 
-  /** How far a standby is behind that receives WAL from others than the primary. */
+  /** Returns the lag of a standby that receives WAL from another standby or from the archive. */
   private Optional<Long> behind(MemberId member) {
     return answerOf(member)
         .filter(answer -> !answer.upstream().isEmpty())

@@ -11,31 +11,34 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Who takes over if this primary fails, as far as the status can tell: the standbys' WAL positions
- * are compared only in an election.
+ * Predicts which standby takes over if this primary fails. With several standbys the status cannot
+ * tell, because WAL positions are compared only in an election.
  */
 record Successors(ClusterStatus status, MemberRow primary) {
-  /** From the end of the lease, before which nobody is elected, to the first write. */
+  /** The time from the expiry of the lease, when an election can begin, to the first write. */
   private static final long PROMOTION_MILLIS = 200;
 
-  /** What an operator can count on. */
+  /** Describes which standby takes over, and how soon. */
   String sentence() {
     List<String> able = able();
     long lease = status.leaseMillis();
     return "%s%s takes over%s"
         .formatted(
             String.join(" or ", able),
-            able.size() == 1 ? "" : ", whichever has most WAL,",
+            able.size() == 1 ? "" : ", whichever has the most WAL,",
             lease == 0
                 ? ""
                 : " in about %d s".formatted(Math.round((lease + PROMOTION_MILLIS) / 1000.0)));
   }
 
-  /** Why no member could take over. */
+  /** Returns why no member could take over, if that is the case. */
   Optional<Finding> obstacle() {
     if (status.isPaused()) {
       return Optional.of(
-          found(ProblemCode.FAILOVER_PAUSED, "the cluster is paused", "regent resume ends that")
+          found(
+                  ProblemCode.FAILOVER_PAUSED,
+                  "the cluster is paused",
+                  "run regent resume to enable failover again")
               .withCommand("regent resume"));
     }
     List<String> inSync = status.inSync();
@@ -53,7 +56,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
               "no standby is in sync" + standbys(),
               Silence.start(status)));
     }
-    if (able().size() < inSync.size() - status.acks() + 1) { // S4: another may have the last one.
+    // S4: a missing one may have the last commit.
+    if (able().size() < inSync.size() - status.acks() + 1) {
       return Optional.of(
           found(
               ProblemCode.TOO_FEW_SYNC_STANDBYS,
@@ -65,7 +69,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
       return Optional.of(
           found(
               ProblemCode.QUORUM_AT_RISK,
-              "only %s votes, as fewer than three members were left".formatted(primary.member()),
+              "only %s votes, because fewer than three members were left"
+                  .formatted(primary.member()),
               Silence.start(status)));
     }
     long votes =
@@ -97,7 +102,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
         code,
         Tone.WARNING,
         problem,
-        "if %s fails, nobody takes over".formatted(primary.member()),
+        "if %s fails, no standby can take over".formatted(primary.member()),
         remedy);
   }
 

@@ -1,6 +1,6 @@
 /**
- * What all members say of themselves, put together: the cluster's status, and what it means for an
- * operator. How one member says it is in {@code report}.
+ * Combines the members' own reports into the cluster's status, and diagnoses its problems. The
+ * package {@code report} produces each member's report.
  */
 @NullMarked
 package dev.regent.node.status;

@@ -37,24 +37,24 @@ class ManualPageTest {
             """
             .TH REGENT-STATUS 1 "" Regent
             .SH NAME
-            \\&regent\\-status \\- Shows who is primary, whether commits are safe, who takes over, and each member
+            \\&regent\\-status \\- Shows the primary, whether commits are safe, the next primary, and every member
             .SH SYNOPSIS
             \\&regent status [\\-hV] [\\-\\-json] [\\-\\-all[=HOST:PORT]] [\\-\\-colours=WHEN] [\\-\\-member=NAME]
             .SH DESCRIPTION
-            \\&Shows who is primary, whether commits are safe, who takes over, and each member.
+            \\&Shows the primary, whether commits are safe, the next primary, and every member.
             .SH OPTIONS
             .TP
             .B \\-\\-json
-            \\&The member's answer as it is, for programs.
+            \\&Print the member's JSON response unchanged.
             .TP
             .B \\-\\-member=NAME
-            \\&Ask this member and no other.
+            \\&Query only this member.
             .TP
             .B \\-\\-colours=WHEN
             \\&auto: on a terminal; always; never. Default: auto
             .TP
             .B \\-\\-all=HOST:PORT
-            \\&Show all clusters of the arbiter of many that has its page there, one line each, those in trouble first. Default: 127.0.0.1:7625
+            \\&List all clusters of the shared arbiter whose web UI is at this address, those with problems first. Default: 127.0.0.1:7625
             .TP
             .B \\-h, \\-\\-help
             \\&Show this help message and exit.

@@ -46,8 +46,7 @@ class RegentTest {
                 JDBC      jdbc:postgresql://127.0.0.1:5432,127.0.0.2:5432/app?targetServerType=primary&connectTimeout=1&loginTimeout=30&tcpKeepAlive=true&hostRecheckSeconds=0&sslResponseTimeout=1000&sslmode=require
                 libpq     postgresql://app@127.0.0.1:5432,127.0.0.2:5432/app?target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&sslmode=require
                 user      app
-                password  in the file /run/regent/secrets/app of every data member:
-                          docker compose exec -T p cat /run/regent/secrets/app
+                password  in the file /run/regent/secrets/app on every data member
                 """,
                 ""));
   }
@@ -258,7 +257,7 @@ class RegentTest {
           .startsWith(
               "regent: no member answers: p at 127.0.0.1:%d: it answered with HTTP status 503; s at 127.0.0.2:7626: "
                   .formatted(member.port()))
-          .contains("docker compose up -d");
+          .contains("Start the members");
     }
   }
 

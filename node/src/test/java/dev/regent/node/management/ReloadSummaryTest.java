@@ -35,7 +35,7 @@ class ReloadSummaryTest {
                         "",
                         "",
                         Result.REFUSED,
-                        "it does not answer in time: regent reload again shows what it uses"),
+                        "it did not answer in time: run regent reload again to see its settings"),
                     new SettingChange(P, "postgres.settings.work_mem", "7MB", Result.DIFFERS, ""),
                     new SettingChange(S, "postgres.settings.work_mem", "", Result.DIFFERS, "")),
                 Map.of()));

@@ -75,7 +75,7 @@ class ChangeRecorderTest {
                 60L));
     assertThat(failover.sentence())
         .isEqualTo(
-            "pg-slave is primary, 510 ms after the last sign of pg-master: pg-master was"
+            "pg-slave is primary, 510 ms after the last contact with pg-master: pg-master was"
                 + " unreachable; epoch 2, timeline 3 from 0/5000000");
   }
 
@@ -114,7 +114,7 @@ class ChangeRecorderTest {
         .containsExactly(
             tuple(Change.Kind.ACCESS, "clients are blocked"),
             tuple(Change.Kind.ACCESS, "clients are let in"),
-            tuple(Change.Kind.DEMOTION, "no longer primary: another one was elected"));
+            tuple(Change.Kind.DEMOTION, "no longer primary: another member was elected"));
   }
 
   @Test
@@ -123,7 +123,7 @@ class ChangeRecorderTest {
     assertThat(changes).isEmpty();
     master.on(new Event.Checkpointed(Optional.empty())).on(new Event.ShutDown(at(2, "0/6000080")));
     assertThat(the(Change.Kind.DEMOTION).sentence())
-        .isEqualTo("no longer primary: it hands over to pg-slave");
+        .isEqualTo("no longer primary: handing over to pg-slave");
   }
 
   @Test
@@ -147,7 +147,7 @@ class ChangeRecorderTest {
     assertThat(changes)
         .extracting(Change::sentence)
         .filteredOn(sentence -> !sentence.startsWith("cloning"))
-        .containsExactly("the copy could not be renewed: no connection");
+        .containsExactly("the rewind or clone failed: no connection");
   }
 
   @Test
@@ -168,7 +168,7 @@ class ChangeRecorderTest {
 
     slave.on(new Event.ClientAccessChanged(true));
     slave.later(2100).on(new Event.Ticked());
-    assertThat(the(Change.Kind.FAILOVER).sentence()).contains("3400 ms after the last sign");
+    assertThat(the(Change.Kind.FAILOVER).sentence()).contains("3400 ms after the last contact");
   }
 
   @Test

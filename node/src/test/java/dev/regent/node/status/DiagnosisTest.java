@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatusBuilder;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,12 +58,12 @@ class DiagnosisTest {
       name = "in sync {0}, each commit waits for {1}, they run: {2}, voters {3} => {5}")
   @CsvSource({
     "s,   1, s t a, p s a,   'safe, each waits for s',           's takes over in about 1 s; no commit is lost'",
-    "s t, 1, s t a, p s t a a2, 'safe, each waits for 1 of s, t', 's or t, whichever has most WAL, takes over in about 1 s; no commit is lost'",
-    "s t, 1, s a,   p s a,   'safe, each waits for 1 of s, t',   'nobody takes over: too few in-sync standbys are ready (s: does it; t: no answer); start t'",
+    "s t, 1, s t a, p s t a a2, 'safe, each waits for 1 of s, t', 's or t, whichever has the most WAL, takes over in about 1 s; no commit is lost'",
+    "s t, 1, s a,   p s a,   'safe, each waits for 1 of s, t',   'failover is not possible: too few in-sync standbys are ready (s: does it; t: no answer); start t'",
     "s t, 2, s a,   p s a,   'may wait: s, t must confirm them', 's takes over in about 1 s; no commit is lost'",
-    "s,   1, s,     p s a,   'safe, each waits for s',           'nobody takes over: only 1 of 3 voters would be left, and 2 must agree; start t, a'",
-    "s,   1, s a,   p,       'safe, each waits for s',           'nobody takes over: only p votes, as fewer than three members were left; start t'",
-    "'',  0, a,     p s a,   'in one place only, p: no standby is in sync', 'nobody takes over: no standby is in sync (s: no answer; t: no answer); start s, t'"
+    "s,   1, s,     p s a,   'safe, each waits for s',           'failover is not possible: only 1 of 3 voters would be left, and 2 must agree; start t, a'",
+    "s,   1, s a,   p,       'safe, each waits for s',           'failover is not possible: only p votes, because fewer than three members were left; start t'",
+    "'',  0, a,     p s a,   'stored only on p: no standby is in sync', 'failover is not possible: no standby is in sync (s: no answer; t: no answer); start s, t'"
   })
   void tellsWhoTakesOver(
       String inSync, int acks, String running, String voters, String commits, String successor) {
@@ -95,7 +97,7 @@ class DiagnosisTest {
                     standby("s"),
                     arbiter("a"))))
         .contains(
-            "Commits: the last ones may be lost in a crash: synchronous_commit = " + level,
+            "Commits: the latest ones may be lost in a crash: synchronous_commit = " + level,
             "If it fails: s takes over in about 1 s; the last commits may be lost");
   }
 
@@ -106,8 +108,53 @@ class DiagnosisTest {
         three("a", silent(primary("p"), 30), silent(standby("s"), 30), arbiter("a"));
 
     assertThat(lines(status))
-        .contains("Primary: not known here: it may accept clients", "Commits: not known here");
+        .contains(
+            "Primary: not known here: a primary may still accept clients",
+            "Commits: not known here");
     assertThat(new Diagnosis(status).findings()).noneMatch(it -> it.command().isPresent());
+  }
+
+  @Test
+  void noElectionIsAnnouncedWhileTheLastPrimaryLacksItsData() {
+    Finding missing =
+        Finding.warning(ProblemCode.PRIMARY_DATA_MISSING, "its data is missing", "mount the disk");
+    MemberRow empty =
+        MemberRowBuilder.from(standby("p", "no data yet"))
+            .role("none")
+            .ready(false)
+            .copy(Optional.empty())
+            .findings(List.of(missing))
+            .build();
+    ClusterStatus status =
+        status("p", List.of(), 0, List.of("p", "s", "a"), empty, waiting("s"), arbiter("a"));
+
+    assertThat(lines(status))
+        .contains(
+            "What now: p could be the primary, but its data is missing; on p, mount the disk");
+  }
+
+  /** Each commit was confirmed by s or t, so s alone may lack the last one (S4). */
+  @Test
+  void noElectionIsAnnouncedWhileTooFewInSyncStandbysAnswer() {
+    ClusterStatus status =
+        status(
+            "p",
+            List.of("s", "t"),
+            1,
+            List.of("p", "s", "t", "a", "b"),
+            silent(primary("p"), 2),
+            waiting("s"),
+            silent(standby("t"), 2),
+            arbiter("a"),
+            arbiter("b"));
+
+    Finding why = new Diagnosis(status).findings().getFirst();
+    assertThat(why.code()).isEqualTo(ProblemCode.NO_ELIGIBLE_CANDIDATE);
+    assertThat(why.remedy()).isEqualTo("start p, t");
+  }
+
+  private static MemberRow waiting(String name) {
+    return MemberRowBuilder.from(standby(name, "has no primary to follow")).ready(false).build();
   }
 
   /** Gossip between two members may break while the third one has both. */
@@ -115,8 +162,8 @@ class DiagnosisTest {
   void aPrimaryWhoseWalArrivesMayServe() {
     assertThat(lines(three("a", silent(primary("p"), 2), standby("s"), arbiter("a"))))
         .contains(
-            "Primary: not known here: it may accept clients",
-            "What now: p does not answer a, but s gets its WAL; ask p: regent status there shows it");
+            "Primary: not known here: a primary may still accept clients",
+            "What now: p does not answer a, but s is receiving its WAL; run regent status on p");
   }
 
   /** It would be wrong advice for most restarts, and dangerous for some. */
@@ -139,7 +186,7 @@ class DiagnosisTest {
   @Test
   void aMemberIsToBeStartedOnceItHasBeenSilentForLong() {
     assertThat(remedyForSilent(9)).isEmpty();
-    assertThat(remedyForSilent(10)).startsWith("if its node is off, start it");
+    assertThat(remedyForSilent(10)).startsWith("start its node if it is stopped");
   }
 
   private static String remedyForSilent(int seconds) {

@@ -7,14 +7,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one member sees it: {@code GET /regent/status}. What is unknown is {@code null}
- * there, and empty here.
+ * The cluster as one member sees it: {@code GET /regent/status}. An unknown value is {@code null}
+ * in JSON and empty here.
  *
- * @param answeredBy the member that answers
- * @param clusterState the newest that any member knows; empty before the first election
- * @param members all members, also those that do not answer
- * @param summary what an operator needs first
- * @param findings what is wrong, the worst first
+ * @param answeredBy the member that produced this status
+ * @param clusterState the newest state that any member knows; empty before the first election
+ * @param members all members, including unreachable ones
+ * @param summary the three lines that an operator reads first
+ * @param findings the current problems, most severe first
  */
 @RecordBuilder
 public record ClusterStatus(
@@ -26,7 +26,7 @@ public record ClusterStatus(
     List<SummaryLine> summary,
     List<Finding> findings) {
 
-  /** Another version may leave out what this one knows. */
+  /** Fills in the fields that another version does not send. */
   public ClusterStatus {
     cluster = text(cluster);
     answeredBy = text(answeredBy);
@@ -37,9 +37,9 @@ public record ClusterStatus(
   }
 
   /**
-   * What a majority of the voters has recorded.
+   * The cluster state that a majority of the voters has recorded.
    *
-   * @param formerData the members that keep the data from before an upgrade of PostgreSQL
+   * @param formerData the members that keep the data from before a major upgrade
    */
   public record RecordedState(
       long epoch,
@@ -55,7 +55,7 @@ public record ClusterStatus(
       String members,
       List<String> formerData) {
 
-    /** Another version may leave out what this one knows. */
+    /** Fills in the fields that another version does not send. */
     public RecordedState {
       primary = text(primary);
       inSync = list(inSync);
@@ -85,23 +85,23 @@ public record ClusterStatus(
     }
   }
 
-  /** Whether an operator has to do something. */
+  /** The severity of a finding or a summary line. */
   public enum Tone {
-    /** No. */
+    /** No action is needed. */
     @JsonProperty("good")
     GOOD,
-    /** Before the next failure. */
+    /** Act before the next failure. */
     @JsonProperty("warning")
     WARNING,
-    /** This member cannot know: others may. */
+    /** This member cannot tell; another member may know. */
     @JsonProperty("unknown")
     UNKNOWN,
-    /** Now. */
+    /** Act now. */
     @JsonProperty("bad")
     BAD
   }
 
-  /** Empty for a name that no member has. */
+  /** Returns the member with this name, if there is one. */
   public Optional<MemberRow> member(String name) {
     return members.stream().filter(row -> row.member().equals(name)).findFirst();
   }
@@ -112,8 +112,8 @@ public record ClusterStatus(
   }
 
   /**
-   * Whether it is in another site than the recorded primary, so that it neither votes nor confirms
-   * commits.
+   * Whether the member is in another site than the recorded primary, and therefore neither votes
+   * nor confirms commits.
    */
   public boolean isRemote(MemberRow row) {
     return member(recordedPrimary())
@@ -131,7 +131,7 @@ public record ClusterStatus(
     return clusterState.filter(RecordedState::paused).isPresent();
   }
 
-  /** The member that says that it lets clients in. */
+  /** Returns the member that reports that it is the primary and accepts clients. */
   public Optional<MemberRow> servingPrimary() {
     return members.stream().filter(row -> row.isPrimary() && row.ready()).findFirst();
   }
@@ -141,7 +141,7 @@ public record ClusterStatus(
     return clusterState.map(RecordedState::inSyncMembers).orElse(List.of());
   }
 
-  /** For how many of them each commit waits. */
+  /** Returns how many in-sync standbys must confirm each commit. */
   public int acks() {
     return clusterState.map(RecordedState::acks).orElse(0);
   }

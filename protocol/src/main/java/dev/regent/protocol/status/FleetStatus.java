@@ -8,44 +8,46 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The clusters of an arbiter, those in trouble first: {@code GET /regent/clusters}.
+ * The clusters of a shared arbiter, those with problems first: {@code GET /regent/clusters}.
  *
- * @param warning why this arbiter should not get more clusters, or should give some away
- * @param room for how many more there is room; empty while that is not known
+ * @param warning why this arbiter should take no more clusters, or should give some up
+ * @param room its remaining capacity; empty until that has been estimated
  */
 public record FleetStatus(List<Line> clusters, Optional<String> warning, Optional<Room> room) {
-  /** Another version may leave out what this one knows. */
+  /** Fills in the fields that another version does not send. */
   public FleetStatus {
     clusters = clusters == null ? List.of() : List.copyOf(clusters);
     warning = warning == null ? Optional.empty() : warning;
     room = room == null ? Optional.empty() : room;
   }
 
-  /** Before the arbiter has told anything. */
+  /** The status before the arbiter's first report. */
   public static final FleetStatus NOTHING =
       new FleetStatus(List.of(), Optional.empty(), Optional.empty());
 
-  /** There is little room when less than this part of the present clusters fits. */
-  private static final int LITTLE = 5;
+  /** Capacity is low when the remainder is less than the number of clusters divided by this. */
+  private static final int LOW_CAPACITY_DIVISOR = 5;
 
-  /** So many elections take two cores a second that are half as fast as {@code bench/fleet}'s. */
+  /**
+   * Elections per second on two cores with half the speed of those used for {@code bench/fleet}.
+   */
   private static final int ELECTIONS_A_SECOND = 1000;
 
-  /** What the death of all primaries at once would cost, if that is a second or more. */
+  /** Estimates the extra delay if all primaries fail at once; empty if it is under a second. */
   public Optional<String> slowElections() {
     return clusters.size() < ELECTIONS_A_SECOND
         ? Optional.empty()
         : Optional.of(
-            "if all %d primaries die at once, takeovers may take %d s longer than a single one"
+            "if all %d primaries fail at once, failovers may take %d s longer than a single one"
                 .formatted(clusters.size(), clusters.size() / ELECTIONS_A_SECOND));
   }
 
   /** Whether it is time to prepare another arbiter. */
   public boolean hasLittleRoom() {
-    return room.filter(it -> it.clusters() * LITTLE < clusters.size()).isPresent();
+    return room.filter(it -> it.clusters() * LOW_CAPACITY_DIVISOR < clusters.size()).isPresent();
   }
 
-  /** What an operator has to mend, cluster by cluster, and then here. */
+  /** Returns the problems of each cluster, followed by those of the arbiter itself. */
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
     for (Line line : clusters) {
@@ -56,7 +58,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
                     line.tone(),
                     line.primary()
                         .map(it -> it + " is primary")
-                        .orElse(line.known() ? "no primary" : "it may have a primary"),
+                        .orElse(line.known() ? "no primary" : "the primary is unknown"),
                     line.commits(),
                     line.next())
                 .on(List.of(line.cluster())));
@@ -67,50 +69,49 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
             findings.add(
                 Finding.warning(
                     ProblemCode.ARBITER_OVERLOADED,
-                    "this arbiter takes no more clusters",
+                    "this arbiter accepts no more clusters",
                     reason)));
     if (warning.isEmpty() && hasLittleRoom()) {
       findings.add(
           Finding.warning(
               ProblemCode.ARBITER_NEAR_CAPACITY,
               "this arbiter has " + room.orElseThrow(),
-              "prepare another one, and give it some (regent arbiter move)"));
+              "set up another arbiter, and move some clusters to it with regent arbiter move"));
     }
     return findings;
   }
 
   /**
-   * An estimate.
+   * The estimated remaining capacity.
    *
-   * @param clusters how many more
-   * @param limit what they run out of first
+   * @param clusters how many more clusters fit
+   * @param limit the resource that runs out first
    */
   public record Room(int clusters, String limit) {
-    /** Another version may leave out what this one knows. */
+    /** Fills in the fields that another version does not send. */
     public Room {
       limit = text(limit);
     }
 
-    /** In a sentence. */
     @Override
     public String toString() {
-      return "room for about %d more clusters; they run out of %s first".formatted(clusters, limit);
+      return "capacity for about %d more clusters; the limit is %s".formatted(clusters, limit);
     }
   }
 
   /**
-   * A cluster in one line.
+   * The summary of one cluster.
    *
-   * @param cluster the name of its file
-   * @param tone the worst of what is known of it
+   * @param cluster the name of its configuration file
+   * @param tone the severity of its worst problem
    * @param primary the member that accepts clients
-   * @param commits whether commits survive the primary's loss
-   * @param next who takes over, or what to do
-   * @param page the address of its own page
-   * @param epoch the primary's epoch; 0 if none is known
+   * @param commits whether commits survive the loss of the primary
+   * @param next which standby would take over, or what to do
+   * @param page the address of its web UI
+   * @param epoch the primary's epoch; 0 if unknown
    * @param commitsTone good if commits are safe, warning if they are at risk, bad if they have
    *     stopped
-   * @param code the cluster's most urgent problem, if any
+   * @param code its most urgent problem, if any
    */
   public record Line(
       String cluster,
@@ -123,7 +124,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       Tone commitsTone,
       Optional<ProblemCode> code) {
 
-    /** Another version may leave out what this one knows. */
+    /** Fills in the fields that another version does not send. */
     public Line {
       cluster = text(cluster);
       tone = tone == null ? Tone.UNKNOWN : tone;

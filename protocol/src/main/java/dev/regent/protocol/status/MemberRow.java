@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One member in the {@link ClusterStatus}. Of one that does not answer there is only what is
+ * One member in the {@link ClusterStatus}. For an unreachable member, the row has only what is
  * configured, recorded, or seen by the primary.
  *
  * @param address where the other members reach it
- * @param page where browsers find its page
- * @param site the place that it is in; empty where only one is configured
+ * @param page where browsers reach its web UI
+ * @param site its site; empty if no sites are configured
  * @param leaving whether it is being removed
- * @param nosync whether no commit is to wait for it, by its configuration
+ * @param nosync whether it is configured never to be a synchronous standby
  * @param role {@code primary}, {@code standby}, {@code arbiter}, or {@code none} while undecided
- * @param silentMillis for how long it has not answered, as far as is known
- * @param lagBytes how much WAL it has yet to confirm, as the primary sees it
- * @param inSync whether its copy is recorded as one that has every acknowledged commit
- * @param unreachable the members that its gossip has lost
- * @param starts how often its node has started PostgreSQL
+ * @param silentMillis how long it has been unreachable, if known
+ * @param lagBytes how much WAL it has not confirmed, as the primary sees it
+ * @param inSync whether its copy is in the recorded in-sync set
+ * @param unreachable the members that are unreachable according to its gossip
+ * @param starts how many times its node has started PostgreSQL
  * @param trouble the {@code findings} as one text
- * @param loss which commits are lost if it is promoted by force, while it hears no primary
- * @param replayDelayMillis how long after each commit it replays that, as configured
- * @param upstream from where it receives WAL, if not from the primary: a member, or {@code archive}
+ * @param loss which commits a forced promotion would lose; empty while it receives heartbeats
+ * @param replayDelayMillis the configured apply delay of a delayed standby
+ * @param upstream the source of its WAL if it is not the primary: a member, or {@code archive}
  * @param phaseCode the stable name of the {@code phase}
  * @param findings the problems that the member reports about itself
  */
@@ -67,7 +67,7 @@ public record MemberRow(
     PhaseCode phaseCode,
     List<Finding> findings) {
 
-  /** Another version may leave out what this one knows. */
+  /** Fills in the fields that another version does not send. */
   public MemberRow {
     member = text(member);
     host = text(host);
@@ -84,7 +84,7 @@ public record MemberRow(
             : List.copyOf(findings);
   }
 
-  /** Whether clients get in. */
+  /** The state of the member's fence, which is open while clients may write. */
   public record Fence(String kind, boolean open, long movedMillisAgo, String note) {}
 
   /** A logical replication slot. */
@@ -123,7 +123,7 @@ public record MemberRow(
     return role.equals("standby");
   }
 
-  /** Whether its fence lets clients in. */
+  /** Whether its fence admits clients. */
   public boolean admitsClients() {
     return fence.filter(Fence::open).isPresent();
   }

@@ -1,6 +1,6 @@
 /**
- * The documents that a member serves to operators and their programs, written and read by Jackson.
- * How members speak among themselves is in {@code messages}.
+ * The JSON documents that a member serves to operators and their programs. The messages between
+ * members are in the package {@code messages}.
  */
 @NullMarked
 package dev.regent.protocol.status;

@@ -1,10 +1,10 @@
 package dev.regent.node.cli.explain;
 
-import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.protocol.text.PlainText;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.protocol.text.PlainText;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +40,10 @@ public final class ExplainCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Parameters(arity = "0..1", paramLabel = "CODE", description = "A code from regent status, regent doctor or an alert, such as NO_QUORUM.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "CODE",
+      description = "A code from regent status, regent doctor or an alert, such as NO_QUORUM.")
   private @Nullable String code;
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -61,7 +64,8 @@ public final class ExplainCommand implements Callable<Integer> {
       return print(json ? jsonList(all) : list(all));
     }
     // Accept a code as it was pasted from a message, with brackets, and in lower case.
-    String wanted = code.toUpperCase(Locale.ROOT).replaceAll("[\\[\\]]", "").strip().replaceAll("[- ]", "_");
+    String wanted =
+        code.toUpperCase(Locale.ROOT).replaceAll("[\\[\\]]", "").strip().replaceAll("[- ]", "_");
     Optional<Section> found = all.stream().filter(it -> it.code().equals(wanted)).findFirst();
     if (found.isEmpty()) {
       return unknown(PlainText.of(wanted, MAX_CODE_LENGTH), all);
@@ -82,12 +86,16 @@ public final class ExplainCommand implements Callable<Integer> {
 
   private static String list(List<Section> all) {
     int width = all.stream().mapToInt(section -> section.code().length()).max().orElse(0);
-    return String.join("\n", all.stream()
-        .map(it -> it.code() + " ".repeat(width - it.code().length() + 2) + it.summary()).toList());
+    return String.join(
+        "\n",
+        all.stream()
+            .map(it -> it.code() + " ".repeat(width - it.code().length() + 2) + it.summary())
+            .toList());
   }
 
   private static ObjectNode json(Section section) {
-    return JsonNodeFactory.instance.objectNode()
+    return JsonNodeFactory.instance
+        .objectNode()
         .put("code", section.code())
         .put("summary", section.summary())
         .put("text", section.text())
@@ -104,7 +112,10 @@ public final class ExplainCommand implements Callable<Integer> {
     List<String> similar =
         all.stream()
             .map(Section::code)
-            .filter(it -> (!wanted.isEmpty() && it.contains(wanted)) || editDistance(it, wanted) <= MAX_TYPOS)
+            .filter(
+                it ->
+                    (!wanted.isEmpty() && it.contains(wanted))
+                        || editDistance(it, wanted) <= MAX_TYPOS)
             .sorted(Comparator.comparingInt(it -> editDistance(it, wanted)))
             .limit(MAX_SUGGESTIONS)
             .toList();

@@ -21,7 +21,15 @@ import java.util.regex.Pattern;
 record Section(String code, String page, String markdown) {
   /** The pages in the order in which their codes are listed. */
   static final List<String> PAGES =
-      List.of("primary.md", "members.md", "machines.md", "configuration.md", "data.md", "archiving.md", "upgrades.md", "other.md");
+      List.of(
+          "primary.md",
+          "members.md",
+          "machines.md",
+          "configuration.md",
+          "data.md",
+          "archiving.md",
+          "upgrades.md",
+          "other.md");
 
   private static final int WIDTH = 100;
   private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\(([^)#]*)(#[^)]*)?\\)");
@@ -47,7 +55,9 @@ record Section(String code, String page, String markdown) {
     return Arrays.stream(page.split("(?m)^## "))
         .skip(1)
         .map(section -> section.split("\n", 2))
-        .map(parts -> new Section(parts[0].strip(), "docs/troubleshooting/" + name, parts[1].strip()))
+        .map(
+            parts ->
+                new Section(parts[0].strip(), "docs/troubleshooting/" + name, parts[1].strip()))
         .toList();
   }
 
@@ -71,7 +81,8 @@ record Section(String code, String page, String markdown) {
   }
 
   private String paragraph(String source) {
-    return String.join("\n", Arrays.stream(source.split("\n(?=- )")).map(item -> wrap(plain(item))).toList());
+    return String.join(
+        "\n", Arrays.stream(source.split("\n(?=- )")).map(item -> wrap(plain(item))).toList());
   }
 
   private String plain(String source) {
@@ -85,7 +96,10 @@ record Section(String code, String page, String markdown) {
     if (label.matches("[A-Z_]+")) {
       return label;
     }
-    return "%s (%s)".formatted(label, target.contains("://") ? target : Path.of(page).resolveSibling(target).normalize());
+    return "%s (%s)"
+        .formatted(
+            label,
+            target.contains("://") ? target : Path.of(page).resolveSibling(target).normalize());
   }
 
   /** Never breaks a line between backticks, so that a command can be copied in one piece. */

@@ -31,15 +31,13 @@ final class Cancellation {
     this.settings = settings;
   }
 
-  /**
-   * Returns the newest history entry that starts with this text. Blocks for a few seconds at most.
-   */
-  Optional<String> reason(String prefix) throws InterruptedException {
+  /** Returns the newest history entry about a cancellation. Blocks for a few seconds at most. */
+  Optional<String> reason() throws InterruptedException {
     HistoryClient history = new HistoryClient(settings);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       for (JsonNode entry : history.read().entries().reversed()) {
         String sentence = entry.path("sentence").asText();
-        if (sentence.startsWith(prefix)
+        if (entry.path("facts").has("cancelled")
             && Instant.parse(entry.path("at").asText()).isAfter(since)) {
           return Optional.of(sentence);
         }

@@ -8,7 +8,6 @@ import dev.regent.node.cli.command.OwnNode;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.cli.command.Usage;
-import dev.regent.node.report.ChangeRecorder;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.status.ClusterStatus;
@@ -172,7 +171,7 @@ public final class SwitchoverCommand extends ResultCommand {
         ? printResult(told.get(), before)
         : notDone(
             cancellation
-                .reason(ChangeRecorder.CANCELLED)
+                .reason()
                 .orElse(
                     "the switchover was cancelled: see the log of %s for the reason"
                         .formatted(before.primary())));

@@ -1,7 +1,6 @@
 package dev.regent.node.cli.order;
 
 import dev.regent.node.cli.command.OwnNode;
-import dev.regent.node.report.ChangeRecorder;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.status.ClusterStatus;
@@ -77,7 +76,7 @@ final class UpgradeRun {
                 primary, blocked == 0 ? 0 : (System.nanoTime() - blocked) / 1_000_000)
             : new Outcome.NotUpgraded(
                 cancellation
-                    .reason(ChangeRecorder.UPGRADE_CANCELLED)
+                    .reason()
                     .orElse(
                         ("PostgreSQL is not upgraded: %s serves clients with the previous version;"
                                 + " see the members' logs for the reason")

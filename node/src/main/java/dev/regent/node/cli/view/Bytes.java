@@ -2,11 +2,11 @@ package dev.regent.node.cli.view;
 
 import java.util.Locale;
 
-/** An amount of data, for people. */
+/** Formats byte counts. */
 final class Bytes {
   private Bytes() {}
 
-  /** For example {@code 4.1kB}. */
+  /** Returns a text such as {@code 4.1kB}. */
   static String inWords(long left) {
     if (left < 1000) {
       return left + "B";

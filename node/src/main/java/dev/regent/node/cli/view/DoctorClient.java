@@ -20,12 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Has all members examine themselves, and puts together what they answer. */
+/** Requests every member's report, and combines the findings. */
 final class DoctorClient {
-  /** A member answers within five seconds, whatever hangs there. */
+  /** A member answers within five seconds, even if a check hangs. */
   private static final Duration DEADLINE = Duration.ofSeconds(7);
 
-  /** A line for each concern. */
   private static final List<Comparison> COMPARISONS =
       List.of(
           new Clocks(), new PostgresVersions(), new DifferentSettings(), new DifferentSoftware());
@@ -43,11 +42,11 @@ final class DoctorClient {
 
   private record Heard(String member, MemberClient.Answer<Report> answer, long asked, long came) {}
 
-  /** All that is wrong on the members at these addresses. Blocks for some seconds at most. */
+  /** Returns the problems of the members at these addresses. Blocks for at most a few seconds. */
   List<Finding> examine(Map<String, String> addresses) {
     addresses.entrySet().stream()
         .map(each -> ask(each.getKey(), each.getValue()))
-        .toList() // All are asked at once.
+        .toList() // Send all requests before waiting for any.
         .forEach(heard -> hear(heard.join()));
     ofTheCluster(addresses);
     answers.forEach(answer -> findings.addAll(answer.report().findings()));
@@ -55,14 +54,14 @@ final class DoctorClient {
     return FindingText.merged(findings);
   }
 
-  /** How far each other site was behind when the members were examined. */
+  /** Returns a line with each remote site's replication lag at the time of the checks. */
   List<String> sites() {
     return sites;
   }
 
   /**
-   * Adds what the status names, except for members that do not answer, which are asked here, too,
-   * and for what nobody can mend: other findings have its cause.
+   * Adds the findings of the status, except those that the doctor checks itself, those of
+   * unreachable members, which it also reports itself, and those that need no action.
    */
   private void ofTheCluster(Map<String, String> addresses) {
     if (MemberAddresses.first(statusClient, addresses)
@@ -98,8 +97,9 @@ final class DoctorClient {
     findings.add(
         Finding.warning(
                 ProblemCode.MEMBER_UNREACHABLE,
-                "it does not say how it is: " + why,
-                "start it; if it runs, see its log, and let the members reach its management-port")
+                "does not answer the doctor: " + why,
+                "start its node if it is stopped; otherwise check its log, and open its"
+                    + " management-port to the other members")
             .on(List.of(member)));
   }
 }

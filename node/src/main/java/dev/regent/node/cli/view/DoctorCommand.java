@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Has every member examine itself, and says what to mend and how. */
+/** Runs the checks on every member, and prints the problems with their remedies. */
 @Command(
     name = "doctor",
     description = {
-      "Looks for what will make trouble: on every member, and between them.",
-      "Changes nothing, and takes some seconds at most. Says how to mend what it finds."
+      "Checks every member for problems, and compares the members with each other.",
+      "Prints a remedy for each problem. Changes nothing, and takes a few seconds at most."
     },
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit status: 0 nothing was found, 1 something was."})
+    footer = {"", "Exit status: 0 no problems were found, 1 there are problems."})
 public final class DoctorCommand extends ConfiguredCommand {
-  @Option(names = "--json", description = "The findings for programs.")
+  @Option(names = "--json", description = "Print the findings as JSON.")
   private boolean json;
 
   @Option(
@@ -38,7 +38,7 @@ public final class DoctorCommand extends ConfiguredCommand {
       paramLabel = "HOST:PORT",
       fallbackValue = ArbiterPage.DEFAULT,
       description =
-          "Look at the arbiter of many clusters that has its page there, and at how each cluster is. "
+          "Check the shared arbiter whose web UI is at this address, and each of its clusters. "
               + "Default: ${FALLBACK-VALUE}")
   private @Nullable String all;
 
@@ -51,7 +51,7 @@ public final class DoctorCommand extends ConfiguredCommand {
     if (all != null) {
       return switch (ArbiterPage.client().ask(all).join()) {
         case Answer.Told<FleetStatus>(String text, FleetStatus told) ->
-            tell(told.findings(), told.clusters().size() + " clusters");
+            print(told.findings(), told.clusters().size() + " clusters");
         case Answer.Silent<FleetStatus>(String why) ->
             ExitStatus.notDone(spec, ArbiterPage.silent(all, why));
       };
@@ -63,10 +63,10 @@ public final class DoctorCommand extends ConfiguredCommand {
     if (!json) {
       doctor.sites().forEach(spec.commandLine().getOut()::println);
     }
-    return tell(findings, String.join(", ", members.keySet()));
+    return print(findings, String.join(", ", members.keySet()));
   }
 
-  private int tell(List<Finding> findings, String examined) {
+  private int print(List<Finding> findings, String examined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(PlainJson.mapper().valueToTree(Map.of("findings", findings)).toPrettyString());
@@ -74,8 +74,9 @@ public final class DoctorCommand extends ConfiguredCommand {
       findings.forEach(finding -> out.println(FindingText.of(finding)));
       out.println(
           findings.isEmpty()
-              ? "Nothing to mend on " + examined
-              : "%d to mend".formatted(findings.size()));
+              ? "No problems found on " + examined
+              : "Found %d problem%s. Run regent explain CODE for details."
+                  .formatted(findings.size(), findings.size() == 1 ? "" : "s"));
     }
     out.flush();
     return findings.isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;

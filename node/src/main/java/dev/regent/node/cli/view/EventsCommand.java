@@ -19,10 +19,10 @@ import picocli.CommandLine.Option;
 public final class EventsCommand extends ConfiguredCommand {
   private static final int LAST = 10;
 
-  @Option(names = "--follow", description = "Goes on with each new one, until it is interrupted.")
+  @Option(names = "--follow", description = "Keep printing new changes until interrupted.")
   private boolean follow;
 
-  @Option(names = "--json", description = "One entry a line, for programs.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   public EventsCommand(Supplier<Config> configuration) {

@@ -2,30 +2,35 @@ package dev.regent.node.cli.view;
 
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A finding for people: what is wrong and what that means, then what to do. */
+/**
+ * Formats findings for the terminal: the problem, its consequence and its code, then the remedy.
+ */
 public final class FindingText {
   private FindingText() {}
 
-  /** What several members say in the same words is one finding. */
+  /** Merges identical findings of several members into one. */
   public static List<Finding> merged(List<Finding> findings) {
-    Map<Finding, List<String>> members = new LinkedHashMap<>();
+    Map<Finding, Set<String>> members = new LinkedHashMap<>();
     findings.forEach(
         each ->
             members
-                .computeIfAbsent(each.on(List.of()), one -> new ArrayList<>())
+                .computeIfAbsent(each.on(List.of()), one -> new LinkedHashSet<>())
                 .addAll(each.members()));
-    return members.entrySet().stream().map(each -> each.getKey().on(each.getValue())).toList();
+    return members.entrySet().stream()
+        .map(each -> each.getKey().on(List.copyOf(each.getValue())))
+        .toList();
   }
 
-  /** Some lines, the last one ended. */
+  /** Returns the finding's lines, each with a line terminator. */
   public static String of(Finding finding) {
     String where = finding.members().isEmpty() ? "" : String.join(", ", finding.members()) + ": ";
     String since =

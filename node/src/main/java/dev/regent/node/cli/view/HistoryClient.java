@@ -23,35 +23,35 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Reads what happened from every member that answers. */
+/** Reads the history from every reachable member. */
 public final class HistoryClient {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** A member gives a sign of life every 10 s. */
-  private static final Duration SILENCE = Duration.ofSeconds(25);
+  /** A member sends a keep-alive every 10 s. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(25);
 
-  private static final Duration AGAIN = Duration.ofSeconds(1);
+  private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
   private static final String DATA = "data:";
 
-  /** The most bytes of one entry. */
-  private static final int LONGEST = 1 << 20;
+  /** The maximum size of an entry in bytes. */
+  private static final int MAX_ENTRY_BYTES = 1 << 20;
 
   private final ObjectMapper json = PlainJson.mapper();
   private final MemberHttp members;
   private final Map<String, String> addresses;
 
-  /** Asks all members that this configuration or its node knows. */
+  /** Creates a client for all members that the configuration or the local node knows. */
   public HistoryClient(NodeSettings settings) {
     this(MemberHttp.of(settings), MemberAddresses.known(settings));
   }
 
-  /** Members' addresses by their names. */
+  /** Creates a client for these addresses, keyed by member name. */
   HistoryClient(MemberHttp members, Map<String, String> addresses) {
     this.members = members;
     this.addresses = addresses;
   }
 
-  /** Asks each. Blocks for some seconds at most. */
+  /** Reads and merges all histories. Blocks for at most a few seconds. */
   public TimeLine read() {
     MemberClient<JsonNode> client = members.client("history", DEADLINE, JsonNode.class);
     Map<String, CompletableFuture<Answer<JsonNode>>> answers = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ public final class HistoryClient {
     return new TimeLine(entries, silent);
   }
 
-  /** Hands over each new entry of every member, whenever it can be reached. Never ends. */
+  /** Passes each member's new entries to the consumer, reconnecting as needed. Never returns. */
   void follow(TimeLine known, Consumer<JsonNode> entries) throws InterruptedException {
     List<Thread> followers =
         addresses.entrySet().stream()
@@ -108,24 +108,24 @@ public final class HistoryClient {
           }
         }
       } catch (JsonProcessingException e) {
-        return; // Not a member of Regent's.
+        return; // The server at this address is not a Regent member.
       } catch (IOException e) {
-        // The member is away, and sends what happened meanwhile when it is back.
+        // The member is unreachable. It sends the missed entries after the reconnect.
       }
       try {
-        Thread.sleep(AGAIN);
+        Thread.sleep(RECONNECT_DELAY);
       } catch (InterruptedException e) {
         return;
       }
     }
   }
 
-  /** A connection that ends when the member falls silent. */
+  /** Opens the event stream, which times out if the member stops sending keep-alives. */
   private BoundedLines events(String address, long last) throws IOException {
     URLConnection connection = members.open(address, "events");
     connection.setConnectTimeout((int) MemberHttp.CONNECT_DEADLINE.toMillis());
-    connection.setReadTimeout((int) SILENCE.toMillis());
+    connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
     connection.setRequestProperty("Last-Event-ID", String.valueOf(last));
-    return new BoundedLines(connection.getInputStream(), LONGEST);
+    return new BoundedLines(connection.getInputStream(), MAX_ENTRY_BYTES);
   }
 }

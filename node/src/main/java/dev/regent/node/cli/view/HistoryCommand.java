@@ -10,14 +10,15 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows what happened in the cluster, from the histories of all members that answer. */
+/** Shows the merged history of all reachable members. */
 @Command(
     name = "history",
-    description = "Shows what happened, on all members in one time line, and why. Times are UTC.",
+    description =
+        "Shows the merged history of all members, with the cause of each failover. Times are UTC.",
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit status: 0 all members answered, 1 the entries of one are missing."})
+    footer = {"", "Exit status: 0 all members answered, 1 a member's entries are missing."})
 public final class HistoryCommand extends ConfiguredCommand {
-  @Option(names = "--json", description = "One entry a line, for programs.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   public HistoryCommand(Supplier<Config> configuration) {

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** One entry of the history, for people. */
+/** Formats a history entry for the terminal. */
 final class HistoryLine {
   private HistoryLine() {}
 
-  /** When, who, and what. */
+  /** Returns the entry's time, member, kind and description. */
   static String of(JsonNode entry) {
     return "%s  %-12s %-10s %s"
         .formatted(
@@ -18,7 +18,7 @@ final class HistoryLine {
             entry.path("sentence").asText());
   }
 
-  /** The entry with its details: votes and stages of a promotion. */
+  /** Returns the entry, followed by the stages and votes if it is a promotion. */
   static String opened(JsonNode entry) {
     JsonNode facts = entry.path("facts");
     JsonNode stages = facts.path("stagesMillis");

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The sites of a cluster, and how far those without the primary are behind. */
+/** Describes a cluster's sites, and the replication lag of the remote ones. */
 record Sites(ClusterStatus status) {
   private static final String NONE = "-";
 
@@ -15,7 +15,7 @@ record Sites(ClusterStatus status) {
     return status.members().stream().map(MemberRow::site).distinct().count() > 1;
   }
 
-  /** These cells of a member's row, with its site after its name if there are several. */
+  /** Inserts the site after the member's name in a table row, if there are several sites. */
   List<String> with(String site, List<String> cells) {
     if (!areSeveral()) {
       return cells;
@@ -25,12 +25,12 @@ record Sites(ClusterStatus status) {
     return all;
   }
 
-  /** How many members are in the primary's site, where they vote. */
+  /** Counts the members in the primary's site, which are the only ones that can vote. */
   long voting() {
     return status.members().stream().filter(member -> !status.isRemote(member)).count();
   }
 
-  /** A sentence for each other site that has a database: who follows there, and how closely. */
+  /** Returns a line for each remote site with a database, naming its most advanced standby. */
   List<String> lags() {
     return status.members().stream()
         .filter(member -> status.isRemote(member) && member.postgresPort().isPresent())
@@ -50,6 +50,6 @@ record Sites(ClusterStatus status) {
             member ->
                 "%s follows, %s behind"
                     .formatted(member.member(), Bytes.inWords(member.lagBytes().orElseThrow())))
-        .orElse("nobody follows the primary there");
+        .orElse("no standby there is following the primary");
   }
 }

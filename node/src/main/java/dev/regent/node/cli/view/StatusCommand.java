@@ -24,18 +24,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Shows the cluster's status, as this node sees it or else the first other member that answers. */
+/**
+ * Shows the cluster's status as the local node sees it, or as the first other reachable member
+ * does.
+ */
 @Command(
     name = "status",
     description =
-        "Shows who is primary, whether commits are safe, who takes over, and each member.",
+        "Shows the primary, whether commits are safe, the next primary, and every member.",
     mixinStandardHelpOptions = true,
     footer = {"", "Exit status: 0 a primary is ready, 1 none is, or no member answers."})
 public final class StatusCommand extends ConfiguredCommand {
-  @Option(names = "--json", description = "The member's answer as it is, for programs.")
+  @Option(names = "--json", description = "Print the member's JSON response unchanged.")
   private boolean json;
 
-  @Option(names = "--member", paramLabel = "NAME", description = "Ask this member and no other.")
+  @Option(names = "--member", paramLabel = "NAME", description = "Query only this member.")
   private @Nullable String member;
 
   @Option(
@@ -51,15 +54,15 @@ public final class StatusCommand extends ConfiguredCommand {
       paramLabel = "HOST:PORT",
       fallbackValue = ArbiterPage.DEFAULT,
       description =
-          "Show all clusters of the arbiter of many that has its page there, one line each, those "
-              + "in trouble first. Default: ${FALLBACK-VALUE}")
+          "List all clusters of the shared arbiter whose web UI is at this address, those with"
+              + " problems first. Default: ${FALLBACK-VALUE}")
   private @Nullable String all;
 
-  /** What {@code regent watch} was called. */
+  /** The former spelling of {@code regent watch}. */
   @Option(names = "--watch", arity = "0..1", fallbackValue = "2", hidden = true)
   private @Nullable Integer watch;
 
-  /** Named as the operator writes it. */
+  /** The constants are lower case because they are the option's values. */
   private enum Colours {
     auto,
     always,
@@ -101,7 +104,7 @@ public final class StatusCommand extends ConfiguredCommand {
     return status;
   }
 
-  /** Names and addresses, in the order in which they are asked. */
+  /** Returns the members' addresses by name, in the order in which they are tried. */
   private Map<String, String> toAsk(NodeSettings settings) {
     if (member == null) {
       return MemberAddresses.configured(settings);
@@ -130,12 +133,12 @@ public final class StatusCommand extends ConfiguredCommand {
         boolean served = status.servingPrimary().isPresent();
         if (json
             && !served
-            && !status.summary().isEmpty()) { // Without --json the first lines say it.
+            && !status.summary().isEmpty()) { // Without --json, the summary already says this.
           SummaryLine last = status.summary().getLast();
           err.println(
               (last.tone() == Tone.BAD
                       ? "No primary accepts clients. "
-                      : "Whether a primary accepts clients is not known here. ")
+                      : "This member cannot tell whether a primary accepts clients. ")
                   + last.text());
         }
         err.flush();
@@ -143,7 +146,7 @@ public final class StatusCommand extends ConfiguredCommand {
       }
       case Answer.Silent<ClusterStatus>(String why) -> {
         err.println("regent: no member answers: " + why);
-        err.println("Start them (docker compose up -d); if they run, see docker compose logs.");
+        err.println("Start the members if they are stopped; otherwise check their logs.");
         err.flush();
         yield ExitStatus.NO_PRIMARY;
       }

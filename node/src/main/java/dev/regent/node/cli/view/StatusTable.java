@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The status for people: what matters most, a line per member, then the details. */
+/** Formats the status for the terminal: the summary, a row per member, then the details. */
 final class StatusTable {
   private static final List<String> HEAD =
       List.of(
@@ -26,9 +26,9 @@ final class StatusTable {
   private static final String NONE = "-";
 
   private static final List<String> SLOT_HEAD =
-      List.of("SLOT", "ON", "READER", "KEEPS", "AFTER A FAILOVER");
+      List.of("SLOT", "ON", "CONSUMER", "RETAINS", "AFTER A FAILOVER");
 
-  /** So many are named. */
+  /** The maximum number of slots that are listed. */
   private static final int SLOTS = 10;
 
   private static final String GREEN = "\u001b[32m";
@@ -40,14 +40,12 @@ final class StatusTable {
   private final boolean colours;
   private final Sites sites;
 
-  /** Shows this status. */
   public StatusTable(ClusterStatus status, boolean colours) {
     this.status = status;
     this.colours = colours;
     this.sites = new Sites(status);
   }
 
-  /** All of it. */
   public String render() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(sites.with("SITE", HEAD));
@@ -72,12 +70,15 @@ final class StatusTable {
     sites.lags().forEach(lag -> text.append(lag).append('\n'));
     fences().forEach(fence -> text.append(fence).append('\n'));
     status.findings().stream()
-        .filter(finding -> !finding.members().isEmpty()) // The others are in the first lines.
+        .filter(finding -> !finding.members().isEmpty()) // The summary shows the others.
         .forEach(finding -> text.append('\n').append(FindingText.of(finding)));
+    if (!status.findings().isEmpty()) {
+      text.append("Run regent explain CODE for details on a problem.\n");
+    }
     return text.append("as seen by %s\n".formatted(status.answeredBy())).toString();
   }
 
-  /** The readers of changes: those of the primary, and what is left on a former one. */
+  /** Lists the logical replication slots of the primary, and those left on a former primary. */
   private List<String> slots() {
     List<List<String>> rows = new ArrayList<>();
     for (MemberRow member : status.members()) {
@@ -139,7 +140,7 @@ final class StatusTable {
     boolean data = primary || member.copy().isPresent() || member.inSync();
     return List.of(
         member.member(),
-        member.reachable() ? member.role() : NONE, // It may be the primary.
+        member.reachable() ? member.role() : NONE, // An unreachable member may be the primary.
         state(member),
         shown(member.epoch()),
         shown(member.timeline()),
@@ -169,14 +170,16 @@ final class StatusTable {
 
   private String clusterState() {
     if (status.clusterState().isEmpty()) {
-      return "no primary has been elected yet, as far as is known here";
+      return "no primary has been elected yet, as far as this member knows";
     }
     RecordedState state = status.clusterState().get();
-    String paused = state.paused() ? "\npaused: nobody else is elected until regent resume" : "";
+    String paused =
+        state.paused() ? "\npaused: automatic failover is off until you run regent resume" : "";
     List<String> witnesses = state.witnesses();
     String count =
         witnesses.size() < sites.voting()
-            ? "\nonly %s vote%s: a member that was silent for long does not, nor one of the last two"
+            ? ("\nonly %s vote%s: a member loses its vote after a long absence, and of the last"
+                    + " two voters only the primary keeps it")
                 .formatted(String.join(", ", witnesses), witnesses.size() == 1 ? "s" : "")
             : "";
     return "cluster state %d.%d: primary %s, timeline %d, system identifier %s%s%s"

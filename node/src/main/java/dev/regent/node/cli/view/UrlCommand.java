@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Prints how clients connect. Prints no password. */
+/** Prints the connection strings for clients, without the password. */
 @Command(
     name = "url",
     description =
@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
             + "also after a failover.",
     mixinStandardHelpOptions = true)
 public final class UrlCommand extends ConfiguredCommand {
-  /** The role and the database that a new cluster has. */
-  private static final String OWN = "app";
+  /** The name of both the role and the database that a new cluster creates. */
+  private static final String DEFAULT_NAME = "app";
 
   @Option(names = "--json", description = "Print them as JSON.")
   private boolean json;
@@ -47,19 +47,22 @@ public final class UrlCommand extends ConfiguredCommand {
       names = "--verify-full",
       paramLabel = "FILE",
       description =
-          "The client checks that it speaks to the very server at that address. FILE: where it has "
-              + "a copy of authority.crt, which is in each member's regent.tls.folder. Without this "
-              + "option it encrypts only.")
+          "Make the client verify the server's certificate and host name. FILE is the client's"
+              + " copy of authority.crt, which is in each member's regent.tls.folder. Without this"
+              + " option, the client encrypts but does not verify.")
   private String authority = "";
 
   @Option(
       names = "--user",
-      defaultValue = OWN,
-      description = "The role as which the client logs in. Default: ${DEFAULT-VALUE}")
-  private String user = OWN;
+      defaultValue = DEFAULT_NAME,
+      description = "The role that the client logs in as. Default: ${DEFAULT-VALUE}")
+  private String user = DEFAULT_NAME;
 
-  @Option(names = "--database", defaultValue = OWN, description = "Default: ${DEFAULT-VALUE}")
-  private String database = OWN;
+  @Option(
+      names = "--database",
+      defaultValue = DEFAULT_NAME,
+      description = "Default: ${DEFAULT-VALUE}")
+  private String database = DEFAULT_NAME;
 
   @Option(
       names = "--for",
@@ -68,14 +71,14 @@ public final class UrlCommand extends ConfiguredCommand {
           "Prints the settings of an application that uses this library: ${COMPLETION-CANDIDATES}")
   private @Nullable Library library;
 
-  /** Where the client is. Named as the operator writes it. */
+  /** The client's location. The constants are lower case because they are the option's values. */
   private enum Hosts {
     inside,
     published,
     proxy
   }
 
-  /** A member with a PostgreSQL. */
+  /** A data member. */
   private record Host(String name, String address) {}
 
   public UrlCommand(Supplier<Config> configuration) {
@@ -99,20 +102,20 @@ public final class UrlCommand extends ConfiguredCommand {
     }
     ConnectionUrls urls =
         new ConnectionUrls(hosts, user, database, encrypted, authority, where == Hosts.proxy);
-    String password = settings.postgres().secrets().resolve(OWN).toString();
+    String password = settings.postgres().secrets().resolve(DEFAULT_NAME).toString();
     PrintWriter out = spec.commandLine().getOut();
     if (library != null) {
       out.print(library.settings(urls));
     } else if (json) {
       out.println(document(urls, password).toPrettyString());
     } else {
-      out.print(text(urls, password, members.getFirst().name()));
+      out.print(text(urls, password));
     }
     out.flush();
     return ExitStatus.OK;
   }
 
-  /** As the node of this very member reports them, if it runs; else as configured. */
+  /** Returns the data members as the local node reports them, or as configured if it is down. */
   private static List<Host> members(NodeSettings settings) {
     List<Host> told =
         new OwnNode(settings)
@@ -160,25 +163,20 @@ public final class UrlCommand extends ConfiguredCommand {
             .put("libpq", urls.libpq())
             .put("database", urls.database())
             .put("user", urls.user())
-            .put("passwordFile", urls.user().equals(OWN) ? password : null);
+            .put("passwordFile", urls.user().equals(DEFAULT_NAME) ? password : null);
     ArrayNode hosts = document.putArray("hosts");
     urls.hosts().forEach(hosts::add);
     return document;
   }
 
-  private static String text(ConnectionUrls urls, String password, String member) {
-    String known =
-        """
-        password  in the file %s of every data member:
-                  docker compose exec -T %s cat %s
-        """
-            .formatted(password, member, password);
+  private static String text(ConnectionUrls urls, String password) {
+    String known = "password  in the file %s on every data member\n".formatted(password);
     return """
     JDBC      %s
     libpq     %s
     user      %s
     """
             .formatted(urls.jdbc(), urls.libpq(), urls.user())
-        + (urls.user().equals(OWN) ? known : "");
+        + (urls.user().equals(DEFAULT_NAME) ? known : "");
   }
 }

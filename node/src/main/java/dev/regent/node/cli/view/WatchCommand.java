@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** The cluster's status as it changes, with the last events. */
+/** Shows the cluster's status continuously, with the latest events. */
 @Command(
     name = "watch",
     description = {
-      "Shows the cluster's status as it changes, and the last events, until it is interrupted.",
-      "Where no terminal is, it prints the status when one of its first three lines changes."
+      "Shows the cluster's status as it changes, and the latest events, until interrupted.",
+      "If the output is not a terminal, it prints the status when one of its first three lines changes."
     },
     mixinStandardHelpOptions = true)
 public final class WatchCommand extends ConfiguredCommand {

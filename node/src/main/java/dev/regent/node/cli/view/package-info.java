@@ -1,4 +1,4 @@
-/** The commands that show the cluster and change nothing. */
+/** The read-only commands. */
 @NullMarked
 package dev.regent.node.cli.view;
 

@@ -14,15 +14,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What a restore would lack: WAL that does not get into the archive, where it also fills the disk,
- * and a backup to begin with.
+ * Finds problems that would make a restore incomplete: WAL that is not archived, and a missing or
+ * old base backup.
  *
- * @param overdue how old the last backup may be
+ * @param overdue the maximum age of the last backup
  */
 public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdue)
     implements Check {
-  /** Half a gigabyte; standbys keep two for the archive. */
-  private static final int MANY = 32;
+  /** This is 512 MB of WAL. Standbys keep up to 2 GB for the archive. */
+  private static final int MAX_WAITING_SEGMENTS = 32;
 
   @Override
   public List<Finding> findings() {
@@ -42,17 +42,18 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
       return Optional.of(
           Finding.warning(
               ProblemCode.ARCHIVING_FAILED,
-              "archiving fails: WAL stays on the disk until it fills up",
+              "archiving fails: WAL accumulates until the disk is full",
               "run archive_command by hand as this member's user; PostgreSQL's log has its error"
                   + " (REGENT_LOG_LEVEL=DEBUG)"));
     }
-    return archive.waiting() < MANY
+    return archive.waiting() < MAX_WAITING_SEGMENTS
         ? Optional.empty()
         : Optional.of(
             Finding.warning(
                 ProblemCode.ARCHIVING_BEHIND,
-                "archiving falls behind: %d segments of WAL or more wait".formatted(MANY),
-                "a faster archive_command, or one that archives several at once"));
+                "archiving falls behind: %d or more WAL segments are waiting"
+                    .formatted(MAX_WAITING_SEGMENTS),
+                "use a faster archive_command, or one that archives several segments in parallel"));
   }
 
   private static Optional<Finding> gaps(Archive archive) {
@@ -61,9 +62,9 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
         : Optional.of(
             Finding.warning(
                 ProblemCode.ARCHIVE_GAP_POSSIBLE,
-                "after a failover the archive has a gap: that takes archive_command and"
-                    + " restore_command",
-                "set both (docs/backup/backups.md)"));
+                "the WAL archive will have a gap after a failover",
+                "set both archive_command and restore_command under postgres.settings in"
+                    + " application.conf"));
   }
 
   private static Optional<Finding> backup(Archive archive, Duration overdue) {
@@ -74,8 +75,8 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
             Finding.warning(
                 ProblemCode.BACKUP_OVERDUE,
                 last.map(ended -> "no backup since " + ended)
-                    .orElse("WAL is archived, and there is no backup"),
-                "take one, and have it repeated (docs/backup/backups.md);"
-                    + " regent.postgres.backup-overdue-after is how old the last one may be"));
+                    .orElse("WAL is archived, but there is no backup"),
+                "take a base backup and schedule regular ones;"
+                    + " regent.postgres.backup-overdue-after sets the maximum age"));
   }
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Whether a standby has room for its next clone, which is made beside the copy that it replaces.
+ * Checks that a standby has disk space for its next clone, which is made next to the old copy.
  *
- * @param beside the folder where it is made
+ * @param beside the directory in which the clone is made
  */
 public record CloneRoom(Function<String, CompletionStage<List<List<String>>>> postgres, Path beside)
     implements Check {
@@ -32,10 +32,9 @@ public record CloneRoom(Function<String, CompletionStage<List<List<String>>>> po
         findings.add(
             Finding.warning(
                 ProblemCode.NO_SPACE_FOR_CLONE,
-                "%d MB are free in %s, and a clone would take %d MB beside the old copy"
+                "%d MB are free in %s, but a new clone needs %d MB next to the old data"
                     .formatted(free, beside, needed),
-                "make room, so that this member comes back by itself if its copy has to be"
-                    + " replaced"));
+                "enlarge the disk, so that this member can rebuild its data automatically"));
       }
     }
     return findings;

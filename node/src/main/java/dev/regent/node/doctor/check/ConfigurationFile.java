@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Whether the node and its PostgreSQL would start with the configuration file as it is now.
+ * Checks that the node and its PostgreSQL would start with the current configuration file.
  *
- * @param file reads it anew
- * @param trouble why PostgreSQL has not started with it
+ * @param file reads the file again
+ * @param trouble why PostgreSQL has rejected the file's settings, if it has
  */
 public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Finding>> trouble)
     implements Check {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
- * More confirmations wanted of each commit than standbys can give.
+ * Checks that there are enough standbys for the configured number of confirmations.
  *
- * @param setting {@code regent.replication.confirmations}, which may be changed meanwhile
+ * @param setting the current value of {@code regent.replication.confirmations}
  */
 public record Confirmations(IntSupplier setting, CurrentMembers members) implements Check {
   @Override
@@ -20,15 +20,15 @@ public record Confirmations(IntSupplier setting, CurrentMembers members) impleme
     int wanted = setting.getAsInt();
     List<Member> here =
         members.inMySite().members().stream().filter(member -> member.role() == Role.DATA).toList();
-    // One is the primary.
+    // One of these members is the primary.
     long standbys = here.stream().filter(Member::promotable).count() - 1;
-    boolean isCopy = here.size() == 1; // Of another site, where the setting means something.
+    boolean isCopy = here.size() == 1; // A lone remote standby; the setting is for the main site.
     return wanted <= standbys || isCopy
         ? List.of()
         : List.of(
             Finding.warning(
                 ProblemCode.TOO_MANY_CONFIRMATIONS,
-                "replication.confirmations = %d, but the standbys that can confirm a commit are %d"
+                "replication.confirmations = %d, but the number of standbys that can confirm a commit is %d"
                     .formatted(wanted, standbys),
                 "lower it in application.conf, or add a standby (regent add)"));
   }

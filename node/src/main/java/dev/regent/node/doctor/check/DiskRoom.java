@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Whether the WAL has room that PostgreSQL may keep for a member that is away.
+ * Checks that the disk can hold the WAL that PostgreSQL may retain for a stopped standby.
  *
- * @param wal the folder with it
+ * @param wal the WAL directory
  */
 public record DiskRoom(Function<String, CompletionStage<List<List<String>>>> postgres, Path wal)
     implements Check {
@@ -32,9 +32,9 @@ public record DiskRoom(Function<String, CompletionStage<List<List<String>>>> pos
         findings.add(
             Finding.warning(
                 ProblemCode.NO_SPACE_FOR_WAL,
-                "%d MB are free in %s, and up to %d MB more of WAL are kept for a member that is away"
+                "%d MB are free in %s, but PostgreSQL may retain %d MB more WAL for a stopped standby"
                     .formatted(free, wal, more),
-                "make room, or lower postgres.settings.max_slot_wal_keep_size in application.conf"));
+                "enlarge the disk, or lower postgres.settings.max_slot_wal_keep_size in application.conf"));
       }
     }
     return findings;

@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How long a few small writes take until they are safe: each commit and each vote waits for such.
+ * Measures the latency of small synchronous writes, which every commit and every vote waits for.
  *
- * @param folders in which this member may write; one of each file system is tried
+ * @param folders writable directories; one on each file system is tested
  */
 public record DiskSpeed(Disk disk, List<Path> folders) implements Check {
   private static final String FILE = "regent.speed";
   private static final int PAGE = 8192;
   private static final int TRIES = 5;
 
-  /** The fastest write counts: others may wait for those of other programs. */
+  /** Applies to the fastest write, because the others may have queued behind other programs. */
   private static final Duration SLOW = Duration.ofMillis(50);
 
   @Override
@@ -38,9 +38,9 @@ public record DiskSpeed(Disk disk, List<Path> folders) implements Check {
           slow.add(
               Finding.warning(
                   ProblemCode.DISK_SLOW,
-                  "the disk of %s is slow: a small write takes %d ms until it is safe"
+                  "the disk of %s is slow: a small synchronous write takes %d ms"
                       .formatted(folder, fastest.toMillis()),
-                  "use a disk whose writes are safe within some milliseconds, and share it with nobody"));
+                  "use a dedicated disk that completes an fsync within a few milliseconds"));
         }
       }
     }

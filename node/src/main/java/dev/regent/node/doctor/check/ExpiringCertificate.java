@@ -11,9 +11,9 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 
 /**
- * A certificate that expires soon, or files that do not fit together.
+ * Finds a certificate that expires soon, or certificate files that cannot be used.
  *
- * @param folder with them: read anew, since this member may not have needed them for long
+ * @param folder their directory, which is read again because the files may have changed
  */
 public record ExpiringCertificate(Path folder) implements Check {
   @Override
@@ -38,7 +38,8 @@ public record ExpiringCertificate(Path folder) implements Check {
                 Finding.warning(
                     ProblemCode.CERTIFICATE_EXPIRING,
                     warning,
-                    "issue new certificates with regent certificates and copy them to the members; no restart is needed"))
+                    "issue new certificates with regent certificates and copy them to the"
+                        + " members; no restart is needed"))
         .toList();
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Roles that will not be able to log in soon, or since shortly. */
+/** Finds roles whose password expires soon or expired recently. */
 public record ExpiringPasswords(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   private static final String ROLES =
@@ -27,7 +27,7 @@ public record ExpiringPasswords(Function<String, CompletionStage<List<List<Strin
   private static Finding finding(String role, String end) {
     return Finding.warning(
         ProblemCode.PASSWORD_EXPIRING,
-        "the password of role %s is valid until %s only".formatted(role, end),
-        "ALTER ROLE %s VALID UNTIL 'infinity', or another date".formatted(role));
+        "the password of role %s is valid only until %s".formatted(role, end),
+        "run ALTER ROLE %s VALID UNTIL 'infinity', or set a later date".formatted(role));
   }
 }

@@ -12,14 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Extensions of the databases whose files this member lacks: after a failover to it, what they do
- * would fail.
+ * Finds extensions that databases use but that are not installed on this member. Their functions
+ * would fail after a failover to it.
  */
 public record ExtensionFiles(
     Function<String, CompletionStage<List<List<String>>>> postgres, Used used) implements Check {
   private static final String INSTALLED = "select name from pg_available_extensions";
 
-  /** Finds the extensions, each with its databases. */
+  /** Lists the extensions in use, each with its databases. */
   public interface Used {
     Map<String, List<String>> now() throws IOException;
   }
@@ -43,8 +43,7 @@ public record ExtensionFiles(
         : List.of(
             Finding.warning(
                 ProblemCode.EXTENSION_MISSING,
-                "the files of extensions are missing here, which databases use: "
-                    + Names.of(missing),
-                "install their packages on every data member, or drop them"));
+                "databases use extensions that are not installed here: " + Names.of(missing),
+                "install their packages on every data member, or drop the extensions"));
   }
 }

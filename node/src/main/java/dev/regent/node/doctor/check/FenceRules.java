@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Another program that takes the fence's firewall rules away, and so lets clients past for a
- * moment.
+ * Reports that another program has removed the fence's firewall rules, which briefly lets clients
+ * bypass the fence.
  *
- * @param lastBroken how long ago that was, if ever
+ * @param lastBroken how long ago that last happened, if ever
  */
 public record FenceRules(Supplier<Optional<Duration>> lastBroken) implements Check {
   private static final Duration RECENT = Duration.ofHours(1);
@@ -26,10 +26,11 @@ public record FenceRules(Supplier<Optional<Duration>> lastBroken) implements Che
             ago ->
                 Finding.warning(
                     ProblemCode.FENCE_RULES_CHANGED,
-                    "something removed or changed Regent's firewall rules within the last hour: for up to a"
-                        + " second clients got past the fence, and were then cut off",
+                    "another program removed or changed Regent's firewall rules within the"
+                        + " last hour: clients could bypass the fence for up to a second, and were"
+                        + " then disconnected",
                     "find what loads firewall rules on this machine (nftables.service, firewalld, nft flush"
-                        + " ruleset) and have it leave the table inet regent_… alone"))
+                        + " ruleset) and configure it to leave the table inet regent_… alone"))
         .stream()
         .toList();
   }

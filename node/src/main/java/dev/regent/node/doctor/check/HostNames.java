@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Whether this member finds the others, and whom its hooks call, by their names. */
+/** Checks that this member can resolve the host names of the other members and of its hooks. */
 public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
   @Override
   public List<Finding> findings() {

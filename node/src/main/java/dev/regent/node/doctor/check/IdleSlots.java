@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Replication slots that keep WAL on the disk for a reader that is not connected. */
+/** Finds inactive replication slots that retain a lot of WAL. */
 public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Check {
-  private static final long MUCH = 100 << 20;
+  private static final long MAX_RETAINED_BYTES = 100 << 20;
 
-  /** The members' own: Regent advances them and replaces them. */
-  private static final String MEMBERS = "regent_";
+  /** The prefix of the members' own slots, which Regent advances and replaces itself. */
+  private static final String MEMBER_SLOT_PREFIX = "regent_";
 
   @Override
   public List<Finding> findings() {
     return wal.get().toCompletableFuture().join().slots().stream()
-        .filter(slot -> !slot.active() && slot.retainedBytes() > MUCH)
-        .filter(slot -> !slot.name().startsWith(MEMBERS))
+        .filter(slot -> !slot.active() && slot.retainedBytes() > MAX_RETAINED_BYTES)
+        .filter(slot -> !slot.name().startsWith(MEMBER_SLOT_PREFIX))
         .map(IdleSlots::finding)
         .toList();
   }
@@ -28,9 +28,9 @@ public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Chec
   private static Finding finding(Slot slot) {
     return Finding.warning(
         ProblemCode.SLOT_RETAINS_WAL,
-        "the replication slot %s keeps %d MB of WAL, and nobody reads from it"
+        "the replication slot %s retains %d MB of WAL, and no consumer is connected"
             .formatted(slot.name(), slot.retainedBytes() >> 20),
-        "start its reader, or drop it: select pg_drop_replication_slot('%s')"
+        "start its consumer, or drop the slot: select pg_drop_replication_slot('%s')"
             .formatted(slot.name()));
   }
 }

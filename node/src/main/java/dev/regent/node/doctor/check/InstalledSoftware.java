@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Which versions of what databases use this member has, to compare them with those of the other
- * members. Finds nothing by itself.
+ * Collects the versions of the extensions, libraries and collations that the databases use, for
+ * comparison with other members. Reports no findings itself.
  */
 public final class InstalledSoftware implements Check {
   private static final String EXTENSION = "extension ";
@@ -35,7 +35,7 @@ public final class InstalledSoftware implements Check {
     this.used = used;
   }
 
-  /** What the last examination has found, each with its version or value. */
+  /** Returns the versions that the last run found, by name. */
   public Map<String, String> versions() {
     return versions;
   }

@@ -21,23 +21,27 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Whether this member reaches the others' ports. The others' answers tell the way back. */
+/**
+ * Checks that this member can reach the other members' ports. Their own checks cover the opposite
+ * direction.
+ */
 public record Ports(Supplier<Observation> member, CurrentMembers members) implements Check {
-  private static final int PATIENCE_MILLIS = 1500;
+  private static final int CONNECT_TIMEOUT_MILLIS = 1500;
 
-  /** One way to another member. */
-  private record Way(Member to, int port, CompletableFuture<Boolean> open) {
-    static Way to(Member other, InetAddress address, int port, boolean mayRefuse) {
+  /** A connection attempt to one port of another member. */
+  private record Attempt(Member to, int port, CompletableFuture<Boolean> open) {
+    static Attempt to(Member other, InetAddress address, int port, boolean mayRefuse) {
       InetSocketAddress end = new InetSocketAddress(address, port);
-      return new Way(
+      return new Attempt(
           other,
           port,
-          CompletableFuture.supplyAsync(() -> leads(end, mayRefuse), Thread::startVirtualThread));
+          CompletableFuture.supplyAsync(
+              () -> connects(end, mayRefuse), Thread::startVirtualThread));
     }
 
-    private static boolean leads(InetSocketAddress end, boolean mayRefuse) {
+    private static boolean connects(InetSocketAddress end, boolean mayRefuse) {
       try (Socket socket = new Socket()) {
-        socket.connect(end, PATIENCE_MILLIS);
+        socket.connect(end, CONNECT_TIMEOUT_MILLIS);
         return true;
       } catch (ConnectException e) {
         return mayRefuse;
@@ -50,40 +54,43 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
   @Override
   public List<Finding> findings() {
     return members.others().stream()
-        .flatMap(this::ways)
-        .toList() // All are tried at once.
+        .flatMap(this::attempts)
+        .toList() // Start all attempts before waiting for any.
         .stream()
-        .filter(way -> !way.open().join())
+        .filter(attempt -> !attempt.open().join())
         .collect(
             Collectors.groupingBy(
-                Way::to, LinkedHashMap::new, Collectors.mapping(Way::port, Collectors.toList())))
+                Attempt::to,
+                LinkedHashMap::new,
+                Collectors.mapping(Attempt::port, Collectors.toList())))
         .entrySet()
         .stream()
         .map(closed -> finding(closed.getKey(), closed.getValue()))
         .toList();
   }
 
-  private Stream<Way> ways(Member other) {
+  private Stream<Attempt> attempts(Member other) {
     InetAddress address;
     try {
       address = InetAddress.getByName(other.host());
     } catch (UnknownHostException e) {
-      return Stream.of(); // HostNames says so.
+      return Stream.of(); // HostNames reports this.
     }
-    // Gossip begins some seconds after the node; until then its port refuses.
-    Stream<Way> always =
+    // Gossip starts a few seconds after the node; until then its port refuses connections.
+    Stream<Attempt> always =
         Stream.of(other.port(), other.ringPort(), other.managementPort())
-            .map(port -> Way.to(other, address, port, port == other.ringPort()));
+            .map(port -> Attempt.to(other, address, port, port == other.ringPort()));
     boolean replicates =
         members.member(members.me()).filter(me -> me.role() == Role.DATA).isPresent();
     return replicates && other.role() == Role.DATA
         ? Stream.concat(
-            always, Stream.of(Way.to(other, address, other.postgresPort(), !isPrimary(other))))
+            always, Stream.of(Attempt.to(other, address, other.postgresPort(), !isPrimary(other))))
         : always;
   }
 
   /**
-   * The way to the PostgreSQL of a former primary is blocked by the fence of its successor (S5).
+   * Only the primary's PostgreSQL port must accept connections. A new primary's fence rejects its
+   * own connections to the former primary (S5).
    */
   private boolean isPrimary(Member other) {
     return member
@@ -100,8 +107,8 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
     return Finding.warning(
             ProblemCode.PORT_UNREACHABLE,
             "cannot connect to %s (%s), port %s".formatted(to.name(), to.host(), all),
-            "start that member if it does not run; else open the port to this member in the firewalls between"
-                + " them")
+            "start that member if it is stopped; otherwise open the port in the firewalls"
+                + " between the two members")
         .withDetails(Map.of("member", to.name().name(), "ports", all));
   }
 }

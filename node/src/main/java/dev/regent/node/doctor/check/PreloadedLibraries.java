@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Libraries that PostgreSQL loads when it starts, and whose files are gone since: the next start
- * would fail.
+ * Finds preloaded libraries whose files have been removed, so that PostgreSQL's next start would
+ * fail.
  */
 public record PreloadedLibraries(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
@@ -39,7 +39,7 @@ public record PreloadedLibraries(Function<String, CompletionStage<List<List<Stri
                 "PostgreSQL would not start again: shared_preload_libraries names libraries that are"
                     + " missing here: "
                     + missing,
-                "install their packages on every data member, or take the names out of"
+                "install their packages on every data member, or remove the names from"
                     + " postgres.settings in application.conf"));
   }
 }

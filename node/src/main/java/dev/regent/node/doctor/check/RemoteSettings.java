@@ -13,10 +13,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Settings for members in another site that have no effect, by their keys: {@code
- * replication.delay.NAME} and {@code replication.upstream.NAME}.
+ * Finds entries of {@code replication.delay} and {@code replication.upstream} that have no effect.
  *
- * @param settings their values, which may be changed meanwhile
+ * @param settings supplies their current values, by key
  */
 public record RemoteSettings(Supplier<Map<String, String>> settings, CurrentMembers members)
     implements Check {
@@ -42,15 +41,15 @@ public record RemoteSettings(Supplier<Map<String, String>> settings, CurrentMemb
     String prefix = isUpstream ? WrittenSettings.UPSTREAM : WrittenSettings.DELAY;
     String name = key.substring(prefix.length());
     if (database(name).isEmpty()) {
-      return Optional.of("no member with a database is called " + name);
+      return Optional.of("there is no data member named " + name);
     }
     String site = database(name).get().site();
     if (members.memberList().members().stream().allMatch(it -> it.site().equals(site))) {
-      return Optional.of("it is in the same site as all others");
+      return Optional.of("it is in the same site as all other members");
     }
     boolean isThere = value.equals(PostgresSettings.Remote.ARCHIVE) || database(value).isPresent();
     return isUpstream && !isThere
-        ? Optional.of("no member with a database is called " + value)
+        ? Optional.of("there is no data member named " + value)
         : Optional.empty();
   }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Logical replication slots whose readers cannot go on, now or after a failover. */
+/** Finds logical replication slots whose consumers cannot continue, now or after a failover. */
 public record SlotReaders(Supplier<CompletionStage<WalUsage>> wal) implements Check {
   @Override
   public List<Finding> findings() {
@@ -37,28 +37,28 @@ public record SlotReaders(Supplier<CompletionStage<WalUsage>> wal) implements Ch
       case LOST ->
           found(
               ProblemCode.SLOT_INVALIDATED,
-              "WAL that the readers of these replication slots need next is gone: " + names,
-              "drop the slots, and have the readers begin anew; with a higher max_slot_wal_keep_size "
-                  + "a reader may be away for longer");
+              "these replication slots need WAL that has been removed: " + names,
+              "drop the slots and resynchronize their consumers; raise max_slot_wal_keep_size"
+                  + " to tolerate longer outages");
       case LOCAL ->
           found(
               ProblemCode.SLOT_LOST_ON_FAILOVER,
-              "the readers of these replication slots cannot go on after a failover: " + names,
-              "have them ask for slots that survive, with failover = true");
+              "these replication slots do not survive a failover: " + names,
+              "configure their consumers with failover = true");
       case UNSUPPORTED ->
           found(
               ProblemCode.SLOT_LOST_ON_FAILOVER,
-              "the readers of these replication slots cannot go on after a failover, which takes "
-                  + "PostgreSQL 17: "
+              "these replication slots do not survive a failover, because that needs PostgreSQL 17: "
                   + names,
-              "update PostgreSQL, or give them new slots and a new copy of the data after each failover");
+              "upgrade PostgreSQL, or resynchronize the consumers with new slots after each failover");
       case FORMER ->
           found(
               ProblemCode.SLOT_ORPHANED,
-              "these replication slots are from when this member was the primary, and the primary "
-                  + "has none of their names: "
+              "these replication slots remain from when this member was the primary, and the"
+                  + " current primary does not have them: "
                   + names,
-              "drop them here if their readers have begun anew; a switchover to this member brings them back");
+              "drop them here if their consumers have been resynchronized; otherwise switch"
+                  + " over to this member to use them again");
       case FAILOVER, COPY -> Optional.empty();
     };
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Databases that were made with another version of the system's sorting rules: after an update of
- * the system, or on a member with another one, an index on text may not find its rows.
+ * Finds databases that were created with another collation version than this system has. Their text
+ * indexes may miss rows.
  */
 public record SortingRules(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
@@ -33,12 +33,14 @@ public record SortingRules(Function<String, CompletionStage<List<List<String>>>>
     return List.of(
         Finding.warning(
             ProblemCode.COLLATION_MISMATCH,
-            "this system sorts text by other rules than when these databases were made, and "
-                + "indexes on text may miss rows: "
+            "the collation version differs from the one that these databases were created"
+                + " with, so text indexes may miss rows: "
                 + Names.of(databases.stream().map(List::getFirst).toList()),
             underWay
-                ? "wait: the primary rebuilds them while clients work, and its log says when that is done"
-                : "have all members run the same system; then, in each of them on the primary: reindex "
-                    + "database NAME; alter database NAME refresh collation version"));
+                ? "the primary is rebuilding the indexes online: check its log for completion,"
+                    + " and for indexes that you must fix yourself"
+                : "install the same operating system release on all members, then run in each"
+                    + " database on the primary: REINDEX DATABASE name; ALTER DATABASE name"
+                    + " REFRESH COLLATION VERSION"));
   }
 }

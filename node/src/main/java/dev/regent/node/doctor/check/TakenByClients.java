@@ -8,12 +8,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Replication slots and senders of a primary, before clients have taken the last one: PostgreSQL
- * can reserve none for the members.
+ * Warns before clients use up a primary's replication slots or WAL senders, which PostgreSQL cannot
+ * reserve for the members.
  */
 public record TakenByClients(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
-  /** A member needs a slot to be rewound beside its own, and three senders to be cloned. */
+  /** A member needs one extra slot for a rewind, and three WAL senders for a clone. */
   private static final String SCARCE =
       """
       select setting, taken, whole from (values
@@ -33,9 +33,10 @@ public record TakenByClients(Function<String, CompletionStage<List<List<String>>
   private static Finding finding(String setting, String taken, String whole) {
     return Finding.warning(
         ProblemCode.REPLICATION_LIMIT_REACHED,
-        "%s of %s = %s are taken: a standby may find none when it comes back"
+        "%s of %s = %s are in use: a returning standby may find none free"
             .formatted(taken, setting, whole),
-        "end readers of WAL that nobody needs, or raise postgres.settings.%s in application.conf"
+        ("stop replication clients that you no longer need, or raise postgres.settings.%s in"
+                + " application.conf")
             .formatted(setting));
   }
 }

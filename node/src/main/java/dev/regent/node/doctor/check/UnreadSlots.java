@@ -9,12 +9,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Logical replication slots of a primary that nobody has read from for an hour. {@link IdleSlots}
- * finds those that keep much WAL.
+ * Finds a primary's logical replication slots that have been inactive for an hour. {@link
+ * IdleSlots} reports those that retain a lot of WAL.
  */
 public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
-  /** Before version 17 PostgreSQL does not know since when; then a segment of WAL counts. */
+  /**
+   * Before version 17 PostgreSQL has no {@code inactive_since}, so one unread WAL segment counts
+   * instead.
+   */
   private static final String UNREAD =
       """
       select slot_name from pg_replication_slots slot,
@@ -36,9 +39,9 @@ public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> 
         : List.of(
             Finding.warning(
                 ProblemCode.SLOT_INACTIVE,
-                "nobody reads from these logical replication slots, which keep WAL and dead rows of"
-                    + " the system catalogs: "
+                "these logical replication slots have no consumer, and retain WAL and dead"
+                    + " rows in the system catalogs: "
                     + unread,
-                "start their readers, or drop them: select pg_drop_replication_slot(…)"));
+                "start their consumers, or drop the slots: select pg_drop_replication_slot(…)"));
   }
 }

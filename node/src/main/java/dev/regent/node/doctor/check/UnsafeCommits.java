@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Roles, databases and tables whose commits are not safe. */
+/**
+ * Reports the problems that the member also checks periodically for its status, such as unlogged
+ * tables.
+ */
 public record UnsafeCommits(Supplier<CompletionStage<List<Finding>>> caveats) implements Check {
   @Override
   public List<Finding> findings() {

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A check that asks PostgreSQL; without a login it reports why there is none.
+ * Wraps a check that queries PostgreSQL. If Regent cannot log in, reports that instead.
  *
- * @param trouble why this node cannot log in
+ * @param trouble why this node cannot log in, if it cannot
  */
 public record WithLogin(Supplier<Optional<Finding>> trouble, Check check) implements Check {
   @Override

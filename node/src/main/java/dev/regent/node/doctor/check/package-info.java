@@ -1,4 +1,4 @@
-/** What a member can see by itself: a class for each concern. */
+/** Checks that a member runs on itself, one class per check. */
 @NullMarked
 package dev.regent.node.doctor.check;
 

@@ -3,9 +3,9 @@ package dev.regent.node.doctor.comparison;
 import dev.regent.node.doctor.Report;
 
 /**
- * A member's report, and when it was asked for and had come, by the clock of who asked.
+ * A member's report, with the times of request and response on the requester's clock.
  *
- * @param askedMillis since 1970
- * @param cameMillis since 1970
+ * @param askedMillis when the request was sent, in milliseconds since 1970
+ * @param cameMillis when the response arrived, in milliseconds since 1970
  */
 public record Answer(Report report, long askedMillis, long cameMillis) {}

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Clocks that are wrong. No lease depends on them; the history's order, the end of certificates and
- * whoever restores to a point in time do.
+ * Finds clock skew. Leases do not depend on wall clocks, but the order of the history, certificate
+ * validity and point-in-time recovery do.
  */
 public final class Clocks implements Comparison {
   private static final Duration TOLERATED = Duration.ofSeconds(1);
@@ -20,14 +20,14 @@ public final class Clocks implements Comparison {
             answer ->
                 Finding.warning(
                         ProblemCode.CLOCK_SKEW,
-                        "its clock and that of the member on which this command runs differ by %d s"
+                        "its clock differs by %d s from the clock of the member that runs this command"
                             .formatted(difference(answer).toSeconds()),
-                        "have all members' machines set their clocks by the same servers (chrony, systemd-timesyncd)")
+                        "synchronize all machines with the same NTP servers (chrony, systemd-timesyncd)")
                     .on(List.of(answer.report().member())))
         .toList();
   }
 
-  /** At least: the member looked at its clock at some moment between question and answer. */
+  /** Returns a lower bound: the member read its clock at some time between request and response. */
   private static Duration difference(Answer answer) {
     long clock = answer.report().clockMillis();
     return Duration.ofMillis(

@@ -3,10 +3,9 @@ package dev.regent.node.doctor.comparison;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 
-/** One concern that only shows when the members' reports are side by side. */
+/** A check that compares the reports of all members. */
 @FunctionalInterface
 public interface Comparison {
 
-  /** What is wrong between these members. */
   List<Finding> findings(List<Answer> answers);
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Settings that are not the same on all members, each of which may be the next primary. */
+/** Finds settings that differ between members, any of which may become the primary. */
 public final class DifferentSettings implements Comparison {
   @Override
   public List<Finding> findings(List<Answer> answers) {
@@ -28,8 +28,8 @@ public final class DifferentSettings implements Comparison {
   }
 
   /**
-   * The members by what they have for that key. An arbiter lacks what is about PostgreSQL; a data
-   * member that lacks it has the default.
+   * Groups the members by their value for this key. Arbiters have no PostgreSQL settings and are
+   * left out of those; a data member without the key uses the default.
    */
   private static List<List<String>> alike(String key, List<Report> reports) {
     Map<String, List<String>> members =

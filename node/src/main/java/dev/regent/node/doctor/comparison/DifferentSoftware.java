@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Extensions, libraries and sorting rules of different versions: a database may fail, or miss rows,
- * on the member that takes over.
+ * Finds extensions, libraries and collations whose versions differ, so that queries may fail or
+ * miss rows after a failover.
  */
 public final class DifferentSoftware implements Comparison {
   @Override
@@ -31,12 +31,12 @@ public final class DifferentSoftware implements Comparison {
         : List.of(
             Finding.warning(
                     ProblemCode.SOFTWARE_DIFFERS,
-                    "what databases need differs between members: " + different,
-                    "install the same packages on all data members: each may be the next primary")
+                    "installed software differs between members: " + different,
+                    "install the same packages on all data members, because each may become the primary")
                 .on(reports.stream().map(Report::member).toList()));
   }
 
-  /** One that lacks it says so itself. */
+  /** Ignores members that lack the software, because they report that themselves. */
   private static long versions(String name, List<Report> reports) {
     return reports.stream()
         .filter(report -> report.installed().containsKey(name))

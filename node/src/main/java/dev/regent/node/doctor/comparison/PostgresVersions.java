@@ -5,7 +5,7 @@ import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Servers of different versions: with another minor version a standby may lack a correction. */
+/** Finds differing PostgreSQL versions: a standby with an older minor version lacks bug fixes. */
 public final class PostgresVersions implements Comparison {
   @Override
   public List<Finding> findings(List<Answer> answers) {
@@ -24,7 +24,7 @@ public final class PostgresVersions implements Comparison {
         Finding.warning(
                 ProblemCode.POSTGRES_VERSIONS_DIFFER,
                 "PostgreSQL's version differs: " + versions,
-                "update the older one's packages, then restart that member")
+                "update the packages on the member with the older version, then run regent restart for it")
             .on(data.stream().map(answer -> answer.report().member()).toList()));
   }
 }

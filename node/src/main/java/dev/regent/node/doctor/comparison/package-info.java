@@ -1,4 +1,4 @@
-/** What only shows when the members' reports are side by side: a class for each concern. */
+/** Checks that compare the members' reports, one class per check. */
 @NullMarked
 package dev.regent.node.doctor.comparison;
 

@@ -7,10 +7,11 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * Which health checks a member passes. Paths, parameters and answers are Patroni's, so that a load
- * balancer that was configured for Patroni needs new addresses only. Pure.
+ * Decides which health checks a member passes. Paths, parameters and responses are the same as
+ * Patroni's, so a load balancer that was configured for Patroni needs only new addresses.
  *
- * @param maximumLag with which a standby is ready, where the check names no limit
+ * @param maximumLag the lag in bytes up to which a standby is ready, unless the request sets a
+ *     limit
  */
 public record HealthPolicy(long maximumLag) {
   public static final Set<String> PATHS =
@@ -35,7 +36,7 @@ public record HealthPolicy(long maximumLag) {
           "liveness",
           "readiness");
 
-  /** Whether the answer to that path is 200, and not 503. */
+  /** Whether the check at this path responds with 200 rather than 503. */
   boolean passes(String path, Map<String, String> query, Observation member) {
     return switch (path) {
       case "", "primary", "master", "read-write", "leader" -> member.serves();
@@ -52,7 +53,7 @@ public record HealthPolicy(long maximumLag) {
               || (member.servesReaders()
                   && member.receiving()
                   && isWithin(LagLimit.of(query).orElse(maximumLag), counted(query), member));
-      default -> false; // standby-leader: there are no standby clusters.
+      default -> false; // standby-leader: Regent has no standby clusters.
     };
   }
 
@@ -67,12 +68,12 @@ public record HealthPolicy(long maximumLag) {
         && !tagged; // Members have no tags.
   }
 
-  /** What the lag of {@code /readiness} is. */
+  /** Returns the kind of lag that {@code /readiness} compares with the limit. */
   private static ToLongFunction<Lag> counted(Map<String, String> query) {
     return "write".equals(query.get("mode")) ? Lag::unreceived : Lag::unreplayed;
   }
 
-  /** A standby that receives nothing does not know how far it lags. */
+  /** A standby that receives no WAL does not know its lag, and fails the check. */
   private static boolean isWithin(long limit, ToLongFunction<Lag> counted, Observation member) {
     return member.lag().filter(lag -> counted.applyAsLong(lag) <= limit).isPresent();
   }

@@ -26,8 +26,8 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /primary}, {@code /replica} and the others of {@link HealthPolicy}, for load balancers;
- * {@code /alive} and {@code /ready} for whoever runs the node. All answer from memory.
+ * Serves the checks of {@link HealthPolicy} for load balancers, and {@code /alive} and {@code
+ * /ready} for process supervisors. All of them respond from memory.
  */
 public final class HealthRoutes {
   private static final Set<HttpMethod> METHODS =
@@ -37,17 +37,16 @@ public final class HealthRoutes {
   private final HealthPolicy policy;
 
   /**
-   * Checks of one member.
+   * Creates the health checks of one member.
    *
-   * @param member how it is at the moment of the call
-   * @param maximumLag in bytes, with which a standby is ready
+   * @param member supplies its current state
+   * @param maximumLag the lag in bytes up to which a standby is ready
    */
   public HealthRoutes(Supplier<Observation> member, long maximumLag) {
     this.member = member;
     this.policy = new HealthPolicy(maximumLag);
   }
 
-  /** All of them. */
   public Route routes() {
     Route checks =
         HealthPolicy.PATHS.stream()
@@ -92,7 +91,7 @@ public final class HealthRoutes {
                 : reject());
   }
 
-  /** In Patroni's words. */
+  /** Uses Patroni's keys and values. */
   static ObjectNode document(Observation member) {
     ObjectNode document =
         PlainJson.NODES

@@ -15,7 +15,7 @@ final class LagLimit {
 
   private LagLimit() {}
 
-  /** Empty when there is none, or none that can be understood: Patroni sets no limit then. */
+  /** Returns the limit; empty if it is missing or invalid, because Patroni also ignores it then. */
   static OptionalLong of(Map<String, String> query) {
     Matcher size = SIZE.matcher(query.getOrDefault("lag", ""));
     if (!size.matches()) {

@@ -22,24 +22,24 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /pooler}, which poolers ask several times a second: whether they may send clients'
- * transactions here. A primary that is about to hand over says no before clients notice anything.
- * Each answer tells who the members are, since poolers are not told of new ones.
+ * {@code /pooler}: poolers poll this several times a second to learn whether they may send
+ * transactions here. A primary that is about to switch over says no before clients are affected.
+ * Each response lists the members, which is how poolers learn of new ones.
  */
 public final class PoolerRoutes {
   /** The header with this member's own address, as {@code HOST:PORT:STATUS-PORT}. */
   public static final String MEMBER = "Regent-Member";
 
-  /** The header with those of all members that have a database. */
+  /** The header with the addresses of all data members. */
   public static final String MEMBERS = "Regent-Members";
 
-  /** The header that is there while PostgreSQL is being upgraded, which takes longer. */
+  /** The header that is present during a major upgrade, which takes longer than a switchover. */
   public static final String UPGRADE = "Regent-Upgrade";
 
-  /** How often the same report of a pooler is passed on. */
-  private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
+  /** A pooler's unchanged report is forwarded at most once in this interval. */
+  private static final long REPEAT_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
-  private static final int MOST_POOLERS = 100;
+  private static final int MAX_POOLERS = 100;
   private static final String NAME = "[\\w.:-]{1,80}";
 
   private final BooleanSupplier admits;
@@ -48,7 +48,7 @@ public final class PoolerRoutes {
   private final CurrentMembers members;
   private final Map<String, Report> last = new LinkedHashMap<>();
 
-  /** Takes what poolers say of themselves. Must not block. */
+  /** Receives the state that each pooler reports. Must not block. */
   @FunctionalInterface
   public interface Reports {
     void seen(String pooler, boolean paused);
@@ -57,10 +57,10 @@ public final class PoolerRoutes {
   private record Report(boolean paused, long at) {}
 
   /**
-   * Answers for one member.
+   * Creates the route of one member.
    *
-   * @param admits whether it serves clients, and will do so for a while
-   * @param upgrades whether PostgreSQL is being upgraded, here or elsewhere
+   * @param admits whether it serves clients and is not about to stop doing so
+   * @param upgrades whether a major upgrade is running on any member
    */
   public PoolerRoutes(
       BooleanSupplier admits, BooleanSupplier upgrades, Reports reports, CurrentMembers members) {
@@ -116,12 +116,14 @@ public final class PoolerRoutes {
   private void report(String name, boolean paused, long now) {
     synchronized (last) {
       Report before = last.get(name);
-      if (before != null && before.paused() == paused && now - before.at() < AGAIN_NANOS) {
+      if (before != null
+          && before.paused() == paused
+          && now - before.at() < REPEAT_INTERVAL_NANOS) {
         return;
       }
-      last.remove(name); // The map is in the order of the reports.
+      last.remove(name); // Reinsert, so that the oldest report stays first.
       last.put(name, new Report(paused, now));
-      if (last.size() > MOST_POOLERS) {
+      if (last.size() > MAX_POOLERS) {
         last.remove(last.keySet().iterator().next());
       }
     }

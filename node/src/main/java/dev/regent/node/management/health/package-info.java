@@ -1,6 +1,6 @@
 /**
- * Health checks at the paths and in the words that load balancers and monitoring know from other
- * tools. Which of them a member passes is decided by its status alone.
+ * Health checks for load balancers and monitoring, compatible with Patroni's. The result depends
+ * only on the member's own status.
  */
 @NullMarked
 package dev.regent.node.management.health;

@@ -13,34 +13,34 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * The connection by which a request comes.
+ * The connection on which a request arrived.
  *
- * @param from the address of its other end
- * @param local whether that is this very machine
- * @param tls of an encrypted one
+ * @param from the client's address
+ * @param local whether the client is on this machine
+ * @param tls the TLS engine, if the connection is encrypted
  */
 public record Connection(InetAddress from, boolean local, Optional<SSLEngine> tls) {
   private static final AttributeKey<Connection> KEY =
       AttributeKey.create("connection", Connection.class);
 
-  /** The connection by which an {@link HttpPort} got this request. */
+  /** Returns the connection that an {@link HttpPort} attached to the request. */
   public static Connection of(HttpRequest request) {
     return request.getAttribute(KEY).orElseThrow();
   }
 
-  /** This request, marked with this connection. */
+  /** Attaches this connection to the request. */
   public HttpRequest mark(HttpRequest request) {
     return request.addAttribute(KEY, this);
   }
 
-  /** {@link #network(InetAddress)} of its other end. */
+  /** Returns the client's {@link #network(InetAddress)}. */
   public InetAddress network() {
     return network(from);
   }
 
   /**
-   * What counts as one address: who has one of IPv6 has the 2^64 that begin like it, and could come
-   * from another one each time.
+   * Returns the address that rate limits apply to. For IPv6 this is the /64 prefix, because one
+   * client can use any address in it.
    */
   static InetAddress network(InetAddress address) {
     if (address instanceof Inet6Address && !address.isLoopbackAddress()) {
@@ -49,7 +49,7 @@ public record Connection(InetAddress from, boolean local, Optional<SSLEngine> tl
       try {
         return InetAddress.getByAddress(bytes);
       } catch (UnknownHostException e) {
-        throw new IllegalStateException(e); // Only for a wrong length.
+        throw new IllegalStateException(e); // Thrown only for an array of the wrong length.
       }
     }
     return address;
@@ -60,7 +60,7 @@ public record Connection(InetAddress from, boolean local, Optional<SSLEngine> tl
     return local || tls.isPresent();
   }
 
-  /** What the other end has proved itself with; the cluster's authority signed it. */
+  /** Returns the client's certificate, which the cluster's certificate authority has signed. */
   public Optional<X509Certificate> certificate() {
     return tls.flatMap(Connection::shown);
   }
@@ -69,7 +69,7 @@ public record Connection(InetAddress from, boolean local, Optional<SSLEngine> tl
     try {
       Certificate[] chain = engine.getSession().getPeerCertificates();
       return Optional.of((X509Certificate) chain[0]);
-    } catch (SSLPeerUnverifiedException e) { // It has shown none.
+    } catch (SSLPeerUnverifiedException e) { // The client presented no certificate.
       return Optional.empty();
     }
   }

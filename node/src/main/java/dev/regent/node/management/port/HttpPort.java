@@ -32,8 +32,8 @@ import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Answers HTTP, over TLS to whoever begins with a TLS handshake. Each request carries its {@link
- * Connection}.
+ * Serves HTTP and HTTPS on one port, depending on whether the client starts with a TLS handshake.
+ * Each request carries its {@link Connection}.
  */
 public final class HttpPort {
   private static final String THREAD = "management-dispatcher";
@@ -41,7 +41,7 @@ public final class HttpPort {
 
   private static final int BACKLOG = 100;
 
-  /** The first byte of a TLS handshake, with which no request begins. */
+  /** The first byte of a TLS handshake. No HTTP request begins with it. */
   private static final byte HANDSHAKE = 22;
 
   private static final Duration IDLE = Duration.ofMinutes(1);
@@ -49,30 +49,30 @@ public final class HttpPort {
   private final ClassicActorSystemProvider system;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> answer;
   private final Optional<Supplier<SSLEngine>> tls;
-  private final Duration patience;
+  private final Duration requestTimeout;
   private final OpenConnections open = new OpenConnections();
 
   /**
-   * For these answers.
+   * Creates a port that is not bound yet.
    *
-   * @param tls makes an engine for each encrypted connection; without it there are none
-   * @param patience whoever connects says what it wants within that time
+   * @param tls creates an engine for each encrypted connection; empty if TLS is disabled
+   * @param requestTimeout how long a client may take to send its first request
    */
   public HttpPort(
       ClassicActorSystemProvider system,
       Function<HttpRequest, CompletionStage<HttpResponse>> answer,
       Optional<Supplier<SSLEngine>> tls,
-      Duration patience) {
+      Duration requestTimeout) {
     this.system = system;
     this.answer = answer;
     this.tls = tls;
-    this.patience = patience;
+    this.requestTimeout = requestTimeout;
   }
 
   /**
-   * Opens it until the actor system ends.
+   * Binds the port until the actor system terminates.
    *
-   * @param sockets owns the port and its connections; may be the system that answers
+   * @param sockets owns the port and its connections; may be the system that answers the requests
    */
   public CompletionStage<Tcp.ServerBinding> bind(
       ClassicActorSystemProvider sockets, String host, int port) {
@@ -90,7 +90,8 @@ public final class HttpPort {
   }
 
   /**
-   * While this member's thread is busy, further connections wait in the kernel and cost no file.
+   * While this member's thread is busy, new connections wait in the kernel and use no file
+   * descriptor.
    */
   private CompletionStage<Void> acceptInTurn(Tcp.IncomingConnection incoming) {
     return CompletableFuture.runAsync(
@@ -109,7 +110,7 @@ public final class HttpPort {
         handle(
             incoming,
             Flow.of(ByteString.class)
-                .initialTimeout(patience)
+                .initialTimeout(requestTimeout)
                 .flatMapPrefix(1, first -> speak(first, from, local))
                 .watchTermination((nothing, done) -> done));
     end.whenComplete((done, failure) -> open.closed(from));
@@ -119,7 +120,10 @@ public final class HttpPort {
     return incoming.flow().joinMat(flow, Keep.right()).withAttributes(DISPATCHER).run(system);
   }
 
-  /** Only now anything is made for a connection: one that says nothing costs next to nothing. */
+  /**
+   * Builds the HTTP and TLS stages after the first bytes arrive, so that idle connections are
+   * cheap.
+   */
   private Flow<ByteString, ByteString, NotUsed> speak(
       List<ByteString> first, InetAddress from, boolean local) {
     boolean encrypted = tls.isPresent() && !first.isEmpty() && first.getFirst().head() == HANDSHAKE;
@@ -129,8 +133,8 @@ public final class HttpPort {
         Http.get(system).serverLayer();
     Flow<HttpRequest, HttpResponse, NotUsed> answers =
         Flow.of(HttpRequest.class)
-            .initialTimeout(patience)
-            .recoverWith(TimeoutException.class, Source::empty) // Nothing to log: it is closed.
+            .initialTimeout(requestTimeout)
+            .recoverWith(TimeoutException.class, Source::empty) // Close without logging.
             .map(connection::mark)
             .mapAsync(1, answer);
     return Flow.of(ByteString.class)
@@ -138,7 +142,7 @@ public final class HttpPort {
         .via(answers.join(http.atop(layer(engine))));
   }
 
-  @SuppressWarnings("unchecked") // What is received is a kind of what may be.
+  @SuppressWarnings("unchecked") // SessionBytes is a subtype of SslTlsInbound.
   private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> layer(
       Optional<SSLEngine> engine) {
     return engine

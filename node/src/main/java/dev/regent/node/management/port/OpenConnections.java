@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts open connections. One address cannot take the others' share, nor all of them together that
- * of this very machine, whose operator wants to know what is going on.
+ * Limits open connections per address and in total. The total excludes local connections, so that
+ * remote clients cannot lock out an operator on this machine.
  */
 final class OpenConnections {
   static final int MOST_OF_ONE = 64;
@@ -15,7 +15,7 @@ final class OpenConnections {
   private final Map<InetAddress, Integer> open = new HashMap<>();
   private int remote;
 
-  /** Whether that address may have one more; if so, it counts until it is {@link #closed}. */
+  /** Admits a connection if the limits allow it. It counts until {@link #closed} is called. */
   synchronized boolean admit(InetAddress from) {
     boolean local = from.isLoopbackAddress();
     InetAddress network = Connection.network(from);

@@ -5,8 +5,8 @@ import dev.regent.node.runtime.ActorSystems;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * Owns the sockets of all HTTP ports in a process with many clusters. An actor system that opens
- * one itself needs a thread and two files to wait for it.
+ * Owns the sockets of all HTTP ports in a process with many clusters. Otherwise each cluster's
+ * actor system would need its own selector thread and two more file descriptors.
  */
 public final class SharedSockets {
   private static final ActorSystem SYSTEM =
@@ -18,7 +18,7 @@ public final class SharedSockets {
 
   private SharedSockets() {}
 
-  /** Starts when it is first needed, and ends with the process. */
+  /** Returns the shared system, which starts on first use and runs until the process exits. */
   public static ActorSystem system() {
     return SYSTEM;
   }

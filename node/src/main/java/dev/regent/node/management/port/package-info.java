@@ -1,6 +1,6 @@
 /**
- * A port that speaks HTTP, in plain text and over TLS, and keeps its measure whatever comes: it
- * knows nothing of what is served.
+ * An HTTP and HTTPS port with limits on connections and timeouts. It is independent of the routes
+ * that it serves.
  */
 @NullMarked
 package dev.regent.node.management.port;

@@ -23,7 +23,8 @@ import picocli.CommandLine;
 
 class ExplainCommandTest {
   private static final Path PAGES = Path.of("../docs/troubleshooting");
-  private static final List<String> CODES = Arrays.stream(ProblemCode.values()).map(Enum::name).toList();
+  private static final List<String> CODES =
+      Arrays.stream(ProblemCode.values()).map(Enum::name).toList();
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -39,21 +40,25 @@ class ExplainCommandTest {
   private int explain(String... words) throws IOException {
     List<Section> sections = manual();
     return new CommandLine(new ExplainCommand(() -> sections))
-        .setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(words);
+        .setOut(new PrintWriter(out))
+        .setErr(new PrintWriter(err))
+        .execute(words);
   }
 
   @Test
   void everyCodeHasOneSectionAndEverySectionHasACode() throws IOException {
     assertThat(manual()).extracting(Section::code).containsExactlyInAnyOrderElementsOf(CODES);
     try (Stream<Path> files = Files.list(PAGES)) {
-      assertThat(files.map(file -> file.getFileName().toString())).containsExactlyInAnyOrderElementsOf(Section.PAGES);
+      assertThat(files.map(file -> file.getFileName().toString()))
+          .containsExactlyInAnyOrderElementsOf(Section.PAGES);
     }
   }
 
   @Test
   void everySectionHasMessageMeaningCheckAndFix() throws IOException {
     for (Section section : manual()) {
-      assertThat(section.markdown()).as(section.code())
+      assertThat(section.markdown())
+          .as(section.code())
           .containsSubsequence(".\n\n```text\n", "**Meaning:**", "**Check:**", "**Fix:**");
       assertThat(section.text()).as(section.code()).doesNotContain("```", "**", "](");
     }
@@ -63,8 +68,13 @@ class ExplainCommandTest {
   void theAlertsNameExistingCodes() throws IOException {
     String alerts = Files.readString(Path.of("../docker/observe/alerts.yml"));
 
-    assertThat(Pattern.compile("(?:code:|regent explain) ([A-Z_]+)").matcher(alerts).results().map(it -> it.group(1)))
-        .isNotEmpty().isSubsetOf(CODES);
+    assertThat(
+            Pattern.compile("(?:code:|regent explain) ([A-Z_]+)")
+                .matcher(alerts)
+                .results()
+                .map(it -> it.group(1)))
+        .isNotEmpty()
+        .isSubsetOf(CODES);
   }
 
   @ParameterizedTest
@@ -80,12 +90,19 @@ class ExplainCommandTest {
   @Test
   void listsAllCodesWithoutAnArgument() throws IOException {
     assertThat(explain()).isZero();
-    assertThat(out.toString().lines().map(line -> line.substring(0, line.indexOf(' ')))).containsExactlyInAnyOrderElementsOf(CODES);
+    assertThat(out.toString().lines().map(line -> line.substring(0, line.indexOf(' '))))
+        .containsExactlyInAnyOrderElementsOf(CODES);
   }
 
   @ParameterizedTest
-  @CsvSource({"NO_QOURUM, Did you mean NO_QUORUM?", "skew, Did you mean CLOCK_SKEW?", "xyzzy, code 'XYZZY'", "'', code ''"})
-  void rejectsAnUnknownCodeAndSuggestsSimilarOnes(String typed, String expected) throws IOException {
+  @CsvSource({
+    "NO_QOURUM, Did you mean NO_QUORUM?",
+    "skew, Did you mean CLOCK_SKEW?",
+    "xyzzy, code 'XYZZY'",
+    "'', code ''"
+  })
+  void rejectsAnUnknownCodeAndSuggestsSimilarOnes(String typed, String expected)
+      throws IOException {
     assertThat(explain(typed)).isEqualTo(2);
     assertThat(err.toString()).contains(expected, "Run regent explain");
     assertThat(out.toString()).isEmpty();
@@ -97,6 +114,8 @@ class ExplainCommandTest {
 
     JsonNode section = new ObjectMapper().readTree(out.toString());
     assertThat(section.get("code").asText()).isEqualTo("DISK_SLOW");
-    assertThat(section.get("text").asText()).startsWith(section.get("summary").asText()).contains("\n\nFix: ");
+    assertThat(section.get("text").asText())
+        .startsWith(section.get("summary").asText())
+        .contains("\n\nFix: ");
   }
 }

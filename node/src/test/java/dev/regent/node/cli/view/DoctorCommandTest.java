@@ -46,9 +46,9 @@ class DoctorCommandTest {
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.out())
         .contains(
-            "a: it does not say how it is: connection refused, its node does not run [MEMBER_UNREACHABLE]\n")
+            "a: does not answer the doctor: connection refused, its node does not run [MEMBER_UNREACHABLE]\n")
         .contains("p, s: archiving fails [ARCHIVING_FAILED]\n    -> see archive_command\n")
-        .endsWith("2 to mend\n");
+        .endsWith("Found 2 problems. Run regent explain CODE for details.\n");
   }
 
   @Test
@@ -58,7 +58,7 @@ class DoctorCommandTest {
     TypedCommand doctor = doctor(other.port());
 
     assertThat(doctor.status()).isZero();
-    assertThat(doctor.out()).isEqualTo("Nothing to mend on p, s, a\n");
+    assertThat(doctor.out()).isEqualTo("No problems found on p, s, a\n");
   }
 
   /** It may have been removed, or is in the list of a profile that was never started. */
@@ -77,7 +77,7 @@ class DoctorCommandTest {
     TypedCommand doctor =
         TypedCommand.command((settings, written) -> 0, Statuses.config(own.port()), "doctor");
 
-    assertThat(doctor.out()).isEqualTo("Nothing to mend on p, s\n");
+    assertThat(doctor.out()).isEqualTo("No problems found on p, s\n");
   }
 
   private void answers(Finding... findings) {

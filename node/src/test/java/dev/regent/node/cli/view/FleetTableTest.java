@@ -36,19 +36,19 @@ class FleetTableTest {
     FleetStatus status = new FleetStatus(lines, Optional.empty(), Optional.empty());
     assertThat(new FleetTable(CommandSpec.create(), false, false).render(status))
         .containsPattern("acme +unknown +not known here");
-    assertThat(status.findings().toString()).contains("it may have a primary");
+    assertThat(status.findings().toString()).contains("the primary is unknown");
   }
 
   @Test
   void itEndsWithTheRoomThatIsLeft() {
     assertThat(table(100))
-        .endsWith("room for about 300 more clusters; they run out of open files first\n");
+        .endsWith("capacity for about 300 more clusters; the limit is open files\n");
   }
 
   @Test
   void ofManyClustersItSaysThatTheirElectionsWaitForEachOther() {
     assertThat(table(1000))
         .endsWith(
-            "if all 1000 primaries die at once, takeovers may take 1 s longer than a single one\n");
+            "if all 1000 primaries fail at once, failovers may take 1 s longer than a single one\n");
   }
 }

@@ -38,10 +38,10 @@ class StatusTableTest {
         .contains(
             """
 
-            SLOT     ON  READER                KEEPS  AFTER A FAILOVER
-            capture  p   debezium at 10.0.0.5  4.1kB  survives
-            new      p   -                     0B     not copied yet
-            sales    p   -                     1.1GB  local
+            SLOT     ON  CONSUMER              RETAINS  AFTER A FAILOVER
+            capture  p   debezium at 10.0.0.5  4.1kB    survives
+            new      p   -                     0B       not copied yet
+            sales    p   -                     1.1GB    local
 
             """);
   }

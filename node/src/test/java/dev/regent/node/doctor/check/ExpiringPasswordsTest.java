@@ -14,6 +14,6 @@ class ExpiringPasswordsTest {
 
     assertThat(new ExpiringPasswords(sql -> CompletableFuture.completedStage(rows)).findings())
         .extracting(Finding::problem)
-        .containsExactly("the password of role batch is valid until 2026-12-25 only");
+        .containsExactly("the password of role batch is valid only until 2026-12-25");
   }
 }

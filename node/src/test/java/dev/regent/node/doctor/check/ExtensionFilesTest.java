@@ -24,7 +24,7 @@ class ExtensionFilesTest {
     assertThat(findings("plpgsql"))
         .singleElement()
         .asString()
-        .contains("missing here, which databases use: postgis (shop)");
+        .contains("not installed here: postgis (shop)");
     assertThat(findings("plpgsql", "postgis")).isEmpty();
     assertThat(findings()).as("PostgreSQL did not answer").isEmpty();
   }

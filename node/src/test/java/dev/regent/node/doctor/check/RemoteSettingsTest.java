@@ -17,7 +17,7 @@ class RemoteSettingsTest {
   void inASingleSiteTheyHaveNoEffect() {
     assertThat(new RemoteSettings(() -> Map.of(DELAY, "1h"), members).findings())
         .extracting("problem")
-        .containsExactly(DELAY + " has no effect: it is in the same site as all others");
+        .containsExactly(DELAY + " has no effect: it is in the same site as all other members");
   }
 
   @Test
@@ -32,7 +32,7 @@ class RemoteSettingsTest {
                 .findings())
         .extracting("problem")
         .containsExactly(
-            "replication.delay.a has no effect: no member with a database is called a",
-            UPSTREAM + " has no effect: no member with a database is called x");
+            "replication.delay.a has no effect: there is no data member named a",
+            UPSTREAM + " has no effect: there is no data member named x");
   }
 }

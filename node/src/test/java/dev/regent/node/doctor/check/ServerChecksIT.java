@@ -36,8 +36,7 @@ class ServerChecksIT {
       assertThat(findings)
           .extracting(Finding::problem)
           .containsExactly(
-              "10 of max_replication_slots = 10 are taken: a standby may find none when it comes"
-                  + " back");
+              "10 of max_replication_slots = 10 are in use: a returning standby may find none free");
     }
   }
 
@@ -52,8 +51,7 @@ class ServerChecksIT {
       assertThat(check.findings())
           .extracting(Finding::problem)
           .containsExactly(
-              "this system sorts text by other rules than when these databases were made, and"
-                  + " indexes on text may miss rows: words");
+              "the collation version differs from the one that these databases were created with, so text indexes may miss rows: words");
     }
   }
 

@@ -24,7 +24,7 @@ class DifferentSoftwareTest {
     assertThat(new DifferentSoftware().findings(List.of(ARBITER, ONE, other)))
         .extracting(Finding::problem)
         .containsExactly(
-            "what databases need differs between members: extension postgis (3.5 on pg-1, 3.4 on pg-2);"
+            "installed software differs between members: extension postgis (3.5 on pg-1, 3.4 on pg-2);"
                 + " shared_preload_libraries (pg_cron on pg-1, none on pg-2)");
   }
 
