@@ -55,7 +55,7 @@ public final class Progress implements TestExecutionListener {
     skipped.clear();
   }
 
-  /** Processes that a test starts append to it too: hence not emptied by whoever opens it. */
+  /** Processes that a test starts also append to the file, so opening it must not truncate it. */
   private static void emptyLog() {
     try {
       if (Files.exists(LOG)) {

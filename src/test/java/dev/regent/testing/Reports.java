@@ -15,7 +15,7 @@ final class Reports {
   private static final Path CHECKOUT = Path.of("..");
   private static final List<String> FOLDERS = List.of("surefire-reports", "failsafe-reports");
 
-  /** Of the tests that run now, whoever asks has counted them. */
+  /** The caller has already counted the tests that are running now. */
   private static final Path OWN = Path.of("target", "failsafe-reports").toAbsolutePath();
 
   private static final Pattern SUITE = Pattern.compile("<testsuite [^>]*>");

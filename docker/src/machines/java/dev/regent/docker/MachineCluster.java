@@ -50,7 +50,9 @@ final class MachineCluster {
     }
   }
 
-  /** One machine after the other: what is typed next may need the cluster as it was. */
+  /**
+   * Runs on one machine at a time, because the next command may need the cluster to have recovered.
+   */
   void type(String page, String section) {
     TypedPage commands = TypedPage.read(Path.of("../docs", page));
     commands.type(

@@ -68,7 +68,7 @@ final class AdministratorIT {
   /** With it PostgreSQL does not start under another wal_level. */
   private static final String DROP_SLOT = "select pg_drop_replication_slot('old')";
 
-  /** What somebody does. */
+  /** An action of an administrator. */
   private interface Act {
     void on(Member primary, Member standby);
   }
@@ -165,7 +165,7 @@ final class AdministratorIT {
         });
   }
 
-  /** The copy that somebody made beside it is no business of Regent's either. */
+  /** Regent must not touch a copy that an administrator made beside the data directory either. */
   @Test
   void a_misspelt_setting_is_named_and_costs_neither_copy_nor_standby(Cluster cluster) {
     underLoad(
@@ -189,7 +189,10 @@ final class AdministratorIT {
         });
   }
 
-  /** What somebody forgot: a prepared transaction, a logical slot, and a reader on the standby. */
+  /**
+   * Leftovers of an administrator: a prepared transaction, a logical slot, and a reader on the
+   * standby.
+   */
   @Test
   @Slow
   void new_settings_and_leftovers_stand_in_the_way_of_no_handover(Cluster cluster) {

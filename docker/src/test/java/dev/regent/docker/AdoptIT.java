@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class AdoptIT {
   private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/install/migrate.md"));
 
-  /** The server that somebody had before; the page stops it. */
+  /** The server from before the migration. The manual's commands stop it. */
   private static final String FORMER = "old-postgres";
 
   private static final String VOLUME = "old-data";

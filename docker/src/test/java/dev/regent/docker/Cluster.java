@@ -188,7 +188,7 @@ final class Cluster {
     compose.run(up(newcomers)).orFail();
   }
 
-  /** Makes the line to another site, where a page's commands start a member. */
+  /** Creates the network link to another site, where the manual's commands start a member. */
   void addSite() {
     use(Profile.TWO_SITES);
     compose.run(up("--build", "line")).orFail();
@@ -284,7 +284,7 @@ final class Cluster {
     start(member, Output.file("logs", "psql.log"), psql(statements));
   }
 
-  /** As Regent's own role: somebody may have locked the superuser out. */
+  /** Uses Regent's own role, because a test may have locked the superuser out. */
   static String[] psql(String... statements) {
     return Stream.concat(
             Stream.of("psql", "-h", SOCKET, "-U", "regent", "-d", "app", "-XAtq"),

@@ -17,7 +17,7 @@ final class FormerReleasesIT {
   private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(2);
   private static final String ROWS = "select count(*) from regent_writes";
 
-  /** What somebody typed on a member then, and goes on to type. */
+  /** Commands that an operator used with the former release and keeps using. */
   private static final List<String> TYPED =
       List.of(
           "psql -U postgres -d app -c '%s'".formatted(ROWS),
@@ -26,8 +26,8 @@ final class FormerReleasesIT {
           "curl -fsS http://127.0.0.1:7626/startup");
 
   /**
-   * All members stop before one of this version starts, as those of the first have to. Whoever has
-   * a Compose file of his own changes nothing but the image.
+   * All members stop before any member of this version starts, as the first release requires. A
+   * user with a custom Compose file changes only the image.
    */
   @ParameterizedTest
   @EnumSource
@@ -61,7 +61,7 @@ final class FormerReleasesIT {
     cluster.write().start().finish().assertNothingLost();
   }
 
-  /** One member after the other, the primary last, and back again. */
+  /** A rolling update with the primary last, followed by a rolling downgrade. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
   void rollingUpdateUnderLoad_andBackAgain(Release release, Cluster cluster) {

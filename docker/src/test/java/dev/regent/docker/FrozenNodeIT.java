@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * The node's process stands still, and its PostgreSQL goes on: whoever runs on that machine, or on
- * the arbiter's, must not be served by it once another is primary.
+ * The node's process hangs while its PostgreSQL keeps running. Once another member is primary, it
+ * must not serve clients on its own machine or on the arbiter's.
  */
 @OnContainers
 final class FrozenNodeIT {

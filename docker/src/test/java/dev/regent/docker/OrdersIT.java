@@ -105,8 +105,8 @@ final class OrdersIT {
   }
 
   /**
-   * The only standby: nobody could take over meanwhile, so that has to be said. A limit on clients'
-   * transactions that is shorter than a clone does not end it.
+   * No member could take over while the only standby is cloned, so the operator must confirm that.
+   * A transaction timeout for clients that is shorter than the clone does not abort it.
    */
   @Test
   void standbyClonedAnew_whileClientsWrite(Cluster cluster) {
@@ -135,7 +135,7 @@ final class OrdersIT {
         .isEqualTo(3);
   }
 
-  /** All passwords are renewed while clients write: nobody is replaced, no stream is lost. */
+  /** All passwords are rotated while clients write. No failover happens, and no stream is lost. */
   @Test
   void passwords_renewedUnderLoad(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
@@ -151,7 +151,7 @@ final class OrdersIT {
     assertThat(cluster.ask(primary, stream)).isEqualTo(streams);
     assertThat(cluster.status().epoch()).isEqualTo(before.epoch());
 
-    cluster.stop(primary); // All that logs in anew does so with the new ones.
+    cluster.stop(primary); // All new logins use the new passwords.
     run.goesOn();
     cluster.start(primary);
     cluster.awaitRedundant();

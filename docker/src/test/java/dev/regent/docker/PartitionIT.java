@@ -44,8 +44,7 @@ final class PartitionIT {
   }
 
   /**
-   * {primary, arbiter} | {arbiter, standby} => nobody promoted, standby removed from the in-sync
-   * set.
+   * {primary, arbiter} | {arbiter, standby} => no promotion, standby removed from the in-sync set.
    */
   @Test
   void databasesCutFromEachOther_nobodyIsPromoted(Cluster cluster) {

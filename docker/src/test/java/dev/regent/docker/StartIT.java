@@ -72,7 +72,7 @@ final class StartIT {
     assertThat(cluster.awaitRedundant().epoch()).isEqualTo(before.epoch());
   }
 
-  /** Here by its configuration, which it reads anew for a command. */
+  /** Here the cause is its configuration, which it reads again for a command. */
   @Test
   void nodeWithoutMemory_isStartedAgain_andSaysWhatHadIt(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-/** Somebody outside of the cluster who reaches a member's ports, and means no good. */
+/** A hostile non-member that can reach a member's ports. */
 record Stranger(Member member) {
   static final int MANAGEMENT = 7626;
   static final int POSTGRES = 5432;

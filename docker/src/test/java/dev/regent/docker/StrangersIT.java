@@ -11,10 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Whoever reaches the members' ports, and is none of them, gives no order and costs nobody a
- * failover.
- */
+/** A non-member that reaches the members' ports can neither run a command nor affect a failover. */
 @OnContainers
 final class StrangersIT {
   private static final Duration FOR = Duration.ofSeconds(Integer.getInteger("regent.noise", 5));
@@ -51,7 +48,7 @@ final class StrangersIT {
         Stream.concat(
             Stream.of(trouble(member, Stranger.MANAGEMENT, 300)),
             Stranger.OF_MEMBERS.stream().map(port -> trouble(member, port, MANY)));
-    // Whoever keeps connections to PostgreSQL open takes them from others: see
+    // A client that keeps connections to PostgreSQL open takes them from other clients: see
     // docs/reference/security.md.
     return member.hasData()
         ? Stream.concat(idleToo, Stream.of(trouble(member, Stranger.POSTGRES, 0)))
@@ -103,7 +100,8 @@ final class StrangersIT {
     RunningWriter run = cluster.write().start();
     Instant begin = Instant.now();
 
-    cluster.kill(Member.ARBITER); // One that is stopped says so, and nobody calls it any more.
+    // A member that is stopped announces it, and no member connects to it any more.
+    cluster.kill(Member.ARBITER);
     try (var namesake = cluster.oneOff().namesakeOf(Member.ARBITER)) {
       cluster.said(primary, begin, "rejected a connection with the certificate of arbiter");
       run.goesOn();

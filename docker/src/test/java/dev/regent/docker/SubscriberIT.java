@@ -79,7 +79,8 @@ final class SubscriberIT {
         primary,
         Cluster.psql(
             WRITES,
-            "truncate regent_writes", // Whoever captures changes never sees what was there before.
+            // A CDC client never sees the rows that existed before it started.
+            "truncate regent_writes",
             "alter table regent_writes owner to app",
             "create role cdc login replication password 'cdc'",
             "grant select on regent_writes to cdc",

@@ -69,7 +69,7 @@ class FormerReleasesTest {
     assertThat(new CopyFile(me, release).read()).isPresent();
   }
 
-  /** Somebody went back to this version: it must not write over what only the later one reads. */
+  /** After a downgrade, this version must not overwrite what only the later version can read. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -26,9 +26,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * All by which somebody outside uses Regent, as the code has it now: whoever wrote a script, a
- * Compose file or a configuration relies on it. A line of the list has a heading and what belongs
- * there: {@code regent url: --hosts --json --verify-full}.
+ * Lists Regent's current public interface, on which users' scripts, Compose files and
+ * configurations rely. Each line has a heading and its entries: {@code regent url: --hosts --json
+ * --verify-full}.
  */
 final class Offered {
   private static final Path ROOT = Path.of("..");
@@ -110,7 +110,7 @@ final class Offered {
     }
   }
 
-  /** What whoever starts a node goes by, and the programs that this module does not know. */
+  /** The interface for programs that start a node, and that of the programs outside this module. */
   private void programs() throws IOException {
     for (String source :
         List.of("Node", "Guardian", "decision/StartPolicy", "cli/command/ExitStatus")) {

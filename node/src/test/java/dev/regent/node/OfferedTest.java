@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What was released keeps working: nobody has to change a script to get a newer Regent. */
+/** Released interfaces keep working, so that no user has to change a script to update Regent. */
 class OfferedTest {
   private static final Path NOW = Path.of("src/test/resources/golden/offered.txt");
   private static final Path RELEASES = Path.of("src/test/resources/offered");

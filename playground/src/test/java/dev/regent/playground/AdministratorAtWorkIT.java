@@ -143,7 +143,10 @@ final class AdministratorAtWorkIT {
     }
   }
 
-  /** Some fail, as others do not let them. All log in first: a locked catalog lets nobody in. */
+  /**
+   * Some statements fail because others block them. All sessions log in first, because a locked
+   * catalog prevents logins.
+   */
   private static List<Client> work(TestCluster trial, SplittableRandom dice, List<String> done) {
     List<Client> sessions = new ArrayList<>();
     for (int count = dice.nextInt(1, 4); count > 0; count--) {
@@ -183,8 +186,8 @@ final class AdministratorAtWorkIT {
   }
 
   /**
-   * In the writers' database, since nobody can drop his own. On a busy machine a primary blocks its
-   * clients for a moment now and then.
+   * Runs in the writers' database, because a session cannot drop its own. On a busy machine a
+   * primary occasionally blocks its clients for a moment.
    */
   private static Client administrator(TestCluster trial) {
     List<Client> session = new ArrayList<>();

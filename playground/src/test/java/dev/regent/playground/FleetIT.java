@@ -239,7 +239,7 @@ final class FleetIT {
     clusters.forEach(cluster -> cluster.awaitRedundant(TIMEOUT));
   }
 
-  /** In a terminal, on the page, and for Prometheus. */
+  /** Checks the terminal output, the web UI and the Prometheus metrics. */
   private void allAreShown(Arbiter arbiter) throws Exception {
     awaitText(() -> statusOfAll(arbiter), "customer-0 ", "customer-1 ", " safe ");
     assertThat(get(arbiter, "")).contains("page/fleet.js");

@@ -49,7 +49,7 @@ final class FormerServer {
     stop();
   }
 
-  /** Deletes it, whoever owns the files. */
+  /** Deletes the server's files, regardless of their owner. */
   void remove() throws Exception {
     run("rm", "-r", data.toString());
   }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A {@link FakeMember} that takes orders, and shows in its status what becomes of them. */
+/** A {@link FakeMember} that accepts commands and shows their progress in its status. */
 public final class OrderedMember implements AutoCloseable {
   /** Those that it was given. */
   public final List<String> orders = new CopyOnWriteArrayList<>();

@@ -160,7 +160,7 @@ class ElectionPolicyTest {
     assertThat(node.asked()).as("one vote round, no more").isEmpty();
   }
 
-  /** Nobody is disturbed by a vote then, and clients wait. */
+  /** A vote disturbs no member then, and clients are waiting. */
   @ParameterizedTest(name = "{0} ms after the resignation: pre-vote {1}")
   @CsvSource({"0, false", "999, false", "1000, true"})
   void s3JustAfterAResignationItAsksForVotesAtOnce(long millis, boolean preVote) {
@@ -361,7 +361,9 @@ class ElectionPolicyTest {
     assertThat(node.phase()).isInstanceOf(Promoting.class);
   }
 
-  /** Nobody detaches from a primary that was shut down, if this copy has all of its WAL (S5). */
+  /**
+   * No standby detaches from a primary that was shut down, if this copy has all of its WAL (S5).
+   */
   @ParameterizedTest(name = "shut down at 2:0/7000000, this copy is seen at {0}:{1} => {2}")
   @CsvSource({
     "2, 0/7000000, promoted",
@@ -385,7 +387,7 @@ class ElectionPolicyTest {
         .isInstanceOf(outcome.equals("promoted") ? Promoting.class : Elected.class);
   }
 
-  /** Nobody knows how far its WAL reached, but no commit was acknowledged beyond this. */
+  /** The end of its WAL is unknown, but no commit was acknowledged beyond this position. */
   @ParameterizedTest(name = "commits waited for the standby: {0} => {1}")
   @CsvSource({"true, promoted", "false, detaches"})
   void s5NobodyDetachesFromAPrimaryWhoseDatabaseHasCrashed(boolean waited, String outcome) {
@@ -441,7 +443,7 @@ class ElectionPolicyTest {
     assertThat(node.phase()).isInstanceOf(Detaching.class);
   }
 
-  /** It has more WAL than whoever asked; a request that is lost costs an election in vain. */
+  /** It has more WAL than the requester, and a lost request would waste an election. */
   @Test
   void whoIsAskedToTakeOverWhileItDetachesIsACandidateAsSoonAsItHasAnswered() {
     TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST);

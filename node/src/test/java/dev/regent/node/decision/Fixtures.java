@@ -32,7 +32,7 @@ public final class Fixtures {
   static final Copy SLAVES = new Copy(SLAVE, "000000000000000b");
   static final Copy THIRDS = new Copy(THIRD, "000000000000000c");
 
-  /** pg-slave's data after it was cloned anew: another copy of the same member. */
+  /** The data of pg-slave after it was cloned again: another copy of the same member. */
   static final Copy SLAVES_CLONE = new Copy(SLAVE, "00000000000000bb");
 
   /** What an operator restored in place of pg-master's data. */

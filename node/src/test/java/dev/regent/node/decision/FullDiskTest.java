@@ -34,8 +34,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * A standby whose disk is full tries nothing that needs room, and all goes on when there is. A
- * primary hands over to a standby that has room.
+ * A standby whose disk is full attempts nothing that needs disk space, and resumes when there is
+ * some. A primary hands over to a standby that has free space.
  */
 class FullDiskTest {
   private static final ClusterState ALONE = clusterState(1, 5, MASTER, NOBODY);
@@ -95,7 +95,7 @@ class FullDiskTest {
     assertThat(node.effects(Effect.Clone.class)).hasSize(1);
   }
 
-  /** It could not note that it has detached: nobody could be promoted. */
+  /** It could not record that it has detached, so no member could be promoted. */
   @Test
   void aStandbyLeavesItToAnotherWithRoomToConfirmCommits() {
     TestNode other = TestNode.standby(Fixtures.trio(THIRD, 1), TWO_IN_SYNC);

@@ -207,7 +207,7 @@ class HandoverPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, how));
   }
 
-  /** {its successor serves, an archive_command still runs} => the node ends with that. */
+  /** {its successor serves, an archive_command still runs} => the node exits when that finishes. */
   @Test
   void s14NobodyWaitsForTheLastProcessButTheNodeItself() {
     TestNode node = asked(PAIR).on(CHECKPOINTED).on(new Event.ShutDown(END));
@@ -232,7 +232,7 @@ class HandoverPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, "resigned as primary"));
   }
 
-  /** {all members are being stopped} => nobody is left to hear the last one, nor to take over. */
+  /** {all members are being stopped} => no member is left to hear the last one or to take over. */
   @Test
   void s14WhereNobodyElseCanBeElectedItDoesNotWaitForMembersThatStopToo() {
     TestNode node = asked(clusterState(1, 4, MASTER, NOBODY)).on(CHECKPOINTED, STOPPED);
@@ -433,7 +433,7 @@ class HandoverPolicyTest {
     assertThat(node.phase(Standby.class).candidateAt()).isEqualTo(node.leaseFromNow());
   }
 
-  /** The successor lets nobody in without a standby. */
+  /** The successor admits no client without a standby. */
   @Test
   void s14InStrictModeItComesBackAtOnce() {
     TestNode node = switching(Fixtures.strict(Fixtures.pair(MASTER))).on(CHECKPOINTED, STOPPED);

@@ -23,7 +23,7 @@ class InSyncPolicyTest {
   private static final List<Copy> COPIES =
       List.of(Fixtures.MASTERS, Fixtures.SLAVES, Fixtures.THIRDS);
 
-  /** More steps than any change needs; whoever takes more goes in circles. */
+  /** More steps than any change needs. Exceeding this means that the policy is looping. */
   private static final int LONGEST_WAY = 12;
 
   /** What is recorded and what PostgreSQL has, both known to be in force. */

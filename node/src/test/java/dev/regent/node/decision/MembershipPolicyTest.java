@@ -157,7 +157,7 @@ class MembershipPolicyTest {
         "pg-slave is not an arbiter and cannot be moved: add the new machine with regent add");
   }
 
-  /** It may have been elected meanwhile, and then nobody could take it out. */
+  /** It may have been elected in the meantime, and then it could not be removed. */
   @Test
   void whoIsOnItsWayOutMayStayAfterAll() {
     TestNode leaving =

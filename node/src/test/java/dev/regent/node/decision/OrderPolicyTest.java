@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** S14: a switchover that would lose or stall is declined, and nothing has changed then. */
+/** S14: a switchover that would lose or stall commits is rejected and changes nothing. */
 class OrderPolicyTest {
   private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final long REPLY_ID = 7;

@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A pause: PostgreSQL is left as it is, nobody is elected, and the lease is still renewed. */
+/**
+ * During a pause, PostgreSQL is left as it is, no failover happens, and the lease is still renewed.
+ */
 class PauseTest {
   private static final ClusterState RUNNING = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final ClusterState PAUSED = RUNNING.withPaused(true);

@@ -260,7 +260,7 @@ class PrimaryPolicyTest {
     assertThat(node.phase()).isInstanceOf(Demoting.class);
   }
 
-  /** One failure, and then nobody looked: the node was frozen, and maybe its PostgreSQL too. */
+  /** One failure is followed by no checks: the node was frozen, and maybe its PostgreSQL too. */
   @Test
   void s3TimeInWhichNobodyLookedCountsForLittle() {
     Event unhealthy = new Event.Probed(new Health.Unresponsive("no answer"));

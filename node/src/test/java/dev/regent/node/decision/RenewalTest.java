@@ -113,7 +113,8 @@ class RenewalTest {
   @Test
   void s12ARenewalSucceedsWhatWasSentAndMayBeInForce() {
     TestNode node =
-        redundant().on(new Event.LeaveRequested(SLAVE)); // 1.5 names nobody; it is sent.
+        // Revision 1.5 names no standby and has been sent.
+        redundant().on(new Event.LeaveRequested(SLAVE));
     node.on(refusedHeartbeat(3)).granted(MASTER, 4, REDUNDANT).granted(ARBITER, 4, REDUNDANT);
     assertThat(node.phase(Primary.class).clusterState())
         .isEqualTo(clusterState(4, 1, MASTER, NOBODY));

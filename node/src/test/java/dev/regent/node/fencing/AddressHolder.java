@@ -6,7 +6,10 @@ import java.util.List;
 final class AddressHolder {
   private AddressHolder() {}
 
-  /** Arguments: the address, an own one, a neighbour's. Renews it until the process ends. */
+  /**
+   * Renews an address until the process exits. The arguments are that address, an address of this
+   * machine, and a neighbor's address.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     VirtualAddress address = new VirtualAddress(arguments[0], arguments[1], List.of(arguments[2]));
     while (true) {

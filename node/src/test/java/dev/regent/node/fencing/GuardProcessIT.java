@@ -32,7 +32,7 @@ class GuardProcessIT {
     data = folder.resolve("one").resolve("data");
   }
 
-  /** S10: a node that is stopped serves nobody past its lease. */
+  /** S10: the server of a suspended node serves no client past its lease. */
   @Test
   void killsWhenItsNodeIsStopped() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
@@ -58,7 +58,7 @@ class GuardProcessIT {
     }
   }
 
-  /** A machine that stood still for a moment: its clients are not even cut off. */
+  /** A machine that was paused briefly does not even disconnect its clients. */
   @Test
   void leaseThatIsRenewedAtOnceResumesPostgres() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);

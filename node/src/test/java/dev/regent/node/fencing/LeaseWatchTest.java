@@ -28,7 +28,7 @@ class LeaseWatchTest {
     assertThat(watch.nanosLeft(101)).isZero();
   }
 
-  /** A machine that stood still for a moment need not lose its PostgreSQL. */
+  /** A machine that was paused briefly need not lose its PostgreSQL. */
   @Test
   void renewalEndsASuspension_silenceIsDueForTheKill() {
     LeaseWatch suspended = LeaseWatch.until(100).suspend(100);

@@ -37,7 +37,7 @@ class ProcessFenceTest {
     deeds.clear();
   }
 
-  /** S10: nobody is let in before the guard holds the lease, which it ends a little early. */
+  /** S10: no client is admitted before the guard holds the lease, which it ends slightly early. */
   @Test
   void guardHasTheLeaseBeforeAnybodyIsLetIn() {
     assertThat(done(fence.open(SECOND))).isTrue();
@@ -121,7 +121,7 @@ class ProcessFenceTest {
     assertThat(deeds).containsExactly("shut", "lease 1900", "release", "lease 1900", "admit");
   }
 
-  /** All stood still for a moment: neither a session nor PostgreSQL is lost if a lease follows. */
+  /** After a brief pause of all processes, sessions and PostgreSQL survive if a lease follows. */
   @Test
   void postgresqlThatTheGuardHasSuspendedIsLeftToIt() {
     done(fence.open(SECOND));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whoever adds a route, an order or a field says so in the OpenAPI document. */
+/** Every route, command and field must be described in the OpenAPI document. */
 class ApiDocumentTest {
   private static final Path ROUTES = Path.of("src/main/java/dev/regent/node/management");
 

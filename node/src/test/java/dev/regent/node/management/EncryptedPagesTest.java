@@ -98,7 +98,7 @@ class EncryptedPagesTest {
     assertThat(order(tls(authority, "removed").context(), "").statusCode()).isEqualTo(401);
   }
 
-  /** The browser shows the certificate whoever has it ask. */
+  /** A browser presents its certificate regardless of which site triggered the request. */
   @Test
   void a_site_in_another_tab_gives_no_orders() throws Exception {
     SSLContext browser = tls(authority, "s").context();

@@ -77,7 +77,7 @@ class LiveRoutesTest {
     }
   }
 
-  /** Whoever has one address of IPv6 has 2^64, and may ask by all of them at once. */
+  /** A client with one IPv6 address has 2^64 of them, and may use all at once. */
   @Test
   void one_network_does_not_take_all_streams() throws Exception {
     CompletableFuture<ClusterStatus> status = new CompletableFuture<>();

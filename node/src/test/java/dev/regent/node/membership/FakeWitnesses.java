@@ -38,7 +38,7 @@ final class FakeWitnesses {
     }
   }
 
-  /** From now on these members' witnesses answer nobody else, and all others do. */
+  /** From now on these members' witnesses answer no other member, while all other witnesses do. */
   synchronized void silence(MemberId... members) {
     witnesses.forEach((member, witness) -> witness.silent = Set.of(members).contains(member));
   }

@@ -214,7 +214,10 @@ class MembershipIT {
     assertThat(awaitWhole(some)).isEqualTo(ring);
   }
 
-  /** The ring that they are all in, once each has lost nobody and has all of them in its gossip. */
+  /**
+   * Returns the common ring, once each member has all members in its gossip and none is
+   * unreachable.
+   */
   private long awaitWhole(MemberId... some) {
     return testKit
         .createTestProbe()

@@ -43,9 +43,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * In the names, {@code a:1} is member a, in ring 1; {@code b^2} is b, in no ring, its witness
- * having promised ring 2 to somebody; {@code |} parts those who hear one another. This node is b,
- * the second of three.
+ * In the test names, {@code a:1} is member a in ring 1. {@code b^2} is member b in no ring, whose
+ * witness has promised ring 2 to some member. {@code |} separates network partitions. This node is
+ * b, the second of three.
  */
 class RingPolicyTest {
   private static final Duration STAGGER = RingPolicy.STAGGER;
@@ -121,7 +121,7 @@ class RingPolicyTest {
         row("{a:2, b:2, c} for long, a majority => b stays", inside(7), reached("a:2 b:2 c", A, B))
             .then(inside(0), new Ask(RingPolicy.CHECK_INTERVAL)),
 
-        // While the ring system is made anew.
+        // The ring system is being recreated.
         row("b is ready => b asks", new Renewing(), new Renewed())
             .then(outside(), new Ask(Duration.ZERO)),
         row("late answers => nothing", new Renewing(), heard("a:1 b c:1"))

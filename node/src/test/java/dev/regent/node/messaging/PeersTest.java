@@ -52,7 +52,7 @@ class PeersTest {
     }
   }
 
-  /** Whoever else connects from its machine cannot be told from it. */
+  /** Other connections from its machine cannot be distinguished from its own. */
   @Test
   void anOlderMemberIsNoticedByItsAnswers() {
     try (MessagingFixture stage = new MessagingFixture()) {

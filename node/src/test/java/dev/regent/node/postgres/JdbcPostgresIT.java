@@ -135,7 +135,8 @@ class JdbcPostgresIT {
         TestMember two = TestMember.remoteApplying("two", folder).asStandbyOf(one)) {
       String name = two.copy().applicationName();
       for (int round = 0; round < 5; round++) {
-        // A record of some pages that nobody commits: only its whole pages are flushed.
+        // Writes an uncommitted record of several pages, of which only the complete pages are
+        // flushed.
         one.app("select pg_logical_emit_message(false, 'test', repeat('x', 30000))");
         assertThat(
                 Polling.until(

@@ -68,7 +68,7 @@ public final class OddBinaries {
     return copying(member, "exec %s/pg_basebackup --max-rate=8M \"$@\"");
   }
 
-  /** Whose base backups stand still once they have begun, until that file is there. */
+  /** Creates binaries whose base backups hang after they have begun, until that file exists. */
   public static Path copyingInTwoSteps(TestMember member, Path on) throws IOException {
     return copying(
         member,

@@ -18,7 +18,7 @@ class AwakeClockTest {
     }
   }
 
-  /** Whoever asks first finds out, before any tick. */
+  /** The first caller detects the pause, before any tick. */
   @Test
   void aStandstillCountsAsAShortRest() {
     clock.tick(after(100));

@@ -59,7 +59,7 @@ class LastCrashTest {
     }
   }
 
-  /** The unit does not start it again after the other statuses: there something is to be mended. */
+  /** The unit does not restart the node after the other statuses, which need an operator's fix. */
   @Test
   void aNodeWithoutMemoryIsStartedAgainAndSaysWhoHadIt(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("crash.log");

@@ -21,7 +21,7 @@ import org.slf4j.MDC;
 
 @Isolated // It replaces System.out.
 class LogQueueTest {
-  /** {nobody reads standard output} => nobody waits; {it is read again} => the first is there. */
+  /** {standard output is not read} => no caller waits; {it is read again} => the first is there. */
   @Test
   void whoLogsNeverWaits() throws Exception {
     CountDownLatch reads = new CountDownLatch(1);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Whoever adds a key, or changes a default, says so on the page for operators. */
+/** Every key and its default must be in the settings reference. */
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("../docs/reference/settings.md");
   private static final Path DEFAULTS = Path.of("src/main/resources/reference.conf");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A rule whose removal nobody notices is either untested or not needed. */
+/** A rule whose removal goes undetected is either untested or unnecessary. */
 @Execution(ExecutionMode.CONCURRENT)
 @Exhaustive
 class ClauseTest {

@@ -126,7 +126,7 @@ final class Interruption {
     sequence.start.begin(world, primary.orElseThrow());
   }
 
-  /** Whether the node ends just before it carries out this order. */
+  /** Whether the node exits just before it executes this effect. */
   boolean prevents(Node node, Effect effect) {
     if (!begun || node.member() != victim || !Faults.matters(effect)) {
       return false;

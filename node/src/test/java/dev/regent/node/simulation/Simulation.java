@@ -149,7 +149,7 @@ final class Simulation {
     }
   }
 
-  /** Where there is another site, whoever is not the primary follows it. */
+  /** If there is another site, every member except the primary follows it. */
   private void awaitRemoteMember() {
     long until = scheduler.now() + RECOVERY;
     while (world.setting().remote().isPresent() && !allFollow()) {

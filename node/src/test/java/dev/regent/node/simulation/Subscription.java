@@ -31,7 +31,7 @@ final class Subscription {
     scheduler.after(scheduler.around(PAUSE), this::next);
   }
 
-  /** Where commits wait for nobody, nothing is promised. */
+  /** If commits wait for no standby, nothing is guaranteed. */
   private void committed(Server server, Life life, long index) {
     if (life.runs(scheduler.now()) && server.waitedFor(index)) {
       world.laws().acknowledged(server, server.directory().written().at(index), world);

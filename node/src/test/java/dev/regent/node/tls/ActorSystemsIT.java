@@ -98,8 +98,8 @@ class ActorSystemsIT extends ControlSystems {
   }
 
   /**
-   * Pekko compresses the names of actors that get many messages, and would remember one that had
-   * not been there as nobody.
+   * Pekko compresses the names of actors that get many messages, and would cache an actor that did
+   * not yet exist as missing.
    */
   @Test
   void anActorThatWasNotThereAtFirst_isHeardForGood() throws Exception {
@@ -119,7 +119,7 @@ class ActorSystemsIT extends ControlSystems {
     }
   }
 
-  /** Whoever has a member's certificate can say what a member says, and no more. */
+  /** The holder of a member's certificate can send what a member sends, and no more. */
   @Test
   void noMemberEndsAnActorOfAnother() throws Exception {
     Member called = member("called");
@@ -135,7 +135,7 @@ class ActorSystemsIT extends ControlSystems {
     awaitWord("still there");
   }
 
-  /** In the form of SSL 2, and as an alert: Pekko's buffer has no room for the whole. */
+  /** Sent in the format of SSL 2 and as an alert, the record does not fit into Pekko's buffer. */
   @ParameterizedTest
   @ValueSource(strings = {"ffff010301", "1503037fff"})
   void aRecordThatNeverEnds_keepsNobodyOut(String beginning) throws Exception {

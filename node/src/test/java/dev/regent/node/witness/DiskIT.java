@@ -108,7 +108,7 @@ class DiskIT {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
   }
 
-  /** Root without its capabilities is bound by permissions as everybody is. */
+  /** Without its capabilities, root is bound by permissions like any other user. */
   private static List<String> unprivileged() throws Exception {
     List<String> without = List.of("setpriv", "--bounding-set=-all", "--inh-caps=-all");
     if (!ROOT) {

@@ -14,7 +14,7 @@ public final class MutatedVoter {
 
   private MutatedVoter() {}
 
-  /** It votes for whoever asks, though its vote of that epoch is another's. */
+  /** It votes for any candidate, even if it has already voted for another one in that epoch. */
   public static Ballot votingTwice() {
     return (record, memory, from, request, now, lease, holdsData) ->
         Voter.answer(

@@ -111,7 +111,7 @@ class PowerCutTest {
         alive = false;
       } catch (ForgetfulDisk.EndError end) {
         alive = end.fate() == Fate.THE_PROCESS_IS_KILLED;
-      } catch (IllegalStateException e) { // The node ends, and is started again.
+      } catch (IllegalStateException e) { // The node exits and is restarted.
         assertThat(e).as("%s", course).hasCauseInstanceOf(ForgetfulDisk.BrokenException.class);
       }
     }

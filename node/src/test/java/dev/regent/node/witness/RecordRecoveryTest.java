@@ -177,7 +177,7 @@ class RecordRecoveryTest {
     assertThat(recover(false, ofThree, NEW)).isPresent();
   }
 
-  /** Whatever it elected or recorded when it was a voter, somebody who is asked now did so too. */
+  /** Every vote or record from its time as a voter is shared by a member that it asks now. */
   @Test
   void s2AMajorityOfTheVotersMeetsEachThatNeededItsVote() {
     for (int size = 1; size <= 6; size++) {
@@ -204,7 +204,7 @@ class RecordRecoveryTest {
         .toList();
   }
 
-  /** Nobody else need know what it recorded last. */
+  /** It may be the only member that knows what it recorded last. */
   @Test
   void s2WhoMayHaveCountedAloneStaysSilent() {
     Answer.Known alone = counting(Records.ARBITER);

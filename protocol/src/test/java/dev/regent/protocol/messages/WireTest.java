@@ -125,7 +125,7 @@ class WireTest {
     assertThat(mapper.treeToValue(sent, Reply.class).reservedPorts()).isFalse();
   }
 
-  /** Artery takes 256 KiB; what is larger is never sent, and nobody could vote. */
+  /** Artery's limit is 256 KiB. A larger message is never sent, so no election could succeed. */
   @Test
   void aVoteIsSmallAfterTenThousandPromotions() {
     ClusterState clusterState = Samples.CLUSTER_STATE;

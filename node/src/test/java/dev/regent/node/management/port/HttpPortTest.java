@@ -145,7 +145,7 @@ class HttpPortTest {
     return socket;
   }
 
-  /** One after the other: whoever is answered, or refused, was the last of them. */
+  /** The requests are sequential, so the one that is answered or refused is the last one. */
   private static void allAreAccepted() throws IOException {
     try (Socket last = connect()) {
       last.getOutputStream().write(QUESTION);

@@ -38,7 +38,7 @@ class RewindIT {
 
   @TempDir Path folder;
 
-  /** Two was promoted in epoch 2; one has rows that nobody else has, and is in recovery again. */
+  /** Member two was promoted in epoch 2. Member one has diverged rows and is in recovery again. */
   private static void diverge(TestMember one, TestMember two) throws Exception {
     diverge(one, two, () -> {});
   }

@@ -49,7 +49,7 @@ class CommandsTest {
     assertThat(left.destroyForcibly()).as("it still had the output open").isTrue();
   }
 
-  /** Where nobody waits for it, it stays as a zombie. */
+  /** If no process reaps it, it remains as a zombie. */
   private static boolean runs(long pid) {
     return ProcessHandle.of(pid).flatMap(Processes::title).isPresent();
   }

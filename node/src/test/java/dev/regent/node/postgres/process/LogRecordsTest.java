@@ -36,7 +36,7 @@ class LogRecordsTest {
         .containsExactly("[4711] startup FATAL:  a b");
   }
 
-  /** Else anybody with a login could have a copy thrown away. */
+  /** Otherwise any user with a login could cause a copy to be discarded. */
   @Test
   void noClientWritesARecordOfTheServers() {
     String forged =

@@ -73,7 +73,7 @@ class ProcessesTest {
     assertThat(victim.waitFor(1, TimeUnit.MINUTES)).isTrue();
   }
 
-  /** Loads these packages anew, until they have been replaced. */
+  /** Keeps reloading these packages until they have been replaced. */
   private static final class Disk extends ClassLoader {
     private boolean replaced;
 

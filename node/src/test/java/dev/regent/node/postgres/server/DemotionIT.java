@@ -119,7 +119,7 @@ class DemotionIT {
     }
   }
 
-  /** What a query that cannot be interrupted looks like to everybody else. */
+  /** To other processes, this looks like a query that cannot be interrupted. */
   @Test
   void sessionThatDoesNotEndHoldsNobodyForLong() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -164,7 +164,7 @@ class DemotionIT {
                         Thread.sleep(5);
                       }
                     } catch (IOException | InterruptedException e) {
-                      // Nobody listens any more.
+                      // No process listens any more.
                     }
                   });
     }

@@ -68,7 +68,7 @@ class EncryptionIT {
     }
   }
 
-  /** The driver compares addresses as text. That nobody may log in from there is the next step. */
+  /** The driver compares addresses as text. The rejection of logins from there is the next step. */
   @Test
   void an_address_of_ipv6_is_checked_too() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {

@@ -49,12 +49,10 @@ class NoLoginIT {
 
   @TempDir Path folder;
 
-  /**
-   * A session that nobody refers to is ended by the collector of garbage, and with it its locks.
-   */
+  /** The garbage collector would close an unreferenced session and release its locks. */
   private final List<Session> administrators = new ArrayList<>();
 
-  /** The old primary dies while it rewrites its catalogs: nobody will ever end those locks. */
+  /** The old primary dies while it rewrites its catalogs, so those locks are never released. */
   @Test
   void standbyIsPromotedThoughItsCatalogsAreLocked() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -132,7 +130,7 @@ class NoLoginIT {
     }
   }
 
-  /** As its title says: nobody can log in and look. */
+  /** This relies on the process title, because no login is possible. */
   private static boolean waits(TestMember primary) throws IOException {
     return ProcessHandle.of(Processes.postmaster(primary.settings.dataDirectory())).stream()
         .flatMap(ProcessHandle::children)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Large databases take long: only who stands still is given up. */
+/** Large databases take long, so only an operation without progress is abandoned. */
 class ProgressTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

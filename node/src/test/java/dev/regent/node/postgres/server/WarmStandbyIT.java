@@ -68,7 +68,7 @@ class WarmStandbyIT {
 
         one.ask("power loss", one.postgres.kill());
       }
-      // Nobody will ever tell how that transaction ended.
+      // The outcome of that transaction will never be known.
       Position end = one.ask("start", one.postgres.start());
       assertThatThrownBy(one::superuser).hasMessageContaining("not yet accepting connections");
       PromotionRecord again = one.ask("promote", one.postgres.promote(new Epoch(7)));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whether the checkpoint that a backup_label names stands in some WAL. */
+/** Whether some WAL contains the checkpoint that a backup_label names. */
 class PrimaryWalTest {
   private static final int BLOCK = 8192;
   private static final int SEGMENT = 16 << 20;

@@ -142,7 +142,7 @@ final class Databases {
     play.soon(who, new Event.Stopped(server.map(it -> play.host(who).data().wal().position())));
   }
 
-  /** Its last processes, which serve nobody, end later, as a further stop order. */
+  /** Its last processes, which serve no client, exit later, modeled as another stop. */
   private void demote(int who, Copy successor) {
     if (play.host(who).server().isEmpty() || !streams.hasAll(who, successor)) {
       stop(who);

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /** The state from which a search starts. */
 public enum Root {
-  /** Nobody has data. */
+  /** No member has data. */
   FOUNDING,
   /** The first standby streams, and its primary is about to add it to the in-sync set. */
   TAKING_IN,
@@ -23,8 +23,8 @@ public enum Root {
   /** The primary's machine is gone, and its standby has just been promoted. */
   PROMOTED,
   /**
-   * The same, but that the old primary stood still for a lease only, and asks to be elected again
-   * above what its standby was promised.
+   * The same, except that the old primary was paused for only one lease, and asks to be re-elected
+   * above the epoch that was promised to its standby.
    */
   OVERTAKEN,
   /** The primary's PostgreSQL crashed with an unconfirmed write, and is promoted once more. */
@@ -36,7 +36,7 @@ public enum Root {
 
   private static final int TIMEOUT = 500;
 
-  /** The primary, the first standby, and whoever votes for it. */
+  /** The primary, the first standby, and the members that vote for it. */
   private static final int A = 0;
 
   private static final int B = 1;

@@ -99,7 +99,7 @@ public final class Scenario {
         new Allowance(number, writes, leases));
   }
 
-  /** Commits wait for nobody. */
+  /** Commits wait for no standby. */
   public Scenario asynchronous() {
     return new Scenario(data, arbiters(), mutation, fenceWorks, false, faults, allowance);
   }

@@ -1,7 +1,7 @@
 /**
- * Every interleaving of a small model, breadth first: the real decision and voter in three members.
- * PostgreSQL is modelled anew here: the simulator's model, with its clock and its delays, has too
- * many states to visit them all.
+ * Explores every interleaving of a small model, breadth first, with the real failover logic and
+ * voter in three members. It has its own model of PostgreSQL, because the simulator's model, with
+ * its clock and delays, has too many states.
  */
 @NullMarked
 package dev.regent.node.simulation.exhaustive;

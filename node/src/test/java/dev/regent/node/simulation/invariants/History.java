@@ -54,9 +54,10 @@ public final class History {
   }
 
   /**
-   * A member's record is gone. What a majority had until then stays in force, and what its author
-   * has heard of counts: the member answers nothing before that author has told it anew (S2). A
-   * copy of an older revision that arrives later does not complete a majority with the lost one.
+   * A member's record is lost. Revisions that a majority had until then stay in force, and
+   * acknowledgements that their author has received still count, because the member does not reply
+   * until that author has informed it again (S2). A copy of an older revision that arrives later
+   * does not form a majority with the lost one.
    */
   public void forgotten(MemberId by) {
     recordedBy.forEach(
@@ -73,14 +74,14 @@ public final class History {
     return inForce;
   }
 
-  /** Whether nobody has a newer cluster state than the one in force. */
+  /** Whether no member has a newer cluster state than the one in force. */
   public boolean isSettled() {
     return inForce.filter(m -> m.equals(recordedBy.lastKey())).isPresent();
   }
 
   /**
    * The cluster states of earlier epochs that may have been in force at that epoch's election: the
-   * newest that a majority had, and every newer one that anybody had.
+   * newest that a majority had, and every newer one that any member had.
    */
   public Collection<ClusterState> boundBefore(Epoch epoch) {
     ClusterState first =
@@ -106,7 +107,7 @@ public final class History {
     return begun.stream().filter(each -> each.epoch().isAfter(epoch)).map(Begun::timeline).toList();
   }
 
-  /** Who was promoted under that epoch before, if anybody. */
+  /** The member that was already promoted in that epoch, if any. */
   public Optional<MemberId> promoted(Epoch epoch, MemberId member, Timeline timeline) {
     begun.add(new Begun(epoch, timeline));
     return Optional.ofNullable(promoted.put(epoch, member));

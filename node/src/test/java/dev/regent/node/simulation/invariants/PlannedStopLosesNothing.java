@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * S14: what a primary acknowledged before a planned stop is on its successor, in any mode, once a
- * majority knows how far its log reached, and until the hold for its return is over. While its
- * server is being shut down nobody is promoted, for a lease at least.
+ * S14: at any commit level, the successor has everything that a primary acknowledged before a
+ * planned stop. This holds from the time when a majority knows the final LSN until the hold for the
+ * primary's return expires. While its server is shutting down, no member is promoted for at least a
+ * lease.
  */
 public final class PlannedStopLosesNothing implements Invariant {
   private static final long HOLD = 9 * Scheduler.SECOND;
@@ -61,7 +62,7 @@ public final class PlannedStopLosesNothing implements Invariant {
         .anyMatch(member -> member.me().equals(primary) && member.server().isPrimary());
   }
 
-  /** Whether somebody stood for election before that primary resigned. */
+  /** Whether a member became a candidate before that primary resigned. */
   private static boolean isContested(Epoch epoch, Overview all) {
     return all.members().stream()
         .flatMap(member -> member.record().stream())

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A member in another site than the primary is never in sync, is promoted only on an operator's
- * order, and votes only once a member of its site was primary.
+ * A member outside the primary's site is never in sync, is promoted only by an operator's command,
+ * and votes only after a member of its site has been primary.
  */
 public final class SitesAreApart implements Invariant {
   private final Set<String> promoted = new HashSet<>();

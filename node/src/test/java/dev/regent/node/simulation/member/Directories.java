@@ -19,7 +19,7 @@ final class Directories {
   private final Server server;
   private long orders;
 
-  /** It is deleted when the node starts anew. */
+  /** It is deleted when the node restarts. */
   private @Nullable DataDirectory upgraded;
 
   Directories(Node node) {

@@ -90,7 +90,7 @@ public final class Member {
     node = next;
   }
 
-  /** There is no room on its disk until then. */
+  /** The member's disk is full until this time. */
   public void fillDisk(long until) {
     fullUntil = until;
   }

@@ -168,7 +168,7 @@ public final class Node {
     }
   }
 
-  /** Looks once a second whether there is room on its disk, as long as there is none. */
+  /** While the disk is full, checks for free space once per second. */
   public void lookAtDisk() {
     boolean full = member.isFull(scheduler.now());
     tell(new Event.DiskSpaceSeen(full ? Optional.of("its disk is full") : Optional.empty()));

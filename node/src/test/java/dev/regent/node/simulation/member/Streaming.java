@@ -131,7 +131,7 @@ final class Streaming {
 
   private void reloaded(InSyncSet list, long mine) {
     if (server.isInRecovery()) {
-      node.later(50 * Scheduler.MILLI, () -> flagged |= sees(list, mine)); // Nobody waits for it.
+      node.later(50 * Scheduler.MILLI, () -> flagged |= sees(list, mine)); // Nothing waits for it.
       node.tell(new Event.SyncStandbysSet(list, Lsn.ZERO));
     } else if (list.isEmpty()) {
       inForce(list, mine);
@@ -237,7 +237,7 @@ final class Streaming {
           Timeline timeline = server.directory().flushed().timeline();
           server.directory().reported(epoch);
           if (node.environment().keeps(ShellClause.S4_A_PRIMARY_IS_ITSELF_AFTER_ANY_BOOT)) {
-            server.directory().isPrimary(); // On disk before anybody hears of it.
+            server.directory().isPrimary(); // It is written to disk before any member is told.
           }
           node.tell(
               new Event.Promoted(

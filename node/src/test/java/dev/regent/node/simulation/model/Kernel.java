@@ -19,7 +19,7 @@ public final class Kernel {
     this.works = works;
   }
 
-  /** Installs the fence anew, with client access blocked, as a node does before all else. */
+  /** Reinstalls the fence with client access blocked, as a starting node does first. */
   public void install() {
     close();
     readers = false;

@@ -54,7 +54,7 @@ public final class Server {
   private boolean accepting;
   private long stalledUntil;
 
-  /** Whether its catalogs are locked: nobody can log in. */
+  /** Whether its catalogs are locked, which prevents all logins. */
   private boolean locked;
 
   private boolean recovery;
@@ -202,7 +202,7 @@ public final class Server {
     return isPrimary() && answers() && kernel().isAccessOpen(scheduler.now());
   }
 
-  /** Its disk takes nothing before then, or before its process ends. */
+  /** Its disk accepts no writes until then, or until its process exits. */
   public void stall(long until) {
     stalledUntil = Math.max(stalledUntil, until);
   }
@@ -213,8 +213,9 @@ public final class Server {
   }
 
   /**
-   * Somebody locks the primary's catalogs for a while. Its standbys replay that, and the end of it
-   * only if they hear of it; a restart replays it again, and only a promotion ends it then.
+   * An administrator locks the primary's catalogs for a while. Its standbys replay the lock, but
+   * replay its release only if they receive it. A restart replays the lock again, and then only a
+   * promotion releases it.
    */
   public void lock(long duration) {
     if (isPrimary()) {
@@ -235,7 +236,7 @@ public final class Server {
     return Objects.requireNonNull(place.all().get(of.copy().member()));
   }
 
-  /** Whether nobody can log in. */
+  /** Whether all logins are blocked. */
   public boolean isLocked() {
     return locked;
   }
@@ -266,7 +267,7 @@ public final class Server {
     return senders;
   }
 
-  /** The process starts, in recovery (S8), following nobody (S5). */
+  /** The process starts in recovery (S8), without an upstream (S5). */
   public void start(boolean inRecovery, boolean withoutUpstream, Runnable recovered) {
     life = new Life();
     kernel.serverStarts();
@@ -297,7 +298,7 @@ public final class Server {
         });
   }
 
-  /** The process ends, for whatever reason: unwritten WAL is gone, and no client gets an answer. */
+  /** The process exits for any reason. Unwritten WAL is lost, and no client gets a response. */
   public void end() {
     endStream();
     if (life.isDead()) {
@@ -334,7 +335,7 @@ public final class Server {
     }
   }
 
-  /** Receives from nobody as long as this process runs, whatever the setting says (S5). */
+  /** Stops receiving WAL for as long as this process runs, regardless of the setting (S5). */
   public void detach() {
     reception().detach();
   }
@@ -419,7 +420,7 @@ public final class Server {
     return directory().list;
   }
 
-  /** A checkpoint: whoever does it has read the configuration before. */
+  /** Performs a checkpoint. The checkpointer reads the configuration first. */
   public void checkpointed() {
     read = directory().list;
     waiting.flag(!read.isEmpty());

@@ -17,7 +17,7 @@ public final class Waiting {
   private boolean flag;
   private long released;
 
-  /** A server that starts has nobody waiting. */
+  /** A starting server has no waiting commits. */
   void begin(boolean flagged) {
     waiters.clear();
     flag = flagged;

@@ -71,7 +71,7 @@ final class WalReceiver {
     scheduler.in(life, scheduler.around(5 * Scheduler.MILLI), this::rethink);
   }
 
-  /** Receives from nobody as long as this process runs, whatever the setting says (S5). */
+  /** Stops receiving WAL for as long as this process runs, regardless of the setting (S5). */
   void detach() {
     detached = true;
     scheduler.in(life, scheduler.around(5 * Scheduler.MILLI), this::endReceiver);
@@ -113,7 +113,7 @@ final class WalReceiver {
     }
   }
 
-  /** The process ends: nothing is flushed any more. */
+  /** The process exits, and nothing more is flushed. */
   void abandon() {
     if (receiver != null) {
       Walsender stream = receiver;

@@ -18,6 +18,6 @@ public interface Watch {
   /** A primary refuses a standby whose WAL is not part of its own history. */
   void refused(MemberId standby);
 
-  /** Its process ended, whoever ended it. */
+  /** Its process has exited, for any reason. */
   void exited(Server server);
 }

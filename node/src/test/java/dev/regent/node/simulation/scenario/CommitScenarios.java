@@ -25,8 +25,8 @@ final class CommitScenarios {
   }
 
   /**
-   * Commits begin to rely on the standby's memory, its node is started anew meanwhile, and both
-   * machines lose their power.
+   * Commits begin to rely on the standby's memory, its node restarts in the meantime, and both
+   * machines lose power.
    */
   static void fromMemoryAndBlackout(ScenarioCluster cluster, Roles roles) {
     read(cluster, Level.REMOTE_WRITE, 1, false);

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 final class DepartureScenarios {
   private DepartureScenarios() {}
 
-  /** One member after the other is gone; the last one goes on, a crash of its own included. */
+  /** The members fail one at a time. The last one keeps serving, even after a crash of its own. */
   static void oneAfterAnother(ScenarioCluster cluster, Roles roles) {
     Member last = roles.primary();
     cluster.down(roles.witness());

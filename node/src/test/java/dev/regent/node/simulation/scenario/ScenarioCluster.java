@@ -48,10 +48,10 @@ public interface ScenarioCluster {
   /** The whole container is frozen for a while. */
   void freeze(Member victim, long duration);
 
-  /** PostgreSQL's disk takes nothing for a while, or until its process ends. */
+  /** PostgreSQL's disk accepts no writes for a while, or until its process exits. */
   void stallDisk(Member victim, long duration);
 
-  /** There is no room on its disk for a while; PostgreSQL runs on with the files that it has. */
+  /** The member's disk is full for a while. PostgreSQL keeps running with its existing files. */
   void fillDisk(Member victim, long duration);
 
   /** The whole container ends and stays down. */

@@ -21,7 +21,7 @@ final class StopScenarios {
                 () -> cluster.cutLink(primary, roles.standby(), cluster.millis(3000, 5000))));
   }
 
-  /** Its standby reaches nobody for a lease; when that one is elected, the primary is not told. */
+  /** The standby is isolated for a lease. When it is elected, the primary is not told. */
   static void cutAndLate(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
     Member standby = roles.standby();

@@ -11,7 +11,7 @@ import dev.regent.protocol.messages.Request;
 final class SuccessionScenarios {
   private SuccessionScenarios() {}
 
-  /** The successor takes writes and dies before anybody knows. */
+  /** The successor accepts writes and dies before any other member knows. */
   static void unrecordedPromotion(ScenarioCluster cluster, Roles roles) {
     dies(cluster, roles, 0);
   }
@@ -27,7 +27,7 @@ final class SuccessionScenarios {
         promoted -> cluster.after(term, () -> cluster.down(promoted, cluster.millis(3000, 5000))));
   }
 
-  /** The same; it is back at once, and for a while it reaches nobody. */
+  /** The same, but it returns immediately and is isolated for a while. */
   static void candidateAgain(ScenarioCluster cluster, Roles roles) {
     cluster.down(roles.primary(), cluster.millis(7000, 9000));
     cluster.oncePromoted(
@@ -37,7 +37,10 @@ final class SuccessionScenarios {
         });
   }
 
-  /** The old primary stands still for a lease, and asks to be elected again while another is. */
+  /**
+   * The old primary is paused for a lease, and asks to be re-elected while another member is being
+   * elected.
+   */
   static void wokenTooLate(ScenarioCluster cluster, Roles roles) {
     cluster.freeze(roles.primary(), roles.lease() + cluster.millis(0, 200));
   }
@@ -65,8 +68,8 @@ final class SuccessionScenarios {
   }
 
   /**
-   * A standby detaches for another's election, reports that, and restarts; then it hears only the
-   * old primary, and for a while the elected member hears nobody at all.
+   * A standby detaches for another member's election, reports that, and restarts. It then hears
+   * only the old primary, and for a while the elected member hears no member at all.
    */
   static void detachedStartsAnew(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
@@ -97,7 +100,9 @@ final class SuccessionScenarios {
         .orElseThrow();
   }
 
-  /** The primary's PostgreSQL dies with commits that nobody confirmed; elected again, it dies. */
+  /**
+   * The primary's PostgreSQL dies with unconfirmed commits, and dies again after its re-election.
+   */
   static void unconfirmedPast(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
     Member standby = roles.standby();
@@ -164,8 +169,8 @@ final class SuccessionScenarios {
   }
 
   /**
-   * One whose promotion nobody knows of comes back and is cloned, and the clone breaks off when its
-   * source dies.
+   * A member with an unrecorded promotion returns and is cloned, and the clone is interrupted when
+   * its source dies.
    */
   static void brokenClone(ScenarioCluster cluster, Roles roles) {
     cluster.down(roles.primary(), cluster.millis(14_000, 16_000));
