@@ -138,9 +138,7 @@ record Host(String name, int number, String cluster, int statusPort) {
     Program.run(List.of("bash", "-euc", script), Map.of(), "", DEADLINE).orFail();
   }
 
-  /**
-   * Whether a client that is not a member can reach this host's PostgreSQL.
-   */
+  /** Whether a client that is not a member can reach this host's PostgreSQL. */
   boolean letsClientsIn() {
     try (Socket client = new Socket(address(), 5432)) {
       return client.isConnected();
