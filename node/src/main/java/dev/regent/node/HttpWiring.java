@@ -32,10 +32,12 @@ import dev.regent.node.membership.CurrentMembers;
 import dev.regent.node.metrics.Metrics;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.status.FindingsWatch;
 import dev.regent.node.tls.CertificateName;
 import dev.regent.node.tls.HttpTls;
+import dev.regent.node.upgrade.RollbackReport;
 import dev.regent.node.upgrade.UpgradeReport;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Member;
@@ -177,7 +179,7 @@ final class HttpWiring {
                                     new ShortCommands(node.surroundings().configuration()))
                                 .routes(),
                             new DoctorWiring(node, data, member::observe).routes(),
-                            new UpgradeRoutes(this::upgrade).routes(),
+                            new UpgradeRoutes(this::upgrade, this::rollback).routes(),
                             new OrderRoutes(ring, new OrderRecord(watchers::record)).routes(),
                             pages.routes())))));
   }
@@ -185,6 +187,15 @@ final class HttpWiring {
   private UpgradeReport upgrade() {
     return data.map(side -> side.upgrade().now())
         .orElseGet(() -> UpgradeReport.none(settings.me().name().name()));
+  }
+
+  private RollbackReport rollback() {
+    return data.isEmpty()
+        ? RollbackReport.ARBITER
+        : RollbackReport.of(
+            settings.me().name(),
+            watchers.state().observe().status().clusterState(),
+            new FormerCopy(settings.postgres()));
   }
 
   private Metrics metrics() {

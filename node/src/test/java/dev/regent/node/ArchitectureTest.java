@@ -24,6 +24,7 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.SignalShell;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.server.TriggerFile;
+import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.node.postgres.upgrade.UpgradeCheck;
 import java.time.Clock;
 import java.time.Instant;
@@ -68,6 +69,7 @@ class ArchitectureTest {
           AdoptionRequest.class, // A command's, while no node runs.
           Passwords.class, // A command's.
           UpgradeCheck.class, // What would stop an upgrade, when an operator asks.
+          FormerCopy.class, // Checks a rollback when an operator requests one.
           Extensions.class, // What the databases have, for the doctor.
           TriggerFile.class, // Where an operator requests what a promotion writes itself.
           SignalShell.class, // The guard's, to suspend PostgreSQL.

@@ -1,30 +1,49 @@
 package dev.regent.node.management;
 
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.upgrade.RollbackReport;
 import dev.regent.node.upgrade.UpgradeReport;
 import dev.regent.protocol.text.PlainJson;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** {@code GET /regent/upgrade}: this member's {@link UpgradeReport}, for {@code regent upgrade}. */
+/**
+ * Serves this member's reports for {@code regent upgrade}: {@code GET /regent/upgrade} returns an
+ * {@link UpgradeReport}, and {@code GET /regent/rollback} a {@link RollbackReport}.
+ */
 public final class UpgradeRoutes {
   private static final ObjectMapper JSON = PlainJson.mapper();
 
-  private final Supplier<UpgradeReport> report;
+  private final Supplier<UpgradeReport> upgrade;
+  private final Supplier<RollbackReport> rollback;
 
-  public UpgradeRoutes(Supplier<UpgradeReport> report) {
-    this.report = report;
+  /** Creates the routes. The rollback report may block, so it is computed on its own thread. */
+  public UpgradeRoutes(Supplier<UpgradeReport> upgrade, Supplier<RollbackReport> rollback) {
+    this.upgrade = upgrade;
+    this.rollback = rollback;
   }
 
   public Route routes() {
-    return path(
-        segment("regent").slash("upgrade"),
-        () -> get(() -> JsonPage.of(StatusCodes.OK, JSON.<ObjectNode>valueToTree(report.get()))));
+    return concat(
+        path(segment("regent").slash("upgrade"), () -> get(() -> page(upgrade.get()))),
+        path(segment("regent").slash("rollback"), () -> get(this::rollbackPage)));
+  }
+
+  private Route rollbackPage() {
+    return onSuccess(
+        CompletableFuture.supplyAsync(rollback, Thread::startVirtualThread), UpgradeRoutes::page);
+  }
+
+  private static Route page(Object report) {
+    return JsonPage.of(StatusCodes.OK, JSON.<ObjectNode>valueToTree(report));
   }
 }

@@ -196,6 +196,10 @@ public final class UpgradeCommand extends ResultCommand {
   }
 
   private int back(NodeSettings settings, ClusterStatus before) throws InterruptedException {
+    Optional<String> objection = RollbackCheck.objection(settings, formerData(before));
+    if (objection.isPresent()) {
+      return notDone(objection.get());
+    }
     OrderClient.Outcome outcome =
         new OrderClient(settings).insist(new Order.UndoUpgrade(acceptDataLoss), ORDER_TIMEOUT);
     if (outcome instanceof OrderClient.Outcome.Declined(String reason, boolean passing)) {

@@ -70,19 +70,22 @@ public final class CopyFile {
    * WAL, because that WAL may be lost (S4). Must be called before each start of PostgreSQL.
    */
   public void settle(String boot) throws IOException {
-    Optional<Copy> copy = read();
-    List<String> lines = lines();
-    if (copy.isEmpty() || lines.size() < 2) {
-      return;
-    }
-    String before = lines.get(1);
-    if (!before.equals(ANY_BOOT) && !before.equals(boot)) {
+    if (mayHaveLostWal(boot)) {
       LOG.info(
           "the machine has rebooted, and this standby may have lost WAL that it"
               + " acknowledged but had not flushed (synchronous_commit = remote_write): it"
               + " cannot be promoted until it is in sync again");
       write(fresh(me));
     }
+  }
+
+  /** Whether this copy acknowledged unflushed WAL before the machine's last reboot. */
+  public boolean mayHaveLostWal(String boot) throws IOException {
+    List<String> lines = lines();
+    return read().isPresent()
+        && lines.size() >= 2
+        && !lines.get(1).equals(ANY_BOOT)
+        && !lines.get(1).equals(boot);
   }
 
   /**

@@ -55,7 +55,7 @@ public final class SideFolder {
   public final Path upgrade;
 
   /** The copy from before a major upgrade, which is kept until {@code regent upgrade --finish}. */
-  private final Path former;
+  public final Path former;
 
   /** The tablespaces of clones. */
   public final Tablespaces tablespaces;

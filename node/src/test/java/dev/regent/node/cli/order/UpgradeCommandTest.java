@@ -188,6 +188,7 @@ class UpgradeCommandTest {
   @Test
   void whyTheWayBackIsDeclined_andWhatForcesIt() {
     formerData = "\"s\"";
+    other.answers("/regent/rollback", 200, asked -> "{}");
     answer = "{\"accepted\": false, \"reason\": \"3 MB of WAL were written\"}";
     assertThat(own.types(folder, "upgrade", "--back").err())
         .isEqualTo(
@@ -202,6 +203,20 @@ class UpgradeCommandTest {
     assertThat(own.types(folder, "upgrade", "--finish"))
         .isEqualTo(new TypedCommand(0, "the data from before the upgrade is deleted\n", ""));
     assertThat(orders).containsOnly("{\"order\":\"finish-upgrade\"}");
+  }
+
+  @Test
+  void noRollbackIsRequestedUnlessTheStandbyConfirmsThatItHasTheOldData() {
+    formerData = "\"s\"";
+    assertThat(own.types(folder, "upgrade", "--back", "--accept-data-loss").err())
+        .contains("nothing was changed", "s does not confirm");
+
+    other.answers("/regent/rollback", 200, asked -> "{\"obstacle\": \"no data.former\"}");
+    TypedCommand run = own.types(folder, "upgrade", "--back", "--accept-data-loss");
+
+    assertThat(run.err()).contains("nothing was changed: s: no data.former");
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(orders).isEmpty();
   }
 
   private void reports(String ofP, String ofS, Optional<Long> outage, Finding... findings) {

@@ -1,0 +1,51 @@
+package dev.regent.node.cli.order;
+
+import dev.regent.node.cli.command.MemberAddresses;
+import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.upgrade.RollbackReport;
+import dev.regent.protocol.MemberClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Asks the members that should have the data from before an upgrade whether they still do. The
+ * cluster state alone does not prove it, and a rollback without that data leaves no primary.
+ */
+final class RollbackCheck {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private RollbackCheck() {}
+
+  /** Returns why the rollback must not start; empty if all these members could take over. */
+  static Optional<String> objection(NodeSettings settings, List<String> members) {
+    MemberClient<RollbackReport> client =
+        MemberHttp.of(settings).client("rollback", TIMEOUT, RollbackReport.class);
+    Map<String, String> addresses = MemberAddresses.known(settings);
+    List<String> obstacles = new ArrayList<>();
+    for (String member : members) {
+      if (!addresses.containsKey(member)) {
+        obstacles.add(member + " has the old data, but is no longer a member");
+        continue;
+      }
+      switch (client.ask(addresses.get(member)).join()) {
+        case MemberClient.Answer.Told<RollbackReport>(String text, RollbackReport report) -> {
+          report.obstacle().ifPresent(reason -> obstacles.add(member + ": " + reason));
+        }
+        case MemberClient.Answer.Silent<RollbackReport>(String why) ->
+            obstacles.add(
+                "%s does not confirm that it has the old data (%s): start it, and update it if it"
+                        .formatted(member, why)
+                    + " runs Regent 0.3.0");
+      }
+    }
+    if (!obstacles.isEmpty()) {
+      return Optional.of(
+          "cannot roll back, and nothing was changed: " + String.join("; ", obstacles));
+    }
+    return Optional.empty();
+  }
+}

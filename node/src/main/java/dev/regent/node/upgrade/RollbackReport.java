@@ -1,0 +1,41 @@
+package dev.regent.node.upgrade;
+
+import dev.regent.node.postgres.upgrade.FormerCopy;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.DatabaseSystem;
+import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether a member could take over if a major upgrade were rolled back now.
+ *
+ * @param obstacle why the member could not take over; empty if it could
+ */
+public record RollbackReport(Optional<String> obstacle) {
+  /** The report of a member without a database. */
+  public static final RollbackReport ARBITER = impossible("an arbiter has no data");
+
+  /** Compares the member's files with the cluster state that it knows. Blocks briefly. */
+  public static RollbackReport of(MemberId me, Optional<ClusterState> state, FormerCopy files) {
+    Optional<DatabaseSystem> former = state.flatMap(ClusterState::formerSystem);
+    Optional<Copy> recorded = former.flatMap(system -> system.inSync().copyOf(me));
+    if (recorded.isEmpty()) {
+      return impossible("its cluster state does not list a copy from before an upgrade");
+    }
+    try {
+      return new RollbackReport(files.obstacle(former.orElseThrow().id(), recorded.get()));
+    } catch (IOException e) {
+      return impossible("the data from before the upgrade cannot be read: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return impossible("the check was interrupted");
+    }
+  }
+
+  private static RollbackReport impossible(String obstacle) {
+    return new RollbackReport(Optional.of(obstacle));
+  }
+}
