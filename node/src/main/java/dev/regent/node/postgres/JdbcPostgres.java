@@ -10,6 +10,7 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Shutdown;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.node.postgres.wal.WalBeginning;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.values.Health;
@@ -224,6 +225,7 @@ public final class JdbcPostgres implements Postgres {
         INITIALIZE,
         () -> {
           components.startupCleanup.runWithoutServer();
+          new FormerCopy(settings).dropLogicalSlots();
           components.folder.side.adoptFormer();
           return components.inspection.present();
         });

@@ -1,5 +1,6 @@
 package dev.regent.node.upgrade;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -13,8 +14,9 @@ import java.util.Optional;
  * Whether a member could take over if a major upgrade were rolled back now.
  *
  * @param obstacle why the member could not take over; empty if it could
+ * @param logicalSlots the logical replication slots that the rollback would drop
  */
-public record RollbackReport(Optional<String> obstacle) {
+public record RollbackReport(Optional<String> obstacle, List<String> logicalSlots) {
   /** The report of a member without a database. */
   public static final RollbackReport ARBITER = impossible("an arbiter has no data");
 
@@ -26,9 +28,10 @@ public record RollbackReport(Optional<String> obstacle) {
       return impossible("its cluster state does not list a copy from before an upgrade");
     }
     try {
-      return new RollbackReport(files.obstacle(former.orElseThrow().id(), recorded.get()));
+      return new RollbackReport(
+          files.obstacle(former.orElseThrow().id(), recorded.get()), files.logicalSlots());
     } catch (IOException e) {
-      return impossible("the data from before the upgrade cannot be read: " + e.getMessage());
+      return impossible("the data from before the upgrade cannot be read: " + Failures.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return impossible("the check was interrupted");
@@ -36,6 +39,6 @@ public record RollbackReport(Optional<String> obstacle) {
   }
 
   private static RollbackReport impossible(String obstacle) {
-    return new RollbackReport(Optional.of(obstacle));
+    return new RollbackReport(Optional.of(obstacle), List.of());
   }
 }

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Asks the members that should have the data from before an upgrade whether they still do. The
@@ -20,12 +22,14 @@ final class RollbackCheck {
 
   private RollbackCheck() {}
 
-  /** Returns why the rollback must not start; empty if all these members could take over. */
-  static Optional<String> objection(NodeSettings settings, List<String> members) {
+  /** Returns why the rollback must not start; empty if it may. */
+  static Optional<String> objection(
+      NodeSettings settings, List<String> members, boolean acceptDataLoss) {
     MemberClient<RollbackReport> client =
         MemberHttp.of(settings).client("rollback", TIMEOUT, RollbackReport.class);
     Map<String, String> addresses = MemberAddresses.known(settings);
     List<String> obstacles = new ArrayList<>();
+    Set<String> slots = new TreeSet<>();
     for (String member : members) {
       if (!addresses.containsKey(member)) {
         obstacles.add(member + " has the old data, but is no longer a member");
@@ -34,6 +38,7 @@ final class RollbackCheck {
       switch (client.ask(addresses.get(member)).join()) {
         case MemberClient.Answer.Told<RollbackReport>(String text, RollbackReport report) -> {
           report.obstacle().ifPresent(reason -> obstacles.add(member + ": " + reason));
+          slots.addAll(report.logicalSlots());
         }
         case MemberClient.Answer.Silent<RollbackReport>(String why) ->
             obstacles.add(
@@ -45,6 +50,12 @@ final class RollbackCheck {
     if (!obstacles.isEmpty()) {
       return Optional.of(
           "cannot roll back, and nothing was changed: " + String.join("; ", obstacles));
+    }
+    if (!slots.isEmpty() && !acceptDataLoss) {
+      return Optional.of(
+          "a rollback drops the logical replication slots %s, and their consumers must then be"
+                  .formatted(String.join(", ", slots))
+              + " resynchronized from scratch. To roll back anyway, add --accept-data-loss");
     }
     return Optional.empty();
   }

@@ -196,7 +196,8 @@ public final class UpgradeCommand extends ResultCommand {
   }
 
   private int back(NodeSettings settings, ClusterStatus before) throws InterruptedException {
-    Optional<String> objection = RollbackCheck.objection(settings, formerData(before));
+    Optional<String> objection =
+        RollbackCheck.objection(settings, formerData(before), acceptDataLoss);
     if (objection.isPresent()) {
       return notDone(objection.get());
     }

@@ -84,8 +84,9 @@ public interface Postgres {
   CompletionStage<DataDirectory.Present> useUpgraded();
 
   /**
-   * Replaces the data directory by the one that was kept when an upgraded primary was cloned. Fails
-   * if there is none. The local server must be stopped.
+   * Replaces the data directory by the one that was kept when an upgraded primary was cloned. Drops
+   * its logical replication slots. Fails if there is no such directory. The local server must be
+   * stopped.
    */
   CompletionStage<DataDirectory.Present> useFormer();
 

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.upgrade;
 
+import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -13,9 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Checks whether this member could take over with its copy from before a major upgrade. */
+/** Checks and prepares the copy from before a major upgrade, which a rollback uses. */
 public final class FormerCopy {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerCopy.class);
+
   private final Path data;
   private final Path former;
   private final InstalledVersions versions;
@@ -50,7 +55,39 @@ public final class FormerCopy {
     if (versions.folder(major).isEmpty()) {
       return Optional.of("PostgreSQL %d is no longer installed: install it again".formatted(major));
     }
+    List<String> slots = LogicalSlots.in(copy);
+    if (copy.equals(data) && !slots.isEmpty()) {
+      // A rollback drops slots only when it moves the old copy back into place.
+      return Optional.of(
+          "the old data still has logical replication slots, whose consumers would skip commits:"
+              + " wait until this member has cloned the primary, or stop it and delete %s from %s"
+                  .formatted(String.join(", ", slots), data.resolve("pg_replslot")));
+    }
     return Optional.empty();
+  }
+
+  /** Returns the logical replication slots that a rollback would drop. */
+  public List<String> logicalSlots() throws IOException {
+    return LogicalSlots.in(former);
+  }
+
+  /**
+   * Drops the logical replication slots of the old copy, before it is used again. A consumer that
+   * has read from the new version remembers an LSN beyond the end of the old WAL, and PostgreSQL
+   * would silently skip all commits up to that LSN. Without its slot, the consumer gets an error.
+   */
+  public void dropLogicalSlots() throws IOException {
+    for (String slot : logicalSlots()) {
+      Path directory = former.resolve("pg_replslot").resolve(slot);
+      // PostgreSQL drops slots the same way, and removes such a directory after a crash.
+      Path dropped = directory.resolveSibling(slot + ".tmp");
+      Durable.rename(directory, dropped);
+      Durable.deleteTree(dropped);
+      LOG.warn(
+          "the rollback dropped the logical replication slot {}: create it again, and"
+              + " resynchronize its consumer from scratch",
+          slot);
+    }
   }
 
   private static boolean belongsTo(Path directory, String systemId) throws InterruptedException {

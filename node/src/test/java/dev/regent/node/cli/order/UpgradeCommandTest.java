@@ -188,7 +188,7 @@ class UpgradeCommandTest {
   @Test
   void whyTheWayBackIsDeclined_andWhatForcesIt() {
     formerData = "\"s\"";
-    other.answers("/regent/rollback", 200, asked -> "{}");
+    other.answers("/regent/rollback", 200, asked -> "{\"logicalSlots\": []}");
     answer = "{\"accepted\": false, \"reason\": \"3 MB of WAL were written\"}";
     assertThat(own.types(folder, "upgrade", "--back").err())
         .isEqualTo(
@@ -211,12 +211,29 @@ class UpgradeCommandTest {
     assertThat(own.types(folder, "upgrade", "--back", "--accept-data-loss").err())
         .contains("nothing was changed", "s does not confirm");
 
-    other.answers("/regent/rollback", 200, asked -> "{\"obstacle\": \"no data.former\"}");
+    other.answers(
+        "/regent/rollback",
+        200,
+        asked -> "{\"obstacle\": \"no data.former\", \"logicalSlots\": []}");
     TypedCommand run = own.types(folder, "upgrade", "--back", "--accept-data-loss");
 
     assertThat(run.err()).contains("nothing was changed: s: no data.former");
     assertThat(run.status()).isEqualTo(1);
     assertThat(orders).isEmpty();
+  }
+
+  @Test
+  void aRollbackNamesTheSlotsThatItDropsBeforeItStarts() {
+    formerData = "\"s\"";
+    answer = "{\"accepted\": false, \"reason\": \"rejected\"}";
+    other.answers("/regent/rollback", 200, asked -> "{\"logicalSlots\": [\"cdc\"]}");
+
+    assertThat(own.types(folder, "upgrade", "--back").err())
+        .contains("slots cdc", "--accept-data-loss");
+    assertThat(orders).isEmpty();
+
+    own.types(folder, "upgrade", "--back", "--accept-data-loss");
+    assertThat(orders).containsOnly("{\"order\":\"undo-upgrade\",\"force\":true}");
   }
 
   private void reports(String ofP, String ofS, Optional<Long> outage, Finding... findings) {
