@@ -103,6 +103,7 @@ public enum ProblemCode {
   UPGRADE_NEEDS_REINDEX,
   UPGRADE_NEEDS_BACKUP,
   UPGRADE_LOGICAL_SLOTS,
+  UPGRADE_SUBSCRIPTIONS,
 
   // An arbiter that serves many clusters.
   ARBITER_NOT_RUNNING,

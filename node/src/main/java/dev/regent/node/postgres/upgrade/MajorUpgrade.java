@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.upgrade;
 
+import dev.regent.protocol.status.Finding;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
@@ -58,16 +60,26 @@ public final class MajorUpgrade {
   }
 
   /** Creates the new, empty database system while the old server is still running. */
-  public synchronized void prepare(int major)
-      throws SQLException, IOException, InterruptedException {
+  public synchronized void prepare(int major) throws Exception {
     Commands next = programs(major);
     RunningServer server = RunningServer.ask(postgres);
+    // The check reports these obstacles too, but the database may have changed since.
+    Query query = sql -> postgres.ask(sql, Session.Reader::texts);
+    int from = folder.binariesMajorVersion();
+    requireNone(OwnSubscriptions.obstacles(from, query));
     folder.side.clearUpgrade();
     Copy copy = CopyFile.fresh(me);
     List<String> wal =
         folder.side.walOf(copy).map(place -> List.of("--waldir=" + place)).orElse(List.of());
     EmptySystem.create(next, major, folder.side.upgrade, folder.data, server, wal);
     prepared = Optional.of(copy);
+  }
+
+  private static void requireNone(List<Finding> obstacles) {
+    if (!obstacles.isEmpty()) {
+      Finding first = obstacles.getFirst();
+      throw new PostgresException(first.problem() + ": " + first.remedy());
+    }
   }
 
   private Commands programs(int major) {

@@ -139,6 +139,11 @@ public final class UpgradeCheck {
         part(
             "replication and archiving",
             () -> Afterwards.notes(ServerVersion.of(versions.commands()).major(), major, server)));
+    Query query = sql -> postgres.apply(sql).toCompletableFuture().join();
+    findings.addAll(
+        part(
+            "the subscriptions",
+            () -> OwnSubscriptions.obstacles(ServerVersion.of(versions.commands()).major(), query)));
     Optional<Duration> outage = Optional.empty();
     if (rehearse && unfit.isEmpty()) {
       Rehearsed rehearsed = rehearse(versions.commands(), next, major, now, server, progress);
