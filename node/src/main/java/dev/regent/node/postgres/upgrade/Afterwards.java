@@ -33,8 +33,8 @@ final class Afterwards {
                   "after the upgrade, create the slots again and resynchronize their consumers")
               : Remarks.note(
                   ProblemCode.UPGRADE_LOGICAL_SLOTS,
-                  "logical replication slots are kept only if their readers have read everything",
-                  "have them run until the upgrade begins"));
+                  "the upgrade fails unless all logical replication slots have consumed every change",
+                  "before the upgrade, stop writes to their databases and keep the consumers running"));
     }
     if (server.archives()) {
       notes.add(

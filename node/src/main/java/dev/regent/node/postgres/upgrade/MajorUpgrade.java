@@ -72,6 +72,7 @@ public final class MajorUpgrade {
     List<String> wal =
         folder.side.walOf(copy).map(place -> List.of("--waldir=" + place)).orElse(List.of());
     EmptySystem.create(next, major, folder.side.upgrade, folder.data, server, wal);
+    requireNone(UnconsumedChanges.obstacles(folder.data, query)); // Last, just before the shutdown.
     prepared = Optional.of(copy);
   }
 

@@ -143,7 +143,10 @@ public final class UpgradeCheck {
     findings.addAll(
         part(
             "the subscriptions",
-            () -> OwnSubscriptions.obstacles(ServerVersion.of(versions.commands()).major(), query)));
+            () ->
+                OwnSubscriptions.obstacles(ServerVersion.of(versions.commands()).major(), query)));
+    findings.addAll(
+        part("the logical replication slots", () -> UnconsumedChanges.obstacles(data, query)));
     Optional<Duration> outage = Optional.empty();
     if (rehearse && unfit.isEmpty()) {
       Rehearsed rehearsed = rehearse(versions.commands(), next, major, now, server, progress);

@@ -81,6 +81,16 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
 
   /** The relation file number in the record's first block reference; 0 if it has none. */
   private int table() {
+    return locator(8);
+  }
+
+  /** Returns the database OID of the record's first block; 0 if it has none or is shared. */
+  public int database() {
+    return locator(4);
+  }
+
+  /** Reads a field of the first block's locator: the tablespace, the database and the file. */
+  private int locator(int offset) {
     int fields = 4; // The reference begins with a block id, flags, and the length of its data.
     if (data.limit() < REFERENCE || data.get(0) != 0) {
       return 0;
@@ -89,7 +99,7 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
       int image = data.get(fields + 4);
       fields += (image & HAS_HOLE) != 0 && (image & COMPRESSED) != 0 ? 7 : 5;
     }
-    return data.getInt(fields + 8); // The tablespace and database OIDs come first.
+    return data.getInt(fields + offset);
   }
 
   private boolean isOwnMessage() {

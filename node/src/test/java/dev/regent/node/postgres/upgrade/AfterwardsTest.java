@@ -22,7 +22,7 @@ class AfterwardsTest {
                 + " provider instead of libc");
     assertThat(problems(18, 19, server(1, false)))
         .containsExactly(
-            "logical replication slots are kept only if their readers have read everything");
+            "the upgrade fails unless all logical replication slots have consumed every change");
   }
 
   private static List<String> problems(int from, int to, RunningServer server) {
