@@ -18,6 +18,11 @@ final class EmptySystem {
   /** The first version whose {@code initdb} enables data checksums by default. */
   private static final int WITH_CHECKSUMS = 18;
 
+  /** The first version in which {@code max_replication_slots} no longer limits the origins. */
+  private static final int WITH_ORIGIN_LIMIT = 18;
+
+  private static final int SPARE_SLOTS = 10;
+
   private EmptySystem() {}
 
   /**
@@ -46,13 +51,26 @@ final class EmptySystem {
     }
     command.addAll(more);
     next.run(LIMIT, command);
-    Files.writeString(
-        directory.resolve("postgresql.auto.conf"),
-        """
+    Files.writeString(directory.resolve("postgresql.auto.conf"), settings(major, server));
+  }
+
+  /**
+   * Returns the settings that restoring the schema needs. Some extensions, such as pg_cron, can be
+   * created only with their own settings, and each subscription needs a replication origin.
+   */
+  private static String settings(int major, RunningServer server) {
+    int limit = server.logicalSlots() + server.subscriptions() + SPARE_SLOTS;
+    return """
         wal_level = logical
         max_replication_slots = %d
+        %s
         shared_preload_libraries = '%s'
+        %s
         """
-            .formatted(server.logicalSlots() + 10, server.libraries().replace("'", "''")));
+        .formatted(
+            limit,
+            major >= WITH_ORIGIN_LIMIT ? "max_active_replication_origins = " + limit : "",
+            server.libraries().replace("'", "''"),
+            server.extensionSettings());
   }
 }

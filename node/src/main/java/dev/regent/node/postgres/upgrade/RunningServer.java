@@ -19,6 +19,8 @@ import java.util.function.Function;
  * @param logicalSlots the number of logical replication slots
  * @param databases the number of databases
  * @param archives whether WAL archiving is enabled
+ * @param subscriptions the number of subscriptions
+ * @param extensionSettings the settings of extensions, as lines for a configuration file
  */
 record RunningServer(
     boolean checksums,
@@ -27,13 +29,20 @@ record RunningServer(
     boolean standby,
     int logicalSlots,
     int databases,
-    boolean archives) {
+    boolean archives,
+    int subscriptions,
+    String extensionSettings) {
   private static final String QUESTION =
       """
       select current_setting('data_checksums'), current_setting('shared_preload_libraries'),
         (select rolname from pg_authid where oid = 10), cast(pg_is_in_recovery() as text),
         (select count(*) from pg_replication_slots where slot_type = 'logical'),
-        (select count(*) from pg_database), current_setting('archive_mode')\
+        (select count(*) from pg_database), current_setting('archive_mode'),
+        (select count(*) from pg_subscription),
+        (select string_agg(format('%s = ''%s''', name,
+            replace(replace(replace(setting, chr(92), repeat(chr(92), 2)), '''', ''''''),
+              chr(10), chr(92) || 'n')), chr(10) order by seqno)
+          from pg_file_settings where error is null and name like '%.%' and name not like 'regent.%')\
       """;
 
   static RunningServer ask(Function<String, CompletionStage<List<List<String>>>> postgres) {
@@ -57,6 +66,8 @@ record RunningServer(
         row.get(3).equals("true"),
         Integer.parseInt(row.get(4)),
         Integer.parseInt(row.get(5)),
-        !row.get(6).equals("off"));
+        !row.get(6).equals("off"),
+        Integer.parseInt(row.get(7)),
+        row.get(8));
   }
 }

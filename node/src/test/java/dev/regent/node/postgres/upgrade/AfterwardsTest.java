@@ -30,6 +30,6 @@ class AfterwardsTest {
   }
 
   private static RunningServer server(int logicalSlots, boolean archives) {
-    return new RunningServer(false, "", "postgres", false, logicalSlots, 4, archives);
+    return new RunningServer(false, "", "postgres", false, logicalSlots, 4, archives, 0, "");
   }
 }
