@@ -218,12 +218,7 @@ final class PostgresComponents {
     majorUpgrade = new MajorUpgrade(me, folder, versions, configuration, questions);
     afterUpgrade =
         new AfterUpgrade(
-            data,
-            sockets.folder,
-            settings.port(),
-            untilDone,
-            sessions,
-            maintenanceSession,
+            data, sessions, maintenanceSession,
             firstWrite);
     ownSessions =
         new OwnSessions(

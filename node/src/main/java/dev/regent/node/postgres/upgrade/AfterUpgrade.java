@@ -1,9 +1,6 @@
 package dev.regent.node.postgres.upgrade;
 
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ServerVersion;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
@@ -12,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -28,10 +24,6 @@ public final class AfterUpgrade {
 
   private static final Logger LOG = LoggerFactory.getLogger(AfterUpgrade.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration LIMIT = Duration.ofDays(1);
-
-  /** The first version in which {@code pg_upgrade} preserves planner statistics. */
-  private static final int KEPT_STATISTICS = 18;
 
   private static final String DATABASES =
       "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
@@ -42,31 +34,17 @@ public final class AfterUpgrade {
         where installed_version <> default_version order by name""";
 
   private final Path data;
-  private final Path sockets;
-  private final int port;
-  private final Commands commands;
+
   private final Sessions sessions;
   private final PersistentSession maintenanceSession;
   private final FirstWrite firstWrite;
   private final AtomicBoolean working = new AtomicBoolean();
 
-  /**
-   * Creates the job without starting it.
-   *
-   * @param sockets the directory of the server's Unix socket
-   */
   public AfterUpgrade(
-      Path data,
-      Path sockets,
-      int port,
-      Commands commands,
-      Sessions sessions,
-      PersistentSession maintenanceSession,
-      FirstWrite firstWrite) {
+      Path data, Sessions sessions, PersistentSession maintenanceSession, FirstWrite firstWrite) {
+
     this.data = data;
-    this.sockets = sockets;
-    this.port = port;
-    this.commands = commands;
+
     this.sessions = sessions;
     this.maintenanceSession = maintenanceSession;
     this.firstWrite = firstWrite;
@@ -88,23 +66,24 @@ public final class AfterUpgrade {
   private void work() {
     try {
       long begin = System.nanoTime();
-      for (String database :
+      List<String> databases =
           maintenanceSession.ask(DATABASES, Session.Reader::texts).stream()
               .map(List::getFirst)
-              .toList()) {
-        updateExtensions(database);
+              .toList();
+      List<Step> steps =
+          List.of(this::updateExtensions, Statistics::collectRough, Statistics::collectFull);
+      for (Step step : steps) {
+        for (String database : databases) {
+          try (Session session = sessions.open(database, TIMEOUT)) {
+            step.run(session, database);
+          }
+        }
       }
-      boolean kept = ServerVersion.of(commands).major() >= KEPT_STATISTICS;
-      vacuumdb(
-          kept
-              ? List.of("--analyze-in-stages", "--missing-stats-only")
-              : List.of("--analyze-in-stages"));
-      vacuumdb(List.of("--analyze-only"));
       Durable.delete(data.resolve(MARK));
       LOG.info(
           "the upgrade is complete: extensions and statistics are up to date, after {} s",
           Duration.ofNanos(System.nanoTime() - begin).toSeconds());
-    } catch (SQLException | IOException | PostgresException e) {
+    } catch (SQLException | IOException e) {
       LOG.warn(
           "queries may be slow after the upgrade, because statistics are missing; trying again: {}",
           e.getMessage());
@@ -115,38 +94,25 @@ public final class AfterUpgrade {
     }
   }
 
-  private void updateExtensions(String database)
-      throws SQLException, IOException, InterruptedException {
-    try (Session session = sessions.open(database, TIMEOUT)) {
-      for (List<String> extension : session.ask(OUTDATED, Session.Reader::texts)) {
-        try {
-          firstWrite.runOwn(
-              session, List.of("alter extension %s update".formatted(extension.getFirst())));
-          LOG.info("updated the extension {} in the database {}", extension, database);
-        } catch (SQLException e) {
-          LOG.warn(
-              "the extension {} in the database {} is not updated: {}. Run there: alter extension {}"
-                  + " update",
-              extension,
-              database,
-              Session.reason(e),
-              extension.getFirst());
-        }
-      }
-    }
+  /** Work that is done in every database before the next step begins. */
+  private interface Step {
+    void run(Session session, String database) throws SQLException, IOException;
   }
 
-  private void vacuumdb(List<String> what) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "vacuumdb",
-                "--all",
-                "--quiet",
-                "--host=" + sockets,
-                "--port=" + port,
-                "--username=postgres"));
-    command.addAll(what);
-    commands.run(LIMIT, command);
+  private void updateExtensions(Session session, String database) throws SQLException, IOException {
+    for (List<String> extension : session.ask(OUTDATED, Session.Reader::texts)) {
+      String update = "alter extension %s update".formatted(extension.getFirst());
+      try {
+        firstWrite.runOwn(session, List.of(update));
+        LOG.info("updated the extension {} in the database {}", extension, database);
+      } catch (SQLException e) {
+        LOG.warn(
+            "could not update the extension {} in the database {}: {}. Run in that database: {}",
+            extension,
+            database,
+            Session.reason(e),
+            update);
+      }
+    }
   }
 }
