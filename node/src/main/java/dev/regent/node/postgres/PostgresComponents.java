@@ -216,10 +216,7 @@ final class PostgresComponents {
     missingLocales = new MissingLocales(sessions, questions);
     caveats = new Caveats(data, this::synchronousCommit, questions);
     majorUpgrade = new MajorUpgrade(me, folder, versions, configuration, questions);
-    afterUpgrade =
-        new AfterUpgrade(
-            data, sessions, maintenanceSession,
-            firstWrite);
+    afterUpgrade = new AfterUpgrade(data, sessions, maintenanceSession, firstWrite);
     ownSessions =
         new OwnSessions(
             sessions,
@@ -253,7 +250,7 @@ final class PostgresComponents {
   }
 
   /** Kills all programs that work on the data directory. */
-  void cancel() {
+  void cancel() throws Exception {
     commands.cancel();
     rewinding.cancel();
     newStandby.cancel();

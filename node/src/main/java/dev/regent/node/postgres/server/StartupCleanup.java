@@ -28,7 +28,8 @@ public final class StartupCleanup {
         .isOwn()) { // S13: a server in a directory that does not belong to Regent is not touched.
       postmaster.endOrphans();
     }
-    for (Path side : List.of(folder.side.initdb, folder.side.clone, folder.side.rewind)) {
+    for (Path side :
+        List.of(folder.side.initdb, folder.side.clone, folder.side.rewind, folder.side.upgrade)) {
       Processes.end(side);
     }
     folder.side.restore();

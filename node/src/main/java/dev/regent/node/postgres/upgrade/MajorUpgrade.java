@@ -1,7 +1,5 @@
 package dev.regent.node.postgres.upgrade;
 
-import dev.regent.protocol.status.Finding;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
@@ -12,12 +10,13 @@ import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,8 +97,7 @@ public final class MajorUpgrade {
    * Upgrades the stopped server's data, and returns the new directory, which is not in place yet.
    * After a failure, restoring {@link DataFolder#side} makes the old directory usable again.
    */
-  public synchronized DataDirectory.Present run(int major)
-      throws IOException, InterruptedException {
+  public synchronized DataDirectory.Present run(int major) throws Exception {
     Copy copy =
         prepared.orElseThrow(
             () -> new PostgresException("the new database system has not been prepared"));
@@ -111,6 +109,7 @@ public final class MajorUpgrade {
     try {
       next.run(LIMIT, command(next, made, work));
     } catch (PostgresException e) {
+      killServer();
       throw new PostgresException(CheckOutput.reason(String.valueOf(e.getMessage())), e);
     } finally {
       running = null;
@@ -155,10 +154,19 @@ public final class MajorUpgrade {
   }
 
   /** Kills {@code pg_upgrade} and the servers that it started. May be called from any thread. */
-  public void cancel() {
+  public void cancel() throws Exception {
     Commands current = running;
     if (current != null) {
       current.cancel();
+      killServer();
     }
+  }
+
+  /**
+   * Kills the new version's server. {@code pg_upgrade} starts it with {@code pg_ctl}, so it is not
+   * a descendant and survives. The old version's server is killed like any in the data directory.
+   */
+  private void killServer() throws Exception {
+    Processes.end(folder.side.upgrade);
   }
 }
