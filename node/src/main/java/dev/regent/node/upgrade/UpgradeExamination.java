@@ -15,6 +15,7 @@ public final class UpgradeExamination {
   private final String member;
   private final Check check;
   private volatile UpgradeReport report;
+  private boolean rehearsing;
 
   /** Performs the check; see {@link UpgradeCheck#run}. */
   @FunctionalInterface
@@ -28,14 +29,22 @@ public final class UpgradeExamination {
     this.report = UpgradeReport.none(member);
   }
 
-  /** Starts a check without waiting for it. The request is rejected while another check runs. */
+  /** Starts a check without waiting for it. A request for the check that is already running joins it, and a request for a different check is rejected. */
   public synchronized Answer begin(int major, boolean rehearse) {
+    if (!report.done() && report.to() == major && rehearsing == rehearse) {
+      return accepted(major); // The command repeats a request whose answer was late.
+    }
     if (!report.done()) {
       return new Answer.Declined(
           "%s is still checking an upgrade to PostgreSQL %d".formatted(member, report.to()), true);
     }
+    rehearsing = rehearse;
     report = UpgradeReport.begun(member, major);
     Thread.ofPlatform().daemon().name("upgrade check").start(() -> run(major, rehearse));
+    return accepted(major);
+  }
+
+  private Answer accepted(int major) {
     return new Answer.Accepted(
         "%s is checking an upgrade to PostgreSQL %d".formatted(member, major));
   }

@@ -37,6 +37,8 @@ class UpgradeExaminationTest {
     busy.await();
     assertThat(examination.now().done()).isFalse();
     assertThat(examination.now().step()).isEqualTo("the schema");
+    assertThat(examination.begin(19, true)).as("repeated").isInstanceOf(Answer.Accepted.class);
+    assertThat(examination.now().step()).isEqualTo("the schema");
     assertThat(examination.begin(18, true))
         .isEqualTo(new Answer.Declined("s is still checking an upgrade to PostgreSQL 19", true));
 
