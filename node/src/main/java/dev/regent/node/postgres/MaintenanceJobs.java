@@ -3,6 +3,7 @@ package dev.regent.node.postgres;
 import dev.regent.node.postgres.Maintenance.Job;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.directory.SideFolder;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +58,9 @@ final class MaintenanceJobs {
                 side.deleteReplaced();
               } catch (IOException e) {
                 LOG.warn(
-                    "cannot delete the data that an upgrade replaced, so it still uses disk space;"
-                        + " check the owner and permissions of {}",
-                    e.getMessage());
+                    "cannot delete the data that an upgrade replaced, so it still uses disk space"
+                        + " until a later attempt succeeds: {}",
+                    Failures.describe(e));
               }
             });
   }

@@ -1,7 +1,7 @@
 package dev.regent.node.upgrade;
 
-import dev.regent.node.runtime.Failures;
 import dev.regent.node.postgres.upgrade.FormerCopy;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;

@@ -1,6 +1,7 @@
 package dev.regent.node.upgrade;
 
 import dev.regent.node.postgres.upgrade.UpgradeCheck;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
@@ -29,7 +30,10 @@ public final class UpgradeExamination {
     this.report = UpgradeReport.none(member);
   }
 
-  /** Starts a check without waiting for it. A request for the check that is already running joins it, and a request for a different check is rejected. */
+  /**
+   * Starts a check without waiting for it. A request for the check that is already running joins
+   * it, and a request for a different check is rejected.
+   */
   public synchronized Answer begin(int major, boolean rehearse) {
     if (!report.done() && report.to() == major && rehearsing == rehearse) {
       return accepted(major); // The command repeats a request whose answer was late.
@@ -63,7 +67,7 @@ public final class UpgradeExamination {
           Finding.of(
               ProblemCode.UPGRADE_CHECK_FAILED,
               Tone.BAD,
-              "the check failed: " + e.getMessage(),
+              "the check failed: " + Failures.describe(e),
               "",
               "fix the reported error, then run regent upgrade with --check again");
       result = new UpgradeCheck.Result("", List.of(failed), Optional.empty());

@@ -3,9 +3,9 @@ package dev.regent.node.postgres.directory;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ public final class Tablespaces {
         throw new PostgresException(
             ("the node's user cannot create a directory in the tablespace at %s (%s):"
                     + " make that user the owner of the tablespace directory")
-                .formatted(place(each.getValue()), reason(e)),
+                .formatted(place(each.getValue()), Failures.describe(e)),
             e);
       }
       bytes.merge(Files.getFileStore(folder), size(source, each.getKey()), Long::sum);
@@ -137,12 +137,6 @@ public final class Tablespaces {
         where not starts_with(entry, 'PG_')\
         """
             .formatted(space));
-  }
-
-  private static String reason(IOException failure) {
-    return failure instanceof AccessDeniedException
-        ? "permission denied"
-        : String.valueOf(failure.getMessage());
   }
 
   private static void refuse(String unknownContents) {

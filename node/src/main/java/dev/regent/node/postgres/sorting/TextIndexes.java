@@ -4,6 +4,7 @@ import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -105,7 +106,7 @@ public final class TextIndexes {
           "could not check the text indexes for collation changes, so queries may miss"
               + " rows; retrying in {} s: {}",
           RETRY_DELAY.toSeconds(),
-          e.getMessage());
+          Failures.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -4,6 +4,7 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ public final class AfterUpgrade {
     } catch (SQLException | IOException e) {
       LOG.warn(
           "queries may be slow after the upgrade, because statistics are missing; trying again: {}",
-          e.getMessage());
+          Failures.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -4,6 +4,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.process.ServerVersion;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -218,9 +219,7 @@ public final class UpgradeCheck {
             : failure;
     return Remarks.obstacle(
         ProblemCode.UPGRADE_CHECK_FAILED,
-        "cannot check %s: %s"
-            .formatted(
-                what, cause.getMessage() == null ? "the check was aborted" : cause.getMessage()),
+        "cannot check %s: %s".formatted(what, Failures.describe(cause)),
         "fix the reported error, then run regent upgrade with --check again");
   }
 

@@ -2,23 +2,23 @@ package dev.regent.node.postgres.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.Optional;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.upgrade.RollbackReport;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Upgrade;
 import dev.regent.protocol.values.Voters;
 import dev.regent.testing.NeedsPostgres;
-import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.protocol.values.Copy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +39,8 @@ class FormerCopyIT {
       assertThat(files.obstacle(system, copy)).as("not cloned yet").isEmpty();
 
       Files.move(data, former);
-      assertThat(RollbackReport.of(one.me, Optional.of(upgradedFrom(system, copy)), files).obstacle())
+      assertThat(
+              RollbackReport.of(one.me, Optional.of(upgradedFrom(system, copy)), files).obstacle())
           .isEmpty();
       assertThat(RollbackReport.of(one.me, Optional.empty(), files).obstacle()).isPresent();
       assertThat(files.obstacle("1", copy).orElseThrow()).contains("does not contain");

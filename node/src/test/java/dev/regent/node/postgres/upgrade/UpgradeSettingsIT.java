@@ -2,9 +2,9 @@ package dev.regent.node.postgres.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
