@@ -188,7 +188,7 @@ class JdbcPostgresIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       Copy before = two.copy();
       assertThatThrownBy(() -> two.ask("clone", two.postgres.cloneFrom(one.upstream())))
-          .hasMessageContaining("still runs");
+          .hasMessageContaining("still running");
       two.ask("stop", two.postgres.stop());
       two.ask("clone", two.postgres.cloneFrom(one.upstream()));
       assertThat(two.copy()).isNotEqualTo(before);

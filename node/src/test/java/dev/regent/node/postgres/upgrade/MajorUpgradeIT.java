@@ -93,7 +93,7 @@ class MajorUpgradeIT {
         two.ask("promote", two.postgres.promote(new Epoch(3)));
         assertThat(text(two, "select count(*) from t")).isEqualTo("1001");
         assertThatThrownBy(() -> two.ask("go back", two.postgres.useFormer()))
-            .hasMessageContaining("still runs");
+            .hasMessageContaining("still running");
       }
     }
   }
