@@ -42,18 +42,19 @@ public final class FindingsWatch {
           if (before.containsKey(sentence)
               && reported.putIfAbsent(sentence, finding) == null
               && isReporter) {
-            changes.accept(change(sentence, finding));
+            changes.accept(change(sentence, finding, false));
           }
         });
     reported
         .entrySet()
         .removeIf(
             each -> {
-              boolean over = !now.containsKey(each.getKey()) && !before.containsKey(each.getKey());
-              if (over && isReporter) {
-                changes.accept(change("over: " + each.getKey(), each.getValue()));
+              boolean resolved =
+                  !now.containsKey(each.getKey()) && !before.containsKey(each.getKey());
+              if (resolved && isReporter) {
+                changes.accept(change(each.getKey(), each.getValue(), true));
               }
-              return over;
+              return resolved;
             });
     before = now;
   }
@@ -63,13 +64,16 @@ public final class FindingsWatch {
     return List.copyOf(before.values());
   }
 
-  private static Change change(String sentence, Finding finding) {
+  /** Hooks that were written for 0.3.0 recognize a resolved problem by the prefix. */
+  private static Change change(String sentence, Finding finding, boolean resolved) {
     return new Change(
         Change.Kind.FINDING,
-        sentence,
+        "%s%s [%s]".formatted(resolved ? "over: " : "", sentence, finding.code()),
         Map.of(
             "code",
             finding.code().name(),
+            "resolved",
+            resolved,
             "members",
             finding.members(),
             "problem",

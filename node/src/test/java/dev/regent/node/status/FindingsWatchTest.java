@@ -37,10 +37,10 @@ class FindingsWatchTest {
     }
     assertThat(told)
         .containsExactly(
-            "finding: only 1 of 3 voters would be left, and 2 must agree",
-            "finding: a: does not answer",
-            "finding: over: only 1 of 3 voters would be left, and 2 must agree",
-            "finding: over: a: does not answer");
+            "finding: only 1 of 3 voters would be left, and 2 must agree [QUORUM_AT_RISK]",
+            "finding: a: does not answer [MEMBER_UNREACHABLE]",
+            "finding: over: only 1 of 3 voters would be left, and 2 must agree [QUORUM_AT_RISK]",
+            "finding: over: a: does not answer [MEMBER_UNREACHABLE]");
     assertThat(watch.current()).isEmpty();
   }
 
