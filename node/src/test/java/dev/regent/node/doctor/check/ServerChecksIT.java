@@ -93,7 +93,7 @@ class ServerChecksIT {
                   assertThat(closed.problem()).isEqualTo("databases that refuse all clients: half"),
               foreign -> {
                 assertThat(foreign.problem())
-                    .contains("the database shop on this member", "lacks the locale xx_YY.utf8");
+                    .contains("the database shop rejects", "lacks the locale xx_YY.utf8");
                 assertThat(foreign.remedy()).endsWith("localedef -c -i xx_YY -f UTF-8 xx_YY.utf8");
               });
     }
