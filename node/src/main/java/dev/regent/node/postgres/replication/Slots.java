@@ -70,6 +70,19 @@ public final class Slots {
   private static final String OURS =
       "slot_name like 'regent\\_%' and slot_type = 'physical' and not temporary and not active";
 
+  /**
+   * Matches the slots of a standby that hold back vacuum. A former primary's slots keep the {@code
+   * xmin} of their last hot standby feedback, and the standby reports it to the new primary
+   * forever. Advancing a slot does not clear it, so the slot is created again. That gives up the
+   * WAL before the last restartpoint, so a slot that still keeps such WAL for a lagging member is
+   * spared until its {@code xmin} is a million transactions old.
+   */
+  private static final String HOLDS_BACK_VACUUM =
+      """
+      pg_is_in_recovery() and coalesce(xmin, catalog_xmin) is not null
+        and (restart_lsn >= (select redo_lsn from pg_control_checkpoint())
+          or greatest(age(xmin), age(catalog_xmin)) > 1000000)""";
+
   private final MemberId me;
   private final Sessions sessions;
 
@@ -112,24 +125,30 @@ public final class Slots {
       endStreamsOfFormerMembers(session, members, names);
       session.run(END_EXCESS_SENDERS);
       // A slot that exceeded its limit is unusable, and is created again.
-      session.run(
-          "select pg_drop_replication_slot(slot_name) from pg_replication_slots where %s"
-                  .formatted(OURS)
-              + " and (wal_status = 'lost' or slot_name not in (%s))".formatted(names));
-      for (String slot : slots) {
-        session.run(
-            ("select pg_create_physical_replication_slot('%1$s', true) where not exists"
-                    + "(select from pg_replication_slots where slot_name = '%1$s')")
-                .formatted(slot));
-      }
+      recreate(session, slots, "wal_status = 'lost' or slot_name not in (%s)".formatted(names));
       boolean standby = session.inRecovery();
       if (standby && upstream.isPresent()) {
         advance(session, upstream.get(), slots);
+        recreate(session, slots, HOLDS_BACK_VACUUM);
       } else if (!standby && archives) {
         // Read the redo position first, because more segments may become ready.
         Lsn redo = redo(session);
         advance(session, ARCHIVE, unarchived(session), redo);
       }
+    }
+  }
+
+  /** Drops Regent's inactive slots that meet the condition, then creates all missing slots. */
+  private static void recreate(Session session, List<String> slots, String condition)
+      throws SQLException {
+    session.run(
+        "select pg_drop_replication_slot(slot_name) from pg_replication_slots where %s and (%s)"
+            .formatted(OURS, condition));
+    for (String slot : slots) {
+      session.run(
+          ("select pg_create_physical_replication_slot('%1$s', true) where not exists"
+                  + "(select from pg_replication_slots where slot_name = '%1$s')")
+              .formatted(slot));
     }
   }
 

@@ -184,6 +184,28 @@ class SlotsIT {
         .isTrue();
   }
 
+  @Test
+  void formerPrimarysSlotsDoNotHoldBackVacuum() throws Exception {
+    Map<String, String> feedback = Map.of("hot_standby_feedback", "on");
+    String holders = "select count(*) from pg_replication_slots where xmin is not null";
+    try (TestMember one = TestMember.member("one", folder, feedback).asFirstPrimary();
+        TestMember two = TestMember.member("two", folder, feedback).asStandbyOf(one)) {
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, holders).equals("1"))).isTrue();
+      one.ask("stop", one.postgres.stop());
+      two.ask("detach", two.postgres.detach());
+      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      one.ask("start", one.postgres.start());
+      one.ask("follow", one.postgres.follow(two.upstream()));
+      two.awaitStreaming(one);
+      assertThat(text(one, holders)).as("PostgreSQL itself keeps the xmin").isEqualTo("1");
+
+      one.ask("maintenance", one.postgres.runMaintenance());
+
+      assertThat(text(one, holders)).isEqualTo("0");
+      assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("2");
+    }
+  }
+
   private static Lsn kept(TestMember member, String slot) throws Exception {
     return Lsn.parse(
         text(
