@@ -47,12 +47,15 @@ final class Ruleset {
         }
       """;
 
-  /** The rule for the additional port that leads to PostgreSQL only while there is a lease. */
+  /**
+   * The rules for the additional port that reaches PostgreSQL only while there is a lease. They
+   * match local addresses only, because this machine may also route traffic to other hosts.
+   */
   private static final String PRIMARY_PORT =
       """
         chain to_primary {
           type nat hook prerouting priority -100; policy accept;
-          tcp dport OPEN_ON_PRIMARY tcp dport @lease redirect to :PORT
+          fib daddr type local tcp dport OPEN_ON_PRIMARY tcp dport @lease redirect to :PORT
         }
         chain to_primary_here {
           type nat hook output priority -100; policy accept;

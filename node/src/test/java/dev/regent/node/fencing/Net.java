@@ -17,6 +17,7 @@ import java.util.List;
 final class Net implements AutoCloseable {
   static final String OUTSIDE = "198.51.100.1";
   static final String INSIDE = "198.51.100.2";
+  private static final String BEYOND = "198.51.100.9";
 
   /** On the host, too: below the ports of outgoing connections, and none of {@code FreePorts}. */
   static final int PORT = 16432;
@@ -110,12 +111,26 @@ final class Net implements AutoCloseable {
     return connect(0, port);
   }
 
+  /**
+   * A connection to another machine, for which the namespace is the router. It forwards nothing.
+   */
+  static Socket connectThrough(int port) throws IOException, InterruptedException {
+    if (!run("ip", "route", "replace", BEYOND + "/32", "via", INSIDE, "dev", "rg-out")) {
+      throw new IllegalStateException("cannot add a route to " + BEYOND);
+    }
+    return connect(0, BEYOND, port);
+  }
+
   private static Socket connect(int port, int to) throws IOException {
+    return connect(port, INSIDE, to);
+  }
+
+  private static Socket connect(int port, String host, int to) throws IOException {
     Socket socket = new Socket();
     try {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(port));
-      socket.connect(new InetSocketAddress(INSIDE, to), 1000);
+      socket.connect(new InetSocketAddress(host, to), 1000);
       socket.setSoTimeout(1000);
       socket.setTcpNoDelay(true);
       return socket;

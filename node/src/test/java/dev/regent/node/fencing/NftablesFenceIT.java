@@ -333,6 +333,14 @@ class NftablesFenceIT {
     assertThatThrownBy(() -> Net.connectTo(PRIMARY_PORT)).isInstanceOf(IOException.class);
   }
 
+  /** Containers, virtual machines or a VPN may use a member's machine as their router. */
+  @Test
+  void primaryPortLeavesRoutedConnectionsAlone() {
+    assertThat(done(fence.open(System.nanoTime() + Duration.ofMinutes(1).toNanos()))).isTrue();
+    assertThatThrownBy(() -> Net.connectThrough(PRIMARY_PORT).close())
+        .isInstanceOf(IOException.class);
+  }
+
   /** In place of the one before. */
   private Fence fence(String before, List<Fence.Peer> peers) throws Exception {
     Net.endNft();
