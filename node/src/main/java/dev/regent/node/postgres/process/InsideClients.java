@@ -3,9 +3,13 @@ package dev.regent.node.postgres.process;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Suspends processes inside the server that may write data while clients are blocked (S10):
  * subscriptions, schedulers and other background workers, and statements of disconnected clients.
- * No firewall can block these. They go on where they were when clients are admitted again.
+ * No firewall can block these. They continue when clients are admitted again.
  */
 public final class InsideClients {
   private static final Logger LOG = LoggerFactory.getLogger(InsideClients.class);
@@ -21,19 +25,13 @@ public final class InsideClients {
   /** How often to look for new processes, because PostgreSQL restarts subscriptions at any time. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /**
-   * Process titles that are not suspended: PostgreSQL's own processes, which it needs to work;
-   * those that have no title yet; and sessions of this node and of other members.
-   */
-  private static final Pattern OTHERS =
-      Pattern.compile(
-          "(?!postgres: ).*|postgres: (\\S+: )?(archiver|autovacuum launcher|autovacuum worker"
-              + "|background writer|checkpointer|io worker|logger|logical replication launcher"
-              + "|regent|replicator|rewind|slotsync worker|startup|walreceiver|walsender"
-              + "|walsummarizer|walwriter)( .*)?");
-
   private final Supplier<Stream<ProcessHandle>> children;
   private final Predicate<ProcessHandle> own;
+  private final LongPredicate isStopped;
+
+  /** The processes that were sent SIGSTOP and no SIGCONT since. */
+  private final Set<ProcessHandle> signalled = ConcurrentHashMap.newKeySet();
+
   private boolean watched;
   private volatile boolean suspended;
 
@@ -47,6 +45,14 @@ public final class InsideClients {
    *     administrator's role
    */
   public InsideClients(Supplier<Stream<ProcessHandle>> children, Predicate<ProcessHandle> own) {
+    this(children, own, Processes::isStopped);
+  }
+
+  InsideClients(
+      Supplier<Stream<ProcessHandle>> children,
+      Predicate<ProcessHandle> own,
+      LongPredicate isStopped) {
+    this.isStopped = isStopped;
     this.children = children;
     this.own = own;
   }
@@ -93,11 +99,11 @@ public final class InsideClients {
       do {
         while (suspended) {
           if (hasBegun()) {
-            send(signals, "STOP", affected(false));
+            stopWriters(signals);
           }
           Thread.sleep(POLL_INTERVAL);
         }
-        send(signals, "CONT", affected(true));
+        resumeWriters(signals);
       } while (!isOver());
     }
   }
@@ -115,30 +121,47 @@ public final class InsideClients {
     return !watched;
   }
 
-  private List<Long> affected(boolean stopped) {
-    return children
-        .get()
-        .filter(child -> isInside(Processes.title(child).orElse("")))
-        .filter(child -> Processes.isStopped(child.pid()) == stopped)
-        .filter(child -> stopped || !isOwn(child))
-        .map(ProcessHandle::pid)
-        .toList();
-  }
-
-  private boolean isOwn(ProcessHandle child) {
-    return Processes.title(child).orElse("").contains(" [local] ") && own.test(child);
-  }
-
-  private static void send(SignalShell signals, String signal, List<Long> processes)
-      throws IOException {
-    for (long process : processes) {
-      if (!signals.sends(signal, process)) {
-        throw new IOException("the shell that sends signals has exited");
+  /** Sends SIGSTOP to the processes that may write and are not suspended yet. */
+  private void stopWriters(SignalShell signals) throws IOException, InterruptedException {
+    Map<ProcessHandle, String> titles =
+        children
+            .get()
+            .collect(Collectors.toMap(child -> child, child -> Processes.title(child).orElse("")));
+    ProcessTitles classifier = new ProcessTitles(List.copyOf(titles.values()));
+    for (Map.Entry<ProcessHandle, String> entry : titles.entrySet()) {
+      ProcessHandle child = entry.getKey();
+      if (!isStopped.test(child.pid()) && mayWrite(child, classifier.kindOf(entry.getValue()))) {
+        signalled.add(child);
+        send(signals, "STOP", child);
       }
     }
   }
 
-  static boolean isInside(String title) {
-    return !OTHERS.matcher(title).matches();
+  /**
+   * Sends SIGCONT to every process that was sent SIGSTOP, whatever its state. A process that waits
+   * for disk I/O stops only when the I/O completes, and SIGCONT discards that pending SIGSTOP.
+   */
+  private void resumeWriters(SignalShell signals) throws IOException, InterruptedException {
+    for (ProcessHandle child : List.copyOf(signalled)) {
+      if (child.isAlive()) {
+        send(signals, "CONT", child);
+      }
+      signalled.remove(child);
+    }
+  }
+
+  private boolean mayWrite(ProcessHandle child, ProcessTitles.Kind kind) {
+    return switch (kind) {
+      case WORKER, CLIENT -> true;
+      case LOCAL_SESSION -> !own.test(child);
+      case UNTITLED, BUILT_IN, NODE, MEMBER, CLIENT_WAL_SENDER -> false;
+    };
+  }
+
+  private static void send(SignalShell signals, String signal, ProcessHandle child)
+      throws IOException, InterruptedException {
+    if (!signals.sends(signal, child.pid())) {
+      Processes.signal(signal, child.pid());
+    }
   }
 }

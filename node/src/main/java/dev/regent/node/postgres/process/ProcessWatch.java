@@ -39,7 +39,10 @@ public final class ProcessWatch {
    */
   public ProcessWatch(Supplier<Stream<ProcessHandle>> children, String type) {
     this.children = children;
-    this.title = Pattern.compile("postgres: (?:.*: )?%s(?: (.*))?".formatted(type));
+    // A title with an address belongs to a session, whose role may be named like the type.
+    this.title =
+        Pattern.compile(
+            "postgres: (?:.*: )?%s(?: (?!.*(?:\\(\\d+\\)|\\[local]|: ))(.*))?".formatted(type));
   }
 
   /**

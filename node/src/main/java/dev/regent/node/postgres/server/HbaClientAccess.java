@@ -9,6 +9,7 @@ import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Sessions;
 import java.io.IOException;
@@ -226,7 +227,8 @@ public final class HbaClientAccess {
     reload.until(RuntimeSettings.CLIENTS, order);
     if (!clients) {
       new SessionTermination(
-              postmaster.children().filter(child -> !serverProcesses.contains(child)).toList())
+              postmaster.children().filter(child -> !serverProcesses.contains(child)).toList(),
+              new ProcessTitles(postmaster.titles()))
           .run();
       awaitRefusal();
     }

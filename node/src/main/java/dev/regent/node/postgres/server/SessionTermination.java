@@ -2,11 +2,12 @@ package dev.regent.node.postgres.server;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.process.ProcessTitles;
+import dev.regent.node.postgres.process.ProcessTitles.Kind;
 import dev.regent.node.postgres.process.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Ends all client sessions after a reload that blocks new ones. Recognizes them by their process
@@ -21,23 +22,8 @@ final class SessionTermination {
    */
   private static final Duration GRACE = Duration.ofMillis(30);
 
-  private static final String TITLE = "postgres: ";
-
-  /**
-   * Matches sessions over the network, whose titles have an address with a port. All others are
-   * PostgreSQL's own processes, or use a Unix-domain socket, where clients are refused.
-   */
-  private static final Pattern REMOTE = Pattern.compile(".* \\S+\\(\\d+\\)( .*)?");
-
-  /**
-   * Matches sessions of other members. Logical decoding by clients is excluded, because it could
-   * read WAL that is not confirmed yet (S9).
-   */
-  private static final Pattern MEMBER =
-      Pattern.compile(
-          "postgres: (\\S+: )?(walsender replicator|rewind postgres) \\S+\\(\\d+\\)( .*)?");
-
   private final List<ProcessHandle> processes;
+  private final ProcessTitles titles;
 
   /**
    * Prepares the termination; {@link #run} performs it.
@@ -45,7 +31,8 @@ final class SessionTermination {
    * @param processes the processes from before the reload, which may be client sessions. Newer
    *     processes reject clients by themselves
    */
-  SessionTermination(List<ProcessHandle> processes) {
+  SessionTermination(List<ProcessHandle> processes, ProcessTitles titles) {
+    this.titles = titles;
     this.processes = processes;
   }
 
@@ -78,8 +65,10 @@ final class SessionTermination {
     boolean none = true;
     for (ProcessHandle process : processes) {
       String title = Processes.title(process).orElse("");
-      boolean isNameless = !title.isEmpty() && !title.startsWith(TITLE);
-      boolean isClient = REMOTE.matcher(title).matches() && !MEMBER.matcher(title).matches();
+      Kind kind = titles.kindOf(title);
+      boolean isNameless = !title.isEmpty() && kind == Kind.UNTITLED;
+      // WAL senders of clients count, because they could read WAL that is not confirmed yet (S9).
+      boolean isClient = kind == Kind.CLIENT || kind == Kind.CLIENT_WAL_SENDER;
       if (isClient || (isNameless && !graceful)) {
         process.destroy();
         if (Processes.isStopped(process.pid())) {

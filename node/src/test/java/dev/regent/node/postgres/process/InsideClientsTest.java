@@ -2,43 +2,34 @@ package dev.regent.node.postgres.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
-/** Who is suspended while clients are blocked, by the titles that PostgreSQL 15 to 19 give. */
 class InsideClientsTest {
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "postgres: pg-1: logical replication apply worker for subscription 16401",
-        "postgres: pg-1: logical replication tablesync worker for subscription 16401 sync 16390",
-        "postgres: pg-1: pg_cron launcher",
-        "postgres: pg-1: parallel worker for PID 42",
-        "postgres: pg-1: app app 10.0.0.7(40312) CALL",
-        "postgres: pg-1: postgres postgres [local] idle",
-        "postgres: scheduler",
-      })
-  void s10WhatMayTakeSomethingIn(String title) {
-    assertThat(InsideClients.isInside(title)).isTrue();
-  }
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "postgres -D /var/lib/regent/data",
-        "postgres: pg-1: checkpointer",
-        "postgres: pg-1: background writer",
-        "postgres: pg-1: walwriter",
-        "postgres: pg-1: io worker 0",
-        "postgres: pg-1: archiver last was 000000020000000000000003",
-        "postgres: pg-1: autovacuum worker app",
-        "postgres: pg-1: logical replication launcher",
-        "postgres: pg-1: regent postgres [local] idle",
-        "postgres: pg-1: walsender replicator 10.0.0.2(600) streaming 0/3000060",
-        "postgres: pg-1: rewind regent_members 10.0.0.2(601) idle",
-      })
-  void s10WhatPostgresqlAndTheMembersNeedGoesOn(String title) {
-    assertThat(InsideClients.isInside(title)).isFalse();
+  /** A process that waits for disk I/O is not seen as stopped, although its SIGSTOP is pending. */
+  @Test
+  void resumesAProcessThatWasNeverSeenAsStopped() throws Exception {
+    Process session =
+        new ProcessBuilder(
+                "bash", "-c", "exec -a 'postgres: pg-1: app app 10.0.0.7(40312) COPY' cat")
+            .start();
+    try {
+      InsideClients inside =
+          new InsideClients(() -> Stream.of(session.toHandle()), child -> false, pid -> false);
+
+      inside.suspend(Duration.ZERO);
+      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> Processes.isStopped(session.pid())))
+          .isTrue();
+
+      inside.resume();
+      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> !Processes.isStopped(session.pid())))
+          .isTrue();
+    } finally {
+      session.destroyForcibly();
+    }
   }
 }

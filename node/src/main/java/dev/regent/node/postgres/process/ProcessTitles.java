@@ -1,0 +1,91 @@
+package dev.regent.node.postgres.process;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Classifies the postmaster's children by their titles, for PostgreSQL 15 to 19.
+ *
+ * <p>A title is {@code postgres: CLUSTER_NAME: } followed by a process type or, for a session, by
+ * {@code ROLE DATABASE ADDRESS ACTIVITY}. Operators choose the cluster name and clients choose
+ * roles and databases, and these names may contain spaces or look like a process type. So the
+ * prefix is taken from a known process, and a session is recognized by its address, which follows
+ * all names.
+ */
+public final class ProcessTitles {
+  private static final String START = "postgres: ";
+
+  /** This process runs whenever sessions are possible, and never shows an activity. */
+  private static final String REFERENCE = "background writer";
+
+  private static final Pattern REMOTE = Pattern.compile(".* \\S+\\(\\d+\\)( .*)?");
+  private static final Pattern LOCAL = Pattern.compile(".* \\[local]( .*)?");
+  private static final Pattern MEMBER =
+      Pattern.compile(
+          "(walsender replicator|(walsender )?(replicator|rewind) regent_members|rewind postgres)"
+              + " \\S+\\(\\d+\\)( [^(]*)?");
+  private static final Pattern WAL_SENDER =
+      Pattern.compile(
+          "walsender .*(\\(\\d+\\)|\\[local])"
+              + " (idle|START_REPLICATION|streaming [0-9A-F/]+|BASE_BACKUP|sending backup \".*\")");
+  private static final Pattern BUILT_IN =
+      Pattern.compile(
+          "(archiver|autovacuum launcher|autovacuum worker|background writer|checkpointer|io worker"
+              + "|logger|logical replication launcher|slotsync worker|startup|walreceiver"
+              + "|walsummarizer|walwriter)( .*)?");
+
+  private final Optional<String> prefix;
+
+  /** What a process is. */
+  public enum Kind {
+    /** A process that has not set its title yet, or has exited. */
+    UNTITLED,
+    /** A process that PostgreSQL itself needs, such as the checkpointer. */
+    BUILT_IN,
+    /** Any other background worker, such as a subscription or a scheduler. */
+    WORKER,
+    /** A session of this node, with its own role. */
+    NODE,
+    /** Any other session on a Unix-domain socket. */
+    LOCAL_SESSION,
+    /** A session or WAL sender of another member. */
+    MEMBER,
+    /** A client's WAL sender over TCP that is not running SQL. */
+    CLIENT_WAL_SENDER,
+    /** Any other session over TCP. */
+    CLIENT
+  }
+
+  /** Learns the prefix from the titles of all children of one postmaster. */
+  public ProcessTitles(List<String> titles) {
+    this.prefix =
+        titles.stream()
+            .filter(title -> title.startsWith(START) && title.endsWith(": " + REFERENCE))
+            .min(Comparator.comparingInt(String::length))
+            .map(title -> title.substring(0, title.length() - REFERENCE.length()));
+  }
+
+  public Kind kindOf(String title) {
+    if (!title.startsWith(START)) {
+      return Kind.UNTITLED;
+    }
+    String rest =
+        title.substring(
+            prefix
+                .filter(title::startsWith)
+                .map(String::length)
+                .orElse(title.lastIndexOf(": ") + 2));
+    if (REMOTE.matcher(rest).matches()) {
+      if (MEMBER.matcher(rest).matches()) {
+        return Kind.MEMBER;
+      }
+      return WAL_SENDER.matcher(rest).matches() ? Kind.CLIENT_WAL_SENDER : Kind.CLIENT;
+    }
+    if (LOCAL.matcher(rest).matches()) {
+      return rest.startsWith("regent ") ? Kind.NODE : Kind.LOCAL_SESSION;
+    }
+    return BUILT_IN.matcher(rest).matches() ? Kind.BUILT_IN : Kind.WORKER;
+  }
+}
