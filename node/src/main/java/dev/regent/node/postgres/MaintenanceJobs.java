@@ -38,6 +38,8 @@ final class MaintenanceJobs {
                 session),
             Job.of("recording the last backup", components.lastBackup::keep, session),
             Job.of("checking subscriptions", components.subscriptions::keep, session),
+            Job.of(
+                "setting wal_retrieve_retry_interval", () -> usePrimaryRetryInterval(components)),
             Job.of("monitoring the checkpointer", components.checkpointer::prepare, session),
             Job.of("checking collation versions", components.textIndexes::keep, session),
             Job.of("completing the major upgrade", components.afterUpgrade::keep, session),
@@ -47,6 +49,13 @@ final class MaintenanceJobs {
                 () -> deleteReplacedInBackground(components.folder.side),
                 session));
     return new Maintenance(jobs, JOB_DEADLINE, components.postmaster::runs, LOG::warn);
+  }
+
+  private static void usePrimaryRetryInterval(PostgresComponents components) throws Exception {
+    if (components.configuration.usePrimaryRetryInterval(
+        components.folder.data, components.watch::isPrimary)) {
+      components.postmaster.reload();
+    }
   }
 
   private static void deleteReplacedInBackground(SideFolder side) {

@@ -1,4 +1,5 @@
 package dev.regent.node.postgres.config;
+import dev.regent.node.postgres.process.Polling;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.SupersededException;
@@ -326,7 +327,21 @@ public final class Configuration {
   }
 
   /**
-   * Opens or blocks client access with the next reload. Sessions then show the id of this request
+ * Gives a primary PostgreSQL's default {@code wal_retrieve_retry_interval}, unless the operator has set one. On a primary it is the pause before a failed subscription is retried, for which a standby's value is far too short. The next start undoes this.
+ *
+ * @param isPrimary checked under the lock, so that a server that was just restarted is not affected
+ * @return whether the file has changed, so that the server has to reload it
+ */
+public synchronized boolean usePrimaryRetryInterval(Path directory, Polling.Condition isPrimary) throws Exception {
+String interval = settings.own().containsKey(RuntimeSettings.RETRY_INTERVAL) ? "" : RuntimeSettings.DEFAULT_RETRY_INTERVAL;
+if (runtime(directory).retryInterval().equals(interval) || !isPrimary.holds()) {
+return false;
+}
+changeRuntime(directory, old -> old.retryingAfter(interval));
+return true;
+}
+
+/** Opens or blocks client access with the next reload. Sessions then show the id of this request
    * as {@link RuntimeSettings#CLIENTS}.
    */
   public void admit(Path directory, boolean clients, String order) throws IOException {

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * @param restoreCommand the command that fetches WAL from the archive; empty to stream only
  * @param replayDelay the value of {@code recovery_min_apply_delay} in milliseconds; empty for no
  *     delay
+ * @param retryInterval the value of {@code wal_retrieve_retry_interval}; empty for the short one
+ *     that a streaming standby needs
  * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
  *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
@@ -24,12 +26,18 @@ public record RuntimeSettings(
     String synchronizedStandbySlots,
     String restoreCommand,
     String replayDelay,
+    String retryInterval,
     String clients) {
   public static final String CLIENTS = "regent.clients";
-  public static final RuntimeSettings EMPTY = new RuntimeSettings("", "", "", "", "", "", "");
+  public static final RuntimeSettings EMPTY = new RuntimeSettings("", "", "", "", "", "", "", "");
 
   /** Part of the connection string only if the standby copies logical slots. */
   static final String DATABASE = " dbname=";
+
+  static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
+
+  /** PostgreSQL's own default of {@link #RETRY_INTERVAL}. */
+  static final String DEFAULT_RETRY_INTERVAL = "5s";
 
   private static final String STANDBY_SLOTS = "synchronized_standby_slots";
   private static final String REPLAY_DELAY = "recovery_min_apply_delay";
@@ -47,6 +55,7 @@ public record RuntimeSettings(
         value(text, STANDBY_SLOTS),
         value(text, RESTORE),
         value(text, REPLAY_DELAY),
+        value(text, RETRY_INTERVAL),
         value(text, CLIENTS));
   }
 
@@ -62,9 +71,8 @@ public record RuntimeSettings(
         + line("primary_conninfo", primaryConninfo)
         + line("primary_slot_name", primarySlotName)
         + (primaryConninfo.isEmpty() ? "" : line("wal_receiver_timeout", "4s"))
-        + (restoreCommand.isEmpty()
-            ? ""
-            : line(RESTORE, restoreCommand) + line("wal_retrieve_retry_interval", "5s"))
+        + (restoreCommand.isEmpty() ? "" : line(RESTORE, restoreCommand))
+        + (retryInterval.isEmpty() ? "" : line(RETRY_INTERVAL, retryInterval))
         + (primaryConninfo.contains(DATABASE) && replayDelay.isEmpty()
             ? line("sync_replication_slots", "on")
             : "")
@@ -79,13 +87,20 @@ public record RuntimeSettings(
   /** Sets the upstream and removes any replay delay. */
   public RuntimeSettings streaming(String conninfo, String slot) {
     return new RuntimeSettings(
-        conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", clients);
+        conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", "", clients);
   }
 
   /** Gets all WAL from the archive. */
   public RuntimeSettings restoring(String command) {
     return new RuntimeSettings(
-        "", "", synchronousStandbyNames, synchronizedStandbySlots, command, "", clients);
+        "",
+        "",
+        synchronousStandbyNames,
+        synchronizedStandbySlots,
+        command,
+        "",
+        DEFAULT_RETRY_INTERVAL,
+        clients);
   }
 
   public RuntimeSettings delayed(String millis) {
@@ -96,6 +111,7 @@ public record RuntimeSettings(
         synchronizedStandbySlots,
         restoreCommand,
         millis,
+        retryInterval,
         clients);
   }
 
@@ -120,7 +136,26 @@ public record RuntimeSettings(
   /** Sets the standbys that confirm commits, and their slots. */
   public RuntimeSettings waitingFor(String names, String slots) {
     return new RuntimeSettings(
-        primaryConninfo, primarySlotName, names, slots, restoreCommand, replayDelay, clients);
+        primaryConninfo,
+        primarySlotName,
+        names,
+        slots,
+        restoreCommand,
+        replayDelay,
+        retryInterval,
+        clients);
+  }
+
+  RuntimeSettings retryingAfter(String interval) {
+    return new RuntimeSettings(
+        primaryConninfo,
+        primarySlotName,
+        synchronousStandbyNames,
+        synchronizedStandbySlots,
+        restoreCommand,
+        replayDelay,
+        interval,
+        clients);
   }
 
   public RuntimeSettings admitting(String order) {
@@ -131,6 +166,7 @@ public record RuntimeSettings(
         synchronizedStandbySlots,
         restoreCommand,
         replayDelay,
+        retryInterval,
         order);
   }
 

@@ -319,7 +319,8 @@ final class ServerSettings {
       lines.put("recovery_init_sync_method", "syncfs");
     }
     lines.put("wal_receiver_status_interval", "1s");
-    lines.put("wal_retrieve_retry_interval", "100ms");
+    // A standby reconnects quickly, because commits may be waiting for it. A primary overrides this.
+lines.put(RuntimeSettings.RETRY_INTERVAL, "100ms");
     // A query on a standby must not delay replay, and thereby a promotion, for longer.
     lines.put("max_standby_streaming_delay", "1s");
     lines.put("max_standby_archive_delay", "1s");

@@ -37,8 +37,7 @@ class GeneratedFilesTest {
             "ANY 1 (\"b_2\")",
             "regent_b",
             "cp %f %p",
-            "9000",
-            "on 7");
+            "9000", "5s", "on 7");
     assertThat(RuntimeSettings.parse(settings.render())).isEqualTo(settings);
     assertThat(RuntimeSettings.parse("")).isEqualTo(RuntimeSettings.EMPTY);
   }
@@ -48,10 +47,10 @@ class GeneratedFilesTest {
   void detachingKeepsTheList() {
     RuntimeSettings detached =
         new RuntimeSettings(
-                "host=a", "slot", "ANY 1 (\"b\")", "regent_b", "cp %f %p", "9000", "on 7")
+                "host=a", "slot", "ANY 1 (\"b\")", "regent_b", "cp %f %p", "9000", "5s", "on 7")
             .detached();
     assertThat(detached)
-        .isEqualTo(new RuntimeSettings("", "", "ANY 1 (\"b\")", "regent_b", "", "", "on 7"));
+        .isEqualTo(new RuntimeSettings("", "", "ANY 1 (\"b\")", "regent_b", "", "", "", "on 7"));
   }
 
   /** A server with {@code wal_level = replica} would end if it were told to copy slots. */

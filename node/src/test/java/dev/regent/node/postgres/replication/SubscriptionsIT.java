@@ -58,6 +58,25 @@ class SubscriptionsIT {
     }
   }
 
+  /** The same setting is the pause before a standby reconnects, which has to be short. */
+  @Test
+  void failingSubscriptionIsRetriedAtPostgresqlsOwnPace() throws Exception {
+    String pause = "show wal_retrieve_retry_interval";
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.ask("maintenance", one.postgres.runMaintenance());
+      try (Session primary = one.superuser()) {
+        assertThat(primary.text(pause)).isEqualTo("5s");
+      }
+
+      one.ask("stop", one.postgres.stop());
+      one.ask("start", one.postgres.start());
+      one.ask("maintenance", one.postgres.runMaintenance());
+      try (Session standby = one.superuser()) {
+        assertThat(standby.text(pause)).isEqualTo("100ms");
+      }
+    }
+  }
+
   /** S10: no firewall is between it and the server. */
   @Test
   void aPrimaryWithoutALeaseTakesInNothing() throws Exception {
