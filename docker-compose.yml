@@ -19,6 +19,8 @@ x-member: &member
   pull_policy: &ours never
   # Restart after a crash or a reboot, but not after an operator has stopped or killed the container.
   restart: unless-stopped
+  # Docker does not limit the size of a container's log by default, and PostgreSQL's log is part of it.
+  logging: {driver: json-file, options: {max-size: 50m, max-file: "4"}}
   cap_drop: [ALL]
   # A member writes only to its volume and to tmpfs.
   read_only: true

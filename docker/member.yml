@@ -12,6 +12,8 @@ services:
     pull_policy: &ours never
     # Restart after a crash or a reboot, but not after an operator has stopped or killed the container.
     restart: unless-stopped
+    # Docker does not limit the size of a container's log by default, and PostgreSQL's log is part of it.
+    logging: {driver: json-file, options: {max-size: 50m, max-file: "4"}}
     network_mode: &network host
     cap_drop: [ALL]
     cap_add: [NET_ADMIN] # For the fence's firewall rules only; an arbiter has none.

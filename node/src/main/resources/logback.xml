@@ -33,6 +33,11 @@
   <!-- Pekko warns about outdated compression tables whenever a member has restarted. -->
   <logger name="org.apache.pekko.remote.artery.compress" level="ERROR"/>
   <logger name="dev.regent" level="${REGENT_LOG_LEVEL:-INFO}"/>
-  <!-- This logger forwards PostgreSQL's own log. -->
   <logger name="postgresql" level="${REGENT_LOG_LEVEL:-INFO}"/>
+
+  <!-- PostgreSQL's own log keeps its format and has its own destination. PostgreSQL's settings decide what it contains. -->
+  <appender name="server" class="dev.regent.node.runtime.ServerLogAppender"/>
+  <logger name="postgresql.server" level="INFO" additivity="false">
+    <appender-ref ref="server"/>
+  </logger>
 </configuration>

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 record Logs(Compose compose) {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
 
+  /** Matches the node's lines. PostgreSQL's lines have a space between date and time. */
+  private static final Pattern NODE_LINE = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT");
+
   /** When a member first logged such a line, if it has. */
   Optional<Instant> first(Member member, Instant since, String pattern) {
     Pattern line = Pattern.compile("(\\S+) .*(?:" + pattern + ").*");
@@ -36,7 +39,8 @@ record Logs(Compose compose) {
   private static Stream<String> lines(String option, String value, Member member) {
     Program.Result logs =
         Program.docker(DEADLINE, "", "logs", option, value, Compose.container(member));
-    return Stream.concat(logs.output().lines(), logs.errors().lines());
+    return Stream.concat(logs.output().lines(), logs.errors().lines())
+        .filter(NODE_LINE.asPredicate());
   }
 
   /** All of it, of every container. */

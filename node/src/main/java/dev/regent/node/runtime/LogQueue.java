@@ -22,6 +22,7 @@ public final class LogQueue {
   }
 
   static void drain(LoggerContext context) {
+    context.getLogger("postgresql.server").detachAndStopAllAppenders();
     var queue = context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(NAME);
     if (queue != null) {
       queue.stop();

@@ -96,6 +96,7 @@ public final class Member {
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(Set.of("PATH", "TZ", "REGENT_LOG_LEVEL"));
     environment.put("REGENT_MEMBER", name());
+    environment.put("REGENT_POSTGRES_LOG", log() + ".postgresql");
     builder.directory(Path.of("/").toFile());
     try {
       process = builder.start();

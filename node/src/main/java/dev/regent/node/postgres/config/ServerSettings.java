@@ -277,8 +277,7 @@ final class ServerSettings {
     lines.put(COLLECTOR, "off");
     // The prefix has the process type but no user or database name, because clients choose those
     // names and could put line breaks in them.
-    lines.put("log_line_prefix", "[%p] %b ");
-    lines.put("log_checkpoints", "off");
+    lines.put("log_line_prefix", "%m [%p] %b ");
     lines.put("shared_buffers", "128MB");
     if (majorVersion >= ALTER_SYSTEM_OFF) {
       // The file of ALTER SYSTEM would override these files.

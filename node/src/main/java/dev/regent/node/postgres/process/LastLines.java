@@ -39,7 +39,7 @@ public final class LastLines {
     if (lines.size() == KEPT) {
       lines.removeFirst();
     }
-    lines.addLast(line);
+    lines.addLast(LogLine.withoutTime(line));
   }
 
   /** The errors with their hints; all lines if there are no errors. */

@@ -30,9 +30,17 @@ record LogLine(String writer, String severity, String message) {
   private static final String UPSTREAM_ENDED = "replication terminated by primary server";
   private static final String OLD_CERTIFICATE = "SSL configuration was not reloaded";
 
+  private static final Pattern TIME =
+      Pattern.compile("^\\d{4}-\\d\\d-\\d\\d [\\d:.]+ \\S+ (?=\\[)");
+
+  /** Removes the timestamp, so that a failure that repeats is reported with the same text. */
+  static String withoutTime(String line) {
+    return TIME.matcher(line).replaceFirst("");
+  }
+
   /** Parses a line; empty if it does not begin a message. */
   static Optional<LogLine> parse(String line) {
-    Matcher matcher = LINE.matcher(line);
+    Matcher matcher = LINE.matcher(withoutTime(line));
     return matcher.find()
         ? Optional.of(new LogLine(matcher.group(1), matcher.group(2), matcher.group(3)))
         : Optional.empty();

@@ -28,6 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class Postmaster {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
 
+  /** Receives the server's standard error line by line. Its appender must never block. */
+  private static final Logger SERVER_LOG = LoggerFactory.getLogger("postgresql.server");
+
+  /** Longer lines are truncated in the server's log. This leaves space for long statements. */
+  private static final int MAX_LINE_BYTES = 64 << 10;
+
   /** The prefix of every child's process title, once the child has set one. */
   private static final String TITLE = "postgres: ";
 
@@ -306,8 +312,9 @@ public final class Postmaster {
   }
 
   private void pump(Process started, CollectedLog collected) {
-    try (BoundedLines lines = new BoundedLines(started.getInputStream())) {
+    try (BoundedLines lines = new BoundedLines(started.getInputStream(), MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
+        SERVER_LOG.info("{}", line);
         onLogLine(line);
         if (line.contains(COLLECTED)) {
           Thread.ofVirtual()
@@ -326,9 +333,9 @@ public final class Postmaster {
     }
   }
 
-  private void onLogLine(String line) {
+  private void onLogLine(String whole) {
+    String line = whole.substring(0, Math.min(whole.length(), BoundedLines.LONGEST));
     lastLines.add(line);
-    LOG.debug(line);
     LogLine.parse(line).ifPresent(this::react);
   }
 

@@ -70,7 +70,9 @@ class LogLineTest {
     String old = "SSL configuration was not reloaded";
     assertThat(LogLine.parse("[7] walreceiver LOG:  " + ended))
         .hasValueSatisfying(line -> assertThat(line.isOfReplication()).isTrue());
-    assertThat(LogLine.parse("[7] walsender ERROR:  requested WAL segment 7"))
+    assertThat(
+            LogLine.parse(
+                "2026-12-17 08:43:01.465 UTC [7] walsender ERROR:  requested WAL segment 7"))
         .hasValueSatisfying(line -> assertThat(line.isOfReplication()).isTrue());
     assertThat(LogLine.parse("[7] postmaster LOG:  " + old))
         .hasValueSatisfying(line -> assertThat(line.saysThatCertificateIsOld()).isTrue());
