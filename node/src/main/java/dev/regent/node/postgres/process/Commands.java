@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs PostgreSQL's programs and waits for them. No secret is ever in their arguments or
- * environment.
+ * Runs PostgreSQL's programs and waits for them. None of Regent's secrets is ever in their
+ * arguments or environment.
  */
 public final class Commands {
   /**
@@ -118,17 +117,13 @@ public final class Commands {
     }
   }
 
-  /** Prepares a process for one of the programs, with a minimal environment. */
+  /** Prepares a process for one of the programs, with the {@link ServerEnvironment}. */
   ProcessBuilder builder(List<String> command) {
     List<String> full = new ArrayList<>(command);
     full.set(0, folder().resolve(command.getFirst()).toString());
     ProcessBuilder builder = new ProcessBuilder(Unprivileged.command(full));
     workingDirectory.map(Path::toFile).ifPresent(builder::directory);
-    Map<String, String> environment = builder.environment();
-    environment.keySet().retainAll(Set.of("LD_LIBRARY_PATH", "PATH"));
-    environment.put("LC_ALL", "C"); // The output is parsed: it must not be translated.
-    // Otherwise a new database would use the time zone of this process.
-    environment.put("TZ", "UTC");
+    ServerEnvironment.adjust(builder.environment());
     return builder;
   }
 

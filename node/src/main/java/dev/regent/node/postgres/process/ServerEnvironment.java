@@ -1,0 +1,36 @@
+package dev.regent.node.postgres.process;
+
+import java.io.File;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Derives the environment of PostgreSQL's programs from the node's. They inherit it, as on a plain
+ * server, because {@code archive_command} and extensions often get their credentials that way.
+ */
+final class ServerEnvironment {
+  private static final Pattern WITHHELD =
+      Pattern.compile(
+          String.join(
+              "|",
+              // These configure Regent or the official image, and may contain passwords.
+              "REGENT_.*|POSTGRES_.*",
+              // These libpq variables would change the connections between members.
+              "(?!PGDATA$|PGPASSFILE$)PG[A-Z]+|PGCONNECT_TIMEOUT",
+              // PostgreSQL would report its own state to systemd as that of Regent's service.
+              "NOTIFY_SOCKET|WATCHDOG_.*",
+              // Regent parses the programs' output, which must be neither coloured nor translated.
+              "PG_COLOR|LANGUAGE"));
+
+  private ServerEnvironment() {}
+
+  /** Changes a copy of the node's environment in place. */
+  static void adjust(Map<String, String> environment) {
+    environment.keySet().removeIf(WITHHELD.asMatchPredicate());
+    // After a switch of user, HOME may still be root's. libpq then fails on every TLS connection.
+    environment.computeIfPresent("HOME", (name, home) -> new File(home).canExecute() ? home : null);
+    environment.put("LC_ALL", "C");
+    // A new database cluster gets the time zone that the operator chose, never the machine's.
+    environment.putIfAbsent("TZ", "UTC");
+  }
+}
