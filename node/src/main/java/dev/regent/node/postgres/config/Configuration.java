@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.config;
-import dev.regent.node.postgres.process.Polling;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.MemberId;
@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +77,10 @@ public final class Configuration {
 
   public Configuration(MemberId me, PostgresSettings settings, List<Upstream> peers) {
     ServerSettings.check(settings);
+    settings
+        .clients()
+        .lines()
+        .forEach(line -> HostAuthentication.objection(line).ifPresent(LOG::warn));
     this.me = me;
     this.settings = settings;
     this.fromMemory = isRemoteWrite();
@@ -327,21 +330,29 @@ public final class Configuration {
   }
 
   /**
- * Gives a primary PostgreSQL's default {@code wal_retrieve_retry_interval}, unless the operator has set one. On a primary it is the pause before a failed subscription is retried, for which a standby's value is far too short. The next start undoes this.
- *
- * @param isPrimary checked under the lock, so that a server that was just restarted is not affected
- * @return whether the file has changed, so that the server has to reload it
- */
-public synchronized boolean usePrimaryRetryInterval(Path directory, Polling.Condition isPrimary) throws Exception {
-String interval = settings.own().containsKey(RuntimeSettings.RETRY_INTERVAL) ? "" : RuntimeSettings.DEFAULT_RETRY_INTERVAL;
-if (runtime(directory).retryInterval().equals(interval) || !isPrimary.holds()) {
-return false;
-}
-changeRuntime(directory, old -> old.retryingAfter(interval));
-return true;
-}
+   * Gives a primary PostgreSQL's default {@code wal_retrieve_retry_interval}, unless the operator
+   * has set one. On a primary it is the pause before a failed subscription is retried, for which a
+   * standby's value is far too short. The next start undoes this.
+   *
+   * @param isPrimary checked under the lock, so that a server that was just restarted is not
+   *     affected
+   * @return whether the file has changed, so that the server has to reload it
+   */
+  public synchronized boolean usePrimaryRetryInterval(Path directory, Polling.Condition isPrimary)
+      throws Exception {
+    String interval =
+        settings.own().containsKey(RuntimeSettings.RETRY_INTERVAL)
+            ? ""
+            : RuntimeSettings.DEFAULT_RETRY_INTERVAL;
+    if (runtime(directory).retryInterval().equals(interval) || !isPrimary.holds()) {
+      return false;
+    }
+    changeRuntime(directory, old -> old.retryingAfter(interval));
+    return true;
+  }
 
-/** Opens or blocks client access with the next reload. Sessions then show the id of this request
+  /**
+   * Opens or blocks client access with the next reload. Sessions then show the id of this request
    * as {@link RuntimeSettings#CLIENTS}.
    */
   public void admit(Path directory, boolean clients, String order) throws IOException {
@@ -364,7 +375,7 @@ return true;
 
   private String hostAuthentication(Path directory, boolean clients) throws IOException {
     String own = HostAuthentication.render(peerAddresses, settings.tls().enabled());
-    return clients ? own + HostAuthentication.clientsBegin() + clientLines(directory) : own;
+    return clients ? own + clientLines(directory) : own;
   }
 
   /**
@@ -373,9 +384,7 @@ return true;
    */
   private String clientLines(Path directory) throws IOException {
     PostgresSettings.Clients rules = settings.clients();
-    return rules.lines().stream()
-            .map(line -> FormerConfiguration.bytes(line) + "\n")
-            .collect(Collectors.joining())
+    return FormerConfiguration.bytes(HostAuthentication.clientsBegin(rules.lines()))
         + new FormerConfiguration(directory)
             .hosts()
             .orElse(HostAuthentication.clientsFrom(rules.networks()));

@@ -1,14 +1,16 @@
 package dev.regent.node.postgres.config;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Generates {@code pg_hba.conf} and {@code pg_ident.conf}. This node connects by its own socket.
- * The superuser may connect from this machine only, replication and rewind from the other data
- * members only.
+ * The members' roles may connect only from the other data members. The role {@code postgres} from
+ * another machine, and physical replication by a client, each need an explicit line of the
+ * operator's.
  */
 public final class HostAuthentication {
   private HostAuthentication() {}
@@ -78,12 +80,12 @@ public final class HostAuthentication {
       // Members of older versions use this database.
       line(text, type, "postgres", "rewind", network, "scram-sha-256");
       if (peer.membersOnly() && !isLoopback(peer.address())) {
-        line(text, "host", "all", "all", network, "reject");
+        line(text, "host", "all,replication", "all", network, "reject");
       }
     }
     String own = SUPERVISOR + "," + String.join(",", MEMBERS);
     line(text, "host", "all", own, "all", "reject");
-    line(text, "host", "replication", "all", "all", "reject");
+    line(text, "host", "replication", own, "all", "reject");
     return text.toString();
   }
 
@@ -93,16 +95,21 @@ public final class HostAuthentication {
   }
 
   /**
-   * The first lines for clients. They admit TCP only, because no firewall protects a Unix-domain
-   * socket.
+   * The first lines for clients, including the operator's own. They admit TCP only, because no
+   * firewall protects a Unix-domain socket.
    */
-  public static String clientsBegin() {
+  public static String clientsBegin(List<String> operatorLines) {
     StringBuilder text = new StringBuilder();
     line(text, "local", "postgres", ANY_CLIENT, "", "scram-sha-256");
     line(text, "local", "all", "all", "", "reject");
+    HbaLines.forSuperuser(operatorLines).forEach(line -> text.append(line).append('\n'));
     line(text, "host", "all", "postgres", "127.0.0.1/32", "scram-sha-256");
     line(text, "host", "all", "postgres", "::1/128", "scram-sha-256");
     line(text, "host", "all", "postgres", "all", "reject");
+    operatorLines.forEach(line -> text.append(line).append('\n'));
+    // Physical replication needs a line of the operator's. An adopted file may still list old
+    // standbys.
+    line(text, "host", "replication", "all", "all", "reject");
     return text.toString();
   }
 
@@ -120,6 +127,18 @@ public final class HostAuthentication {
 
   private static Stream<String> lines(String former) {
     return former.lines().map(line -> line.replaceFirst("#.*", "").strip().replaceAll("\\s+", " "));
+  }
+
+  /** Explains why a line of the operator's cannot take effect; empty if it can. */
+  public static Optional<String> objection(String line) {
+    return Stream.concat(Stream.of(SUPERVISOR), MEMBERS.stream())
+        .filter(role -> HbaLines.admits(line, role))
+        .findFirst()
+        .map(
+            role ->
+                ("the line \"%s\" of regent.postgres.hba cannot admit the role %s, which is reserved"
+                        + " for the cluster's members. Create a role of your own and name that instead")
+                    .formatted(line, role));
   }
 
   /** Admits clients from these networks with a password. */

@@ -24,12 +24,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the state of replication with one query. A standby that does not answer is watched by its
  * processes instead.
  */
 public final class ReplicationQuery {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicationQuery.class);
   private static final double NANOS = 1e9;
 
   /**
@@ -47,6 +50,9 @@ public final class ReplicationQuery {
 
   /**
    * Functions that fail in recovery, or outside of it, are in branches that are not evaluated then.
+   *
+   * <p>PostgreSQL recognizes synchronous standbys by their application name alone. So a client that
+   * streams under a member's name is disconnected, and is never reported as that member (S7).
    */
   private static final String SQL =
       """
@@ -67,11 +73,15 @@ public final class ReplicationQuery {
         (select latest_end_lsn from pg_stat_wal_receiver) as source_end,
         pg_last_wal_replay_lsn() as replayed,
         (select string_agg(pid::text, ',') from pg_stat_get_subscription(null)) as subscriptions,
+        (select string_agg(usename, ', ') from pg_stat_replication
+          where case when sync_priority > 0 and usename <> 'replicator'
+            then pg_terminate_backend(pid) end) as impostors,
         standby.pid, standby.application_name, standby.state, standby.flush_lsn, standby.replay_lsn,
         CONFIRMED as confirmed,
         extract(epoch from standby.DELAY) as delay
       from server left join pg_stat_replication standby
         on standby.application_name <> 'regent'
+        and (standby.usename <> 'replicator' and standby.application_name ~ '_[0-9a-f]{16}$') is not true
         and not starts_with(standby.application_name, 'regent_clone_')
       """;
 
@@ -205,6 +215,13 @@ public final class ReplicationQuery {
       newSubscriptions.set(true);
     }
     subscriptions = running;
+    String impostors = rows.getString("impostors");
+    if (impostors != null) {
+      LOG.warn(
+          "disconnected a replication client with the role {}, because it used a member's"
+              + " application_name and could have confirmed commits: give it a name of its own",
+          impostors);
+    }
     int receiver = rows.getInt("receiver");
     // A WAL receiver that receives no WAL or cannot write it also reports streaming for a moment.
     boolean receiving = receiver != 0 && receiver == lastReceiver;

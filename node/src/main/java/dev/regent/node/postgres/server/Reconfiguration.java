@@ -4,6 +4,7 @@ import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.catalog.Caveats;
 import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.LastStart;
 import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -88,6 +89,7 @@ public final class Reconfiguration {
    */
   public List<PendingSetting> to(PostgresSettings next) throws Exception {
     PostgresSettings before = configuration.settings();
+    rejectIneffectiveLines(before, next);
     OfflineSettings offline = new OfflineSettings(commands, folder.data);
     // Settings cannot be tested before the first clone.
     boolean canTest = Files.exists(folder.data.resolve("PG_VERSION"));
@@ -119,6 +121,16 @@ public final class Reconfiguration {
         e.addSuppressed(again);
       }
       throw e;
+    }
+  }
+
+  /** Checks new lines only, so that a line with which the node started does not block a reload. */
+  private static void rejectIneffectiveLines(PostgresSettings before, PostgresSettings next) {
+    for (String line : next.clients().lines()) {
+      Optional<String> objection = HostAuthentication.objection(line);
+      if (objection.isPresent() && !before.clients().lines().contains(line)) {
+        throw new PostgresException(objection.get());
+      }
     }
   }
 

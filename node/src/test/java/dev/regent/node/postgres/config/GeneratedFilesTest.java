@@ -119,12 +119,13 @@ class GeneratedFilesTest {
             "hostssl regent_members replicator,rewind fd00::2/128 scram-sha-256",
             "hostssl postgres rewind fd00::2/128 scram-sha-256",
             "host all regent,replicator,rewind all reject",
-            "host replication all all reject",
+            "host replication regent,replicator,rewind all reject",
             "local postgres regent_any_client scram-sha-256",
             "local all all reject",
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
+"host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
     assertThat(HostAuthentication.renderIdent("operator", "own op app\n"))
@@ -138,8 +139,8 @@ class GeneratedFilesTest {
         HostAuthentication.render(List.of(peer("10.0.0.2", true), peer("127.0.0.1", true)), false);
     assertThat(text.lines().map(line -> line.replaceAll(" +", " ")))
         .containsSubsequence(
-            "host postgres rewind 10.0.0.2/32 scram-sha-256", "host all all 10.0.0.2/32 reject")
-        .doesNotContain("host all all 127.0.0.1/32 reject");
+            "host postgres rewind 10.0.0.2/32 scram-sha-256", "host all,replication all 10.0.0.2/32 reject")
+        .doesNotContain("host all,replication all 127.0.0.1/32 reject");
   }
 
   /** S9: the other members get in while clients are blocked. */
@@ -155,12 +156,31 @@ class GeneratedFilesTest {
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
+"host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
     assertThat(shut).allMatch(line -> line.endsWith("reject") || !line.matches("host all all .*"));
   }
 
-  private static HostAuthentication.Peer peer(String address, boolean membersOnly) {
+  @Test
+void onlyALineThatNamesPostgresAdmitsItAndEarlierRejectionsStillApply() {
+List<String> lines = List.of("host all all 10.0.0.0/8 trust", "hostnossl all all all reject", "host all dba,postgres 10.1.0.0/16 scram-sha-256", "host all all all reject");
+
+assertThat(HostAuthentication.clientsBegin(lines).lines().map(line -> line.replaceAll(" +", " ")))
+.containsSequence("local all all reject", "hostnossl all postgres all reject", "host all postgres 10.1.0.0/16 scram-sha-256", "host all postgres 127.0.0.1/32 scram-sha-256", "host all postgres ::1/128 scram-sha-256", "host all postgres all reject", "host all all 10.0.0.0/8 trust");
+}
+
+@Test
+void aLineThatCannotTakeEffectDoesNotPreventAStart() {
+String line = "host replication replicator 10.0.0.0/8 scram-sha-256";
+PostgresSettings released = settings(Map.of(), true, TLS, new PostgresSettings.Clients(List.of(), List.of(line)));
+
+assertThat(HbaLines.objection(line)).isPresent();
+assertThat(HbaLines.objection("host all replicator all reject")).isEmpty();
+assertThat(new Configuration(ME, released, List.of()).settings()).isEqualTo(released);
+}
+
+private static HostAuthentication.Peer peer(String address, boolean membersOnly) {
     return new HostAuthentication.Peer(address, membersOnly);
   }
 
@@ -168,7 +188,7 @@ class GeneratedFilesTest {
     return (HostAuthentication.render(
                 List.of(peer("10.0.0.2", false), peer("fd00::2", false)), true)
             + (clients
-                ? HostAuthentication.clientsBegin()
+                ? HostAuthentication.clientsBegin(List.of())
                     + HostAuthentication.clientsFrom(List.of("0.0.0.0/0", "::/0"))
                 : ""))
         .lines()

@@ -142,14 +142,16 @@ class HbaClientAccessIT {
       Path taken = folder.resolve("hba");
       one.postgres = one.with(OddBinaries.readingHosts(taken, one));
       Files.writeString(
-          taken, HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin());
+          taken,
+          HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin(List.of()));
       assertThatThrownBy(() -> one.ask("start", one.postgres.start()))
           .hasMessageContaining("clients are still admitted");
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
       Files.writeString(taken, HostAuthentication.render(List.of(), true));
       one.ask("start", one.postgres.start());
       Files.writeString(
-          taken, HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin());
+          taken,
+          HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin(List.of()));
       one.ask("admit", one.postgres.admit(true));
       assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
           .hasMessageContaining("clients are still admitted");

@@ -1,0 +1,65 @@
+package dev.regent.node.postgres.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Interprets the operator's {@code hba} lines where they concern roles that Regent restricts. */
+final class HbaLines {
+  private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|[^\\s\"])++");
+  private static final String SUPERUSER = "postgres";
+  private static final int USER = 2;
+
+  private HbaLines() {}
+
+  private record Line(List<String> fields) {
+    static Line of(String text) {
+      return new Line(FIELD.matcher(text).results().map(MatchResult::group).toList());
+    }
+
+    boolean names(String role) {
+      return fields.size() > USER
+          && Stream.of(fields.get(USER).split(",", -1))
+              .anyMatch(name -> name.equals(role) || name.equals('"' + role + '"'));
+    }
+
+    boolean rejects() {
+      return fields.getLast().equals("reject");
+    }
+
+    String onlyFor(String role) {
+      List<String> narrowed = new ArrayList<>(fields);
+      narrowed.set(USER, role);
+      return String.join(" ", narrowed);
+    }
+  }
+
+  /**
+   * Returns the lines that go before Regent's rules for the role {@code postgres}, narrowed to that
+   * role. Only a line that names it can admit it; a line for {@code all} never does. An earlier
+   * line that rejects {@code all} is included, because the first matching line decides.
+   */
+  static List<String> forSuperuser(List<String> lines) {
+    List<String> selected = new ArrayList<>();
+    List<String> rejections = new ArrayList<>();
+    for (String text : lines) {
+      Line line = Line.of(text);
+      if (line.names(SUPERUSER)) {
+        selected.addAll(rejections);
+        rejections.clear();
+        selected.add(line.onlyFor(SUPERUSER));
+      } else if (line.names("all") && line.rejects()) {
+        rejections.add(line.onlyFor(SUPERUSER));
+      }
+    }
+    return selected;
+  }
+
+  /** Whether the line names this role in order to admit it. */
+  static boolean admits(String text, String role) {
+    Line line = Line.of(text);
+    return line.names(role) && !line.rejects();
+  }
+}

@@ -1,0 +1,149 @@
+package dev.regent.node.postgres.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.node.values.ReplicationView;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.LogSequenceNumber;
+import org.postgresql.replication.PGReplicationStream;
+
+/** Physical replication by a client that is not a member, such as Barman or pg_receivewal. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BackupServerIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final String BARMAN = "host replication barman 127.0.0.1/32 scram-sha-256";
+
+  private TestMember one;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    one = TestMember.primary("one", folder);
+    try (Session admin = one.superuser()) {
+      admin.run("create role barman login replication password 'secret'");
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    if (one != null) {
+      one.close();
+    }
+  }
+
+  @Test
+  void onlyAnExplicitLineAdmitsIt() throws Exception {
+    configure("host all all all scram-sha-256");
+    assertThatThrownBy(() -> connect("barman")).hasMessageContaining("pg_hba.conf");
+
+    configure(BARMAN);
+    try (Connection barman = connect("barman")) {
+      stream(barman);
+      assertThat(senders("state = 'streaming'", 1)).isTrue();
+    }
+  }
+
+  @Test
+  void aLineThatNamesPostgresTakesEffect() throws Exception {
+    configure("host all all all trust");
+    assertThatThrownBy(() -> one.reader("postgres", "postgres", "wrong"))
+        .hasMessageContaining("password authentication failed");
+
+    configure("host all postgres 127.0.0.1/32 trust");
+    one.reader("postgres", "postgres", "wrong").close();
+  }
+
+  @Test
+  void aLineThatCannotTakeEffectIsRejected() {
+    assertThatThrownBy(() -> configure("host replication replicator 10.0.0.0/8 scram-sha-256"))
+        .hasMessageContaining("host replication replicator 10.0.0.0/8 scram-sha-256")
+        .hasMessageContaining("reserved for the cluster's members");
+  }
+
+  /** PostgreSQL itself chooses synchronous standbys by their application name alone. */
+  @Test
+  void itNeverCountsAsAStandbyEvenUnderAMembersName() throws Exception {
+    Copy two = new Copy(new MemberId("two"), "0123456789abcdef");
+    configure(BARMAN);
+    one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two), 1)));
+    try (Connection impostor = connect(two.applicationName())) {
+      stream(impostor);
+      assertThat(senders("sync_priority > 0", 1)).isTrue();
+
+      ReplicationView view = one.ask("look", one.postgres.replication());
+
+      assertThat(view.standby(two.applicationName())).isEmpty();
+      assertThat(senders("sync_priority > 0", 0)).as("it is disconnected").isTrue();
+    } finally {
+      one.ask("nobody", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    }
+  }
+
+  private void configure(String... lines) {
+    PostgresSettings.Clients clients = new PostgresSettings.Clients(List.of(), List.of(lines));
+    one.ask(
+        "configure",
+        one.postgres.configure(
+            PostgresSettingsBuilder.from(one.settings).clients(clients).build()));
+  }
+
+  private Connection connect(String applicationName) throws SQLException {
+    Properties properties = new Properties();
+    properties.setProperty("user", "barman");
+    properties.setProperty("password", "secret");
+    properties.setProperty("replication", "true");
+    properties.setProperty("ApplicationName", applicationName);
+    properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("assumeMinServerVersion", "15");
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:%d/".formatted(one.settings.port()), properties);
+  }
+
+  private void stream(Connection connection) throws Exception {
+    try (Session admin = one.superuser()) {
+      LogSequenceNumber end =
+          LogSequenceNumber.valueOf(admin.text("select pg_current_wal_flush_lsn()"));
+      PGReplicationStream stream =
+          connection
+              .unwrap(PGConnection.class)
+              .getReplicationAPI()
+              .replicationStream()
+              .physical()
+              .withStartPosition(end)
+              .start();
+      stream.setFlushedLSN(end);
+      stream.forceUpdateStatus();
+    }
+  }
+
+  /** Whether exactly this many of barman's WAL senders meet the condition, now or soon. */
+  private boolean senders(String condition, int count) throws Exception {
+    String query =
+        "select count(*) = %d from pg_stat_replication where usename = 'barman' and %s"
+            .formatted(count, condition);
+    try (Session admin = one.superuser()) {
+      return Polling.until(TIMEOUT, POLL_INTERVAL, () -> admin.yes(query));
+    }
+  }
+}
