@@ -279,6 +279,9 @@ final class ServerSettings {
     // names and could put line breaks in them.
     lines.put("log_line_prefix", "%m [%p] %b ");
     lines.put("shared_buffers", "128MB");
+    if (needsCronWorkers(requested(settings, place))) {
+      lines.put("cron.use_background_workers", "on");
+    }
     if (majorVersion >= ALTER_SYSTEM_OFF) {
       // The file of ALTER SYSTEM would override these files.
       lines.put("allow_alter_system", "off");
@@ -289,6 +292,16 @@ final class ServerSettings {
       lines.put("idle_replication_slot_timeout", "1d");
     }
     return lines;
+  }
+
+  /**
+   * Whether pg_cron is loaded without a host of the operator's choice. It would then log in at
+   * localhost without a password, which pg_hba.conf does not allow.
+   */
+  private static boolean needsCronWorkers(Map<String, String> requested) {
+    return !requested.containsKey("cron.host")
+        && FormerSettings.libraries(requested.getOrDefault(FormerSettings.PRELOADED, "")).stream()
+            .anyMatch(library -> library.matches("(.*/)?pg_cron(\\.so)?"));
   }
 
   /**
@@ -318,8 +331,9 @@ final class ServerSettings {
       lines.put("recovery_init_sync_method", "syncfs");
     }
     lines.put("wal_receiver_status_interval", "1s");
-    // A standby reconnects quickly, because commits may be waiting for it. A primary overrides this.
-lines.put(RuntimeSettings.RETRY_INTERVAL, "100ms");
+    // A standby reconnects quickly, because commits may be waiting for it. A primary overrides
+    // this.
+    lines.put(RuntimeSettings.RETRY_INTERVAL, "100ms");
     // A query on a standby must not delay replay, and thereby a promotion, for longer.
     lines.put("max_standby_streaming_delay", "1s");
     lines.put("max_standby_archive_delay", "1s");

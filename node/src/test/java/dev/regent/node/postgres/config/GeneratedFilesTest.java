@@ -37,7 +37,9 @@ class GeneratedFilesTest {
             "ANY 1 (\"b_2\")",
             "regent_b",
             "cp %f %p",
-            "9000", "5s", "on 7");
+            "9000",
+            "5s",
+            "on 7");
     assertThat(RuntimeSettings.parse(settings.render())).isEqualTo(settings);
     assertThat(RuntimeSettings.parse("")).isEqualTo(RuntimeSettings.EMPTY);
   }
@@ -125,7 +127,7 @@ class GeneratedFilesTest {
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
-"host replication all all reject",
+            "host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
     assertThat(HostAuthentication.renderIdent("operator", "own op app\n"))
@@ -139,7 +141,8 @@ class GeneratedFilesTest {
         HostAuthentication.render(List.of(peer("10.0.0.2", true), peer("127.0.0.1", true)), false);
     assertThat(text.lines().map(line -> line.replaceAll(" +", " ")))
         .containsSubsequence(
-            "host postgres rewind 10.0.0.2/32 scram-sha-256", "host all,replication all 10.0.0.2/32 reject")
+            "host postgres rewind 10.0.0.2/32 scram-sha-256",
+            "host all,replication all 10.0.0.2/32 reject")
         .doesNotContain("host all,replication all 127.0.0.1/32 reject");
   }
 
@@ -156,31 +159,45 @@ class GeneratedFilesTest {
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
-"host replication all all reject",
+            "host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
     assertThat(shut).allMatch(line -> line.endsWith("reject") || !line.matches("host all all .*"));
   }
 
   @Test
-void onlyALineThatNamesPostgresAdmitsItAndEarlierRejectionsStillApply() {
-List<String> lines = List.of("host all all 10.0.0.0/8 trust", "hostnossl all all all reject", "host all dba,postgres 10.1.0.0/16 scram-sha-256", "host all all all reject");
+  void onlyALineThatNamesPostgresAdmitsItAndEarlierRejectionsStillApply() {
+    List<String> lines =
+        List.of(
+            "host all all 10.0.0.0/8 trust",
+            "hostnossl all all all reject",
+            "host all dba,postgres 10.1.0.0/16 scram-sha-256",
+            "host all all all reject");
 
-assertThat(HostAuthentication.clientsBegin(lines).lines().map(line -> line.replaceAll(" +", " ")))
-.containsSequence("local all all reject", "hostnossl all postgres all reject", "host all postgres 10.1.0.0/16 scram-sha-256", "host all postgres 127.0.0.1/32 scram-sha-256", "host all postgres ::1/128 scram-sha-256", "host all postgres all reject", "host all all 10.0.0.0/8 trust");
-}
+    assertThat(
+            HostAuthentication.clientsBegin(lines).lines().map(line -> line.replaceAll(" +", " ")))
+        .containsSequence(
+            "local all all reject",
+            "hostnossl all postgres all reject",
+            "host all postgres 10.1.0.0/16 scram-sha-256",
+            "host all postgres 127.0.0.1/32 scram-sha-256",
+            "host all postgres ::1/128 scram-sha-256",
+            "host all postgres all reject",
+            "host all all 10.0.0.0/8 trust");
+  }
 
-@Test
-void aLineThatCannotTakeEffectDoesNotPreventAStart() {
-String line = "host replication replicator 10.0.0.0/8 scram-sha-256";
-PostgresSettings released = settings(Map.of(), true, TLS, new PostgresSettings.Clients(List.of(), List.of(line)));
+  @Test
+  void aLineThatCannotTakeEffectDoesNotPreventAStart() {
+    String line = "host replication replicator 10.0.0.0/8 scram-sha-256";
+    PostgresSettings released =
+        settings(Map.of(), true, TLS, new PostgresSettings.Clients(List.of(), List.of(line)));
 
-assertThat(HbaLines.objection(line)).isPresent();
-assertThat(HbaLines.objection("host all replicator all reject")).isEmpty();
-assertThat(new Configuration(ME, released, List.of()).settings()).isEqualTo(released);
-}
+    assertThat(HostAuthentication.objection(line)).isPresent();
+    assertThat(HostAuthentication.objection("host all replicator all reject")).isEmpty();
+    assertThat(new Configuration(ME, released, List.of()).settings()).isEqualTo(released);
+  }
 
-private static HostAuthentication.Peer peer(String address, boolean membersOnly) {
+  private static HostAuthentication.Peer peer(String address, boolean membersOnly) {
     return new HostAuthentication.Peer(address, membersOnly);
   }
 
@@ -323,6 +340,23 @@ private static HostAuthentication.Peer peer(String address, boolean membersOnly)
     assertThat(ServerSettings.isHeldBySlots(replica, left)).isTrue();
     assertThat(ServerSettings.isHeldBySlots(settings(Map.of("wal_level", "Logical")), left))
         .isFalse();
+  }
+
+  @Test
+  void pgCronRunsJobsInBackgroundWorkersUnlessTheOperatorChoseAHost() {
+    String workers = "cron.use_background_workers = 'on'";
+    String libraries = "shared_preload_libraries";
+    ServerSettings.Place place = place(Map.of(), Map.of());
+
+    assertThat(
+            ServerSettings.render(
+                ME, settings(Map.of(libraries, "auto_explain, pg_cron")), 17, place))
+        .contains(workers);
+    assertThat(
+            ServerSettings.render(
+                ME, settings(Map.of(libraries, "pg_cron", "cron.host", "/tmp")), 17, place))
+        .doesNotContain(workers);
+    assertThat(ServerSettings.render(ME, settings(Map.of()), 17, place)).doesNotContain(workers);
   }
 
   @Test
