@@ -26,6 +26,7 @@ import dev.regent.node.doctor.check.SortingRules;
 import dev.regent.node.doctor.check.TakenByClients;
 import dev.regent.node.doctor.check.UnreadSlots;
 import dev.regent.node.doctor.check.UnsafeCommits;
+import dev.regent.node.doctor.check.VacuumHorizon;
 import dev.regent.node.doctor.check.WithLogin;
 import dev.regent.node.management.DoctorRoutes;
 import dev.regent.node.membership.CurrentMembers;
@@ -112,6 +113,7 @@ record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Obs
                   new TakenByClients(postgres::ask),
                   new SortingRules(postgres::ask),
                   new UnreadSlots(postgres::ask),
+                  new VacuumHorizon(postgres::ask),
                   new PreloadedLibraries(postgres::ask),
                   new ExtensionFiles(postgres::ask, this::extensions),
                   installed.orElseThrow())
