@@ -43,8 +43,7 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
           Finding.warning(
               ProblemCode.ARCHIVING_FAILED,
               "archiving fails: WAL accumulates until the disk is full",
-              "run archive_command by hand as this member's user; PostgreSQL's log has its error"
-                  + " (REGENT_LOG_LEVEL=DEBUG)"));
+              "run archive_command by hand as this member's user; PostgreSQL's log has its error"));
     }
     return archive.waiting() < MAX_WAITING_SEGMENTS
         ? Optional.empty()

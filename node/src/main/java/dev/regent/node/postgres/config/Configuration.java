@@ -71,6 +71,7 @@ public final class Configuration {
   private volatile boolean copiesSlots;
 
   private volatile List<Upstream> peers;
+  private volatile String socketDirectories = "";
 
   /** The last resolved addresses, so that a change of client access does not wait for DNS. */
   private volatile List<HostAuthentication.Peer> peerAddresses = List.of();
@@ -186,6 +187,9 @@ public final class Configuration {
     Durable.write(
         directory.resolve(STATIC),
         ServerSettings.render(me, now, majorVersion, place(directory, limits, former))
+            + (now.own().containsKey(ServerSettings.SOCKETS)
+                ? ""
+                : RuntimeSettings.line(ServerSettings.SOCKETS, socketDirectories))
             + RuntimeSettings.line(FROM_MEMORY, fromMemory ? "on" : "off")
             + RuntimeSettings.line(READING, reading));
   }
@@ -417,6 +421,14 @@ public final class Configuration {
         .filter(folder -> !folder.isEmpty())
         .map(Path::of)
         .toList();
+  }
+
+  /**
+   * Records the socket directories on the server's command line. The file repeats them, because
+   * PostgreSQL would otherwise log at every reload that the file contains errors.
+   */
+  public void noteSockets(String directories) {
+    socketDirectories = directories;
   }
 
   public int port() {

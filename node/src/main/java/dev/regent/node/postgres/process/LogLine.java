@@ -27,6 +27,7 @@ record LogLine(String writer, String severity, String message) {
 
   private static final Pattern WALSENDER = Pattern.compile("\\[\\d+] walsender ");
 
+  private static final Pattern RECOVERY = Pattern.compile("\\[\\d+] (startup|walreceiver) ");
   private static final String UPSTREAM_ENDED = "replication terminated by primary server";
   private static final String OLD_CERTIFICATE = "SSL configuration was not reloaded";
 
@@ -44,6 +45,11 @@ record LogLine(String writer, String severity, String message) {
     return matcher.find()
         ? Optional.of(new LogLine(matcher.group(1), matcher.group(2), matcher.group(3)))
         : Optional.empty();
+  }
+
+  /** Whether the line comes from the process that replays WAL or the one that receives it. */
+  boolean isOfRecovery() {
+    return RECOVERY.matcher(writer).matches();
   }
 
   private boolean isOfServer() {

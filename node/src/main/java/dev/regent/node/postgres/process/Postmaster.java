@@ -161,6 +161,13 @@ public final class Postmaster {
     }
   }
 
+  /** The value of {@code unix_socket_directories} that {@link #start} sets. */
+  public static String socketDirectories(Path sockets, List<Path> othersSockets) {
+    return Stream.concat(Stream.of(sockets), othersSockets.stream())
+        .map(folder -> '"' + folder.toString().replace("\"", "\"\"") + '"')
+        .collect(Collectors.joining(","));
+  }
+
   private long runningPid() {
     Process current = process;
     if (current == null || !current.isAlive()) {
@@ -205,10 +212,7 @@ public final class Postmaster {
                     "-D",
                     data.toString(),
                     "-c",
-                    "unix_socket_directories="
-                        + Stream.concat(Stream.of(sockets), othersSockets.stream())
-                            .map(folder -> '"' + folder.toString().replace("\"", "\"\"") + '"')
-                            .collect(Collectors.joining(","))))
+                    "unix_socket_directories=" + socketDirectories(sockets, othersSockets)))
             .redirectErrorStream(true);
     // The process id in an old lock file may belong to a thread of this process, which PostgreSQL
     // would take for a running server.
@@ -312,9 +316,12 @@ public final class Postmaster {
   }
 
   private void pump(Process started, CollectedLog collected) {
+    RetryMessages retries = new RetryMessages();
     try (BoundedLines lines = new BoundedLines(started.getInputStream(), MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
-        SERVER_LOG.info("{}", line);
+        if (!retries.isRepeated(line, System.nanoTime())) {
+          SERVER_LOG.info("{}", line);
+        }
         onLogLine(line);
         if (line.contains(COLLECTED)) {
           Thread.ofVirtual()

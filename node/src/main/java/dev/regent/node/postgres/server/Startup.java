@@ -159,6 +159,7 @@ public final class Startup {
     try {
       admission.start(
           () -> {
+            configuration.noteSockets(Postmaster.socketDirectories(sockets.folder, administrators));
             configuration.generate(data, present.majorVersion(), limits);
             postmaster.start(ordered, sockets.folder, administrators);
           });

@@ -50,6 +50,7 @@ class ServerLogIT {
       throws Exception {
     Map<String, String> settings = Map.of("log_min_duration_statement", "20ms");
     try (TestMember one = TestMember.member("one", folder, settings).asFirstPrimary()) {
+      one.ask("reload", one.postgres.configure(one.settings));
       assertThatThrownBy(() -> one.app("select from needle")).isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> one.session("app", "app", "wrong")).isInstanceOf(SQLException.class);
       one.app("select pg_sleep(0.05), '%s' as z".formatted("x".repeat(10_000)));
@@ -57,6 +58,9 @@ class ServerLogIT {
       awaitLine("ERROR:  relation \"needle\" does not exist.*");
       awaitLine("FATAL:  password authentication failed for user \"app\"");
       awaitLine("LOG:  duration: .*pg_sleep.*x' as z");
+      assertThat(lines)
+          .anyMatch(line -> line.contains("received SIGHUP"))
+          .noneMatch(line -> line.contains("contains errors"));
     }
   }
 

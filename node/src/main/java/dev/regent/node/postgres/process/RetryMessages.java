@@ -1,0 +1,33 @@
+package dev.regent.node.postgres.process;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Thins out the log of a standby that cannot stream. It retries ten times a second, and would push
+ * everything else out of a log of limited size. Each message appears as often as with PostgreSQL's
+ * default retry interval. Not thread-safe.
+ */
+final class RetryMessages {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final Set<String> seen = new HashSet<>();
+  private long seenSince;
+  private boolean repeated;
+
+  /** Whether this line belongs to a message that was logged a moment ago. */
+  boolean isRepeated(String line, long nowNanos) {
+    if (line.startsWith("\t")) {
+      return repeated;
+    }
+    if (seen.isEmpty() || nowNanos - seenSince >= INTERVAL.toNanos()) {
+      seen.clear();
+      seenSince = nowNanos;
+    }
+    Optional<LogLine> message = LogLine.parse(line).filter(LogLine::isOfRecovery);
+    repeated = message.isPresent() && !seen.add(message.get().message());
+    return repeated;
+  }
+}
