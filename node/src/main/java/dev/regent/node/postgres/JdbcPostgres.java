@@ -58,7 +58,9 @@ public final class JdbcPostgres implements Postgres {
   private static final Duration AS_LONG_AS_IT_TAKES = Duration.ofDays(7);
 
   private static final Duration REWIND = Duration.ofHours(12);
-  private static final Duration CLONE = Duration.ofHours(12);
+
+  /** Practically no deadline, because a clone that makes no progress cancels itself. */
+  private static final Duration CLONE = Duration.ofDays(365);
 
   /**
    * How long after a promotion the background workers are suspended if clients are still blocked.

@@ -5,32 +5,43 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 
 /**
- * Describes the progress of a clone. The size is measured at intervals, because there may be many
- * files.
+ * Describes the progress of a clone, and cancels a clone that makes none. The size is measured at
+ * intervals, because there may be many files.
  */
 final class CloneProgress implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+  /** The time without progress after which the status mentions it. */
+  private static final Duration STALL_NOTICE = Duration.ofMinutes(2);
+
+  /** Long, because no data arrives during the source's checkpoint and the final fsync. */
+  static final Duration STALL_LIMIT = Duration.ofHours(1);
+
   private final long all;
   private final Measure done;
+  private final Runnable cancel;
   private final long start = System.nanoTime();
   private final Thread watch;
   private volatile String words = "";
+  private volatile boolean stalled;
+  private long most;
+  private Duration lastGrowth = Duration.ZERO;
 
   /** Measures how many bytes have arrived. */
   interface Measure {
     long bytes() throws IOException;
   }
 
-  private CloneProgress(long all, Measure done) {
+  CloneProgress(long all, Measure done, Runnable cancel) {
+    this.cancel = cancel;
     this.all = all;
     this.done = done;
     this.watch = Thread.ofVirtual().name("clone-progress").unstarted(this::poll);
   }
 
   /** Begins to measure a clone of this size. */
-  static CloneProgress begin(long all, Measure done) {
-    CloneProgress progress = new CloneProgress(all, done);
+  static CloneProgress begin(long all, Measure done, Runnable cancel) {
+    CloneProgress progress = new CloneProgress(all, done, cancel);
     progress.watch.start();
     return progress;
   }
@@ -39,12 +50,34 @@ final class CloneProgress implements AutoCloseable {
     return words;
   }
 
+  /** Whether the clone was cancelled because it made no progress. */
+  boolean hasStalled() {
+    return stalled;
+  }
+
+  /** Takes a measurement that was made this long after the clone began. */
+  void measured(long bytes, Duration elapsed) {
+    if (bytes > most) {
+      most = bytes;
+      lastGrowth = elapsed;
+    }
+    Duration idle = elapsed.minus(lastGrowth);
+    words =
+        idle.compareTo(STALL_NOTICE) < 0
+            ? inWords(bytes, all, elapsed)
+            : "%d MB, no progress for %d min".formatted(bytes >> 20, idle.toMinutes());
+    if (idle.compareTo(STALL_LIMIT) >= 0) {
+      stalled = true;
+      cancel.run();
+    }
+  }
+
   private void poll() {
     try {
       while (true) {
         Thread.sleep(POLL_INTERVAL);
         try {
-          words = inWords(done.bytes(), all, Duration.ofNanos(System.nanoTime() - start));
+          measured(done.bytes(), Duration.ofNanos(System.nanoTime() - start));
         } catch (IOException | UncheckedIOException e) {
           // A file was renamed meanwhile. The next measurement counts it.
         }

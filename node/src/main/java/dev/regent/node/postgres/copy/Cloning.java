@@ -106,9 +106,18 @@ public final class Cloning {
         new BaseBackup.Place(
             side, folder.side.older(), tablespaces.folders(), folder.side.walOf(copy));
     BaseBackup way = resumes ? completion : backup;
-    try (CloneProgress begun = CloneProgress.begin(bytes, () -> way.done(place))) {
+    CloneProgress begun = CloneProgress.begin(bytes, () -> way.done(place), way::cancel);
+    try (begun) {
       progress = Optional.of(begun);
       way.fetch(source, place, name, wanted);
+    } catch (PostgresException | SQLException | IOException e) {
+      if (begun.hasStalled()) {
+        throw new PostgresException(
+            "no data arrived from %s for %d min"
+                .formatted(source.member(), CloneProgress.STALL_LIMIT.toMinutes()),
+            e);
+      }
+      throw e;
     } finally {
       progress = Optional.empty();
     }

@@ -31,8 +31,8 @@ public final class ProgramBaseBackup implements BaseBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramBaseBackup.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The caller's own deadline is shorter. */
-  private static final Duration LIMIT = Duration.ofDays(1);
+  /** Practically no timeout: {@link CloneProgress} cancels a copy that makes no progress. */
+  private static final Duration LIMIT = Duration.ofDays(365);
 
   private final Commands commands;
   private final Conninfo conninfo;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +19,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * directory or the new one, and {@link #restore} finds it.
  */
 public final class SideFolder {
+  /** How long an interrupted clone is kept next to a usable copy. */
+  private static final Duration CLONE_RETENTION = Duration.ofDays(1);
+
+  /** The free disk space in bytes below which an interrupted clone is not kept. */
+  private static final long FREE_BESIDE_CLONE = 1L << 30;
+
   private final Path data;
   private final Path own;
 
@@ -38,6 +45,9 @@ public final class SideFolder {
 
   /** Whether the next cleanup skips {@link #replaced}. */
   private volatile boolean postponed;
+
+  /** When {@link #restore} last ran, which it does before each start of PostgreSQL. */
+  private volatile long restoredAt = System.nanoTime();
 
   /** Held while the data directory is moved, or another copy is compared with it and deleted. */
   private final ReentrantLock moving = new ReentrantLock();
@@ -194,6 +204,13 @@ public final class SideFolder {
    * or moving directories. Call this only while the local server is running.
    */
   public void deleteReplaced() throws IOException {
+    boolean expired = System.nanoTime() - restoredAt > CLONE_RETENTION.toNanos();
+    if (Files.isDirectory(clone)
+        && !Files.exists(replaced)
+        && !tablespaces.areListed()
+        && (expired || !isCloneResumable())) {
+      Durable.rename(clone, replaced); // A new attempt cannot find a half-deleted clone.
+    }
     if (Files.exists(replaced) && moving.tryLock()) {
       try {
         if (!isDataAbsent()) {
@@ -280,7 +297,24 @@ public final class SideFolder {
       Durable.rename(old, data);
     }
     undoUpgrade();
-    clearOwn();
+    restoredAt = System.nanoTime();
+    if (!isCloneResumable()) {
+      clearOwn();
+    }
+  }
+
+  /**
+   * Whether an interrupted clone is worth its disk space. A clone that has filled the disk is not,
+   * because the old copy could not start. The control file is copied last, so a folder that has one
+   * is no interrupted clone: it may be an upgraded copy that shares its files with the data
+   * directory.
+   */
+  private boolean isCloneResumable() throws IOException {
+    return Files.isDirectory(clone)
+        && !Files.exists(clone.resolve(ControlFile.PATH))
+        && !Files.exists(cloneComplete)
+        && !tablespaces.areListed()
+        && Files.getFileStore(clone).getUsableSpace() >= FREE_BESIDE_CLONE;
   }
 
   /**

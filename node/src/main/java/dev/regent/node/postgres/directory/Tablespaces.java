@@ -50,6 +50,11 @@ public final class Tablespaces {
     this.list = list;
   }
 
+  /** Whether the current or interrupted clone has tablespaces. */
+  boolean areListed() {
+    return Files.exists(list);
+  }
+
   /**
    * The tablespaces of a clone.
    *

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class CloneProgressTest {
@@ -21,5 +22,18 @@ class CloneProgressTest {
     assertThat(CloneProgress.inWords(600 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("600 MB");
     assertThat(CloneProgress.inWords(0, 500 * MB, Duration.ofSeconds(10))).isEqualTo("0 MB");
+  }
+
+  @Test
+  void aCloneIsCancelledOnlyWhenItMakesNoProgress() {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    CloneProgress progress = new CloneProgress(500 * MB, () -> 0, () -> cancelled.set(true));
+    progress.measured(100 * MB, Duration.ofHours(13));
+    progress.measured(100 * MB, Duration.ofHours(13).plusMinutes(59));
+    assertThat(progress.inWords()).isEqualTo("100 MB, no progress for 59 min");
+    assertThat(cancelled).isFalse();
+
+    progress.measured(100 * MB, Duration.ofHours(14));
+    assertThat(cancelled).isTrue();
   }
 }

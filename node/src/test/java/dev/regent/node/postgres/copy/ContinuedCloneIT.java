@@ -10,8 +10,11 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.sql.RemoteFiles;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.NeedsPostgres;
+import dev.regent.protocol.values.Lsn;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -74,6 +78,25 @@ class ContinuedCloneIT {
     two.ask("stop", two.postgres.stop());
     assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
     return begun;
+  }
+
+  /** The file had 4 MB when its folder was listed, and is still longer than its old version. */
+  @Test
+  void aFileThatWasTruncatedMeanwhileEndsAtItsFirstShortChunk() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.superuser()) {
+      Path source = one.settings.dataDirectory().resolve("truncated");
+      Files.writeString(source, "n".repeat(2 * RemoteFiles.CHUNK));
+      Path old = Files.writeString(folder.resolve("old"), "o".repeat(RemoteFiles.CHUNK / 2));
+      AtomicInteger sent = new AtomicInteger();
+      FileCopy copy =
+          new FileCopy(
+              new RemoteFiles(session),
+              new PageChecksums(false, Lsn.ZERO),
+              () -> assertThat(sent.incrementAndGet()).as("chunks sent").isLessThan(4));
+      copy.run("truncated", 4L * RemoteFiles.CHUNK, folder.resolve("new"), old);
+      assertThat(folder.resolve("new")).hasSameBinaryContentAs(source);
+    }
   }
 
   private static long megabytesSentBy(Callable<?> clone) throws Exception {

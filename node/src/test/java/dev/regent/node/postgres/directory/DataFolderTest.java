@@ -66,7 +66,9 @@ class DataFolderTest {
       assertThat(folder.isAbsent()).isTrue();
     } else {
       assertThat(folder.data.resolve("content")).hasContent(content);
-      assertThat(names()).containsExactly("data");
+      assertThat(Files.exists(parent.resolve("data.regent")))
+          .as("only an interrupted clone is kept")
+          .isEqualTo(left.contains("clone=half"));
     }
   }
 
@@ -136,6 +138,20 @@ class DataFolderTest {
     folder.side.adoptClone();
     folder.side.restore();
     assertThat(names()).contains("data").containsAll(others).hasSize(5);
+  }
+
+  @Test
+  void anInterruptedCloneIsKeptNextToTheOldCopy_butNoCompleteDirectory() throws IOException {
+    Files.createDirectories(folder.data.resolve("base"));
+    Files.createDirectories(folder.side.clone.resolve("base"));
+    folder.side.restore();
+    folder.side.deleteReplaced();
+    assertThat(folder.side.clone).exists();
+
+    Files.createFile(
+        Files.createDirectories(folder.side.clone.resolve("global")).resolve("pg_control"));
+    folder.side.deleteReplaced();
+    assertThat(parent.resolve("data.regent")).isEmptyDirectory();
   }
 
   private List<String> names() throws IOException {
