@@ -127,16 +127,10 @@ public final class SwitchoverCommand extends ResultCommand {
         Optional.ofNullable(to)
             .flatMap(status.get()::member)
             .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent());
-    if (delayed.isPresent()) {
-      // The standby catches up first, while the primary still accepts clients.
-      Order order = new Order.CatchUp(Usage.member(spec, delayed.get().member()));
-      if (client.insist(order, TIMEOUT) instanceof OrderClient.Outcome.Declined declined) {
-        return notDone(declined.reason());
-      }
-      say("waiting for %s to receive and replay all WAL".formatted(to));
-    }
     OrderClient.Outcome outcome =
-        order(client, before.get(), delayed.isPresent() ? CATCH_UP_TIMEOUT : TIMEOUT);
+        delayed.isPresent()
+            ? orderWithCatchUp(client, before.get(), delayed.get().member())
+            : order(client, before.get(), TIMEOUT);
     return switch (outcome) {
       case OrderClient.Outcome.Declined declined -> notDone(declined.reason());
       case OrderClient.Outcome.Accepted(String sentence, var document) -> {
@@ -144,6 +138,27 @@ public final class SwitchoverCommand extends ResultCommand {
         yield await(node, before.get(), settings);
       }
     };
+  }
+
+  /**
+   * Switches over to a standby that first has to replay its backlog. The primary is asked first, so
+   * that the standby keeps its delay if the switchover is not possible anyway.
+   */
+  private OrderClient.Outcome orderWithCatchUp(
+      OrderClient client, PrimaryTerm before, String standby) throws InterruptedException {
+    OrderClient.Outcome first = order(client, before, Duration.ZERO);
+    if (first instanceof OrderClient.Outcome.Declined declined && !declined.passing()) {
+      return first;
+    }
+    OrderClient.Outcome catchUp =
+        client.insist(new Order.CatchUp(Usage.member(spec, standby)), TIMEOUT);
+    say("waiting for %s to receive and replay all WAL".formatted(standby));
+    if (first instanceof OrderClient.Outcome.Accepted) {
+      return first;
+    }
+    return catchUp instanceof OrderClient.Outcome.Declined
+        ? catchUp
+        : order(client, before, CATCH_UP_TIMEOUT);
   }
 
   private OrderClient.Outcome order(OrderClient client, PrimaryTerm before, Duration retryFor)
