@@ -13,6 +13,7 @@ import dev.regent.node.decision.state.Phase.Standby;
 import dev.regent.node.decision.state.Phase.Writable;
 import dev.regent.node.decision.state.Rules;
 import dev.regent.node.decision.state.State;
+import dev.regent.node.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.values.ClusterState;
@@ -208,8 +209,8 @@ public final class ForcedPromotionPolicy {
       return "%s; what %s acknowledged beyond that is lost (%s)"
           .formatted(has, last.primaryCopy().orElseThrow(), missingWal(last, context));
     }
-    return ("%s; what %s acknowledged beyond that is lost (%s). If its disk is there, copy it"
-            + " before that member starts again: it will be rewound or cloned")
+    return ("%s; what %s acknowledged beyond that is lost (%s), unless the WAL archive has it. If"
+            + " that member returns with more WAL, it keeps its data until you run regent reinit")
         .formatted(has, last.primary(), missingWal(last, context));
   }
 
@@ -232,25 +233,39 @@ public final class ForcedPromotionPolicy {
                         .map(Facts.Source::end))
             .filter(it -> it.timeline() == mine.timeline());
     if (end.isEmpty()) { // LSNs of different timelines cannot be compared.
-      return "how much is not known here";
+      return "how much is not known here" + missingTime(last, context);
     }
     long bytes = Math.max(0, end.get().lsn().bytesAfter(mine.lsn()));
     return ended.isPresent()
         ? "its WAL ended at %s: %d bytes are missing".formatted(end.get(), bytes)
         : "its WAL reached %s when it was last heard of: %d bytes are missing, or more%s"
-            .formatted(end.get(), bytes, missingTime(facts));
+            .formatted(end.get(), bytes, missingTime(last, context));
   }
 
-  /** For how long this copy had been behind when the primary was last heard. */
-  private static String missingTime(Facts facts) {
-    return facts
-        .data()
-        .source()
-        .flatMap(Facts.Source::completeAt)
-        .map(at -> Math.max(0, facts.witnesses().heardAt() - at) / NANOS)
-        .map(
-            seconds ->
-                String.format(Locale.ROOT, "; this copy had all of it %.1f s before", seconds))
-        .orElse("");
+  /**
+   * Says how old this member's knowledge is. A WAL receiver notices a broken link late, so the copy
+   * counts as up to date only until the primary's last heartbeat.
+   */
+  private static String missingTime(ClusterState last, DecisionContext context) {
+    WitnessKnowledge witnesses = context.facts().witnesses();
+    if (!witnesses.heardUnder().equals(last.epoch())) {
+      return "; this member has not heard the primary since it started or learned of its election";
+    }
+    String upToDate =
+        context
+            .facts()
+            .data()
+            .source()
+            .filter(source -> source.epoch().equals(last.epoch()))
+            .flatMap(Facts.Source::completeAt)
+            .map(at -> ago(Math.min(at, witnesses.heardAt()), context))
+            .map(age -> "this copy was last known to be up to date %s, and ".formatted(age))
+            .orElse("");
+    return "; %sthe primary was last heard %s"
+        .formatted(upToDate, ago(witnesses.heardAt(), context));
+  }
+
+  private static String ago(long time, DecisionContext context) {
+    return String.format(Locale.ROOT, "%.1f s ago", (context.now() - time) / NANOS);
   }
 }

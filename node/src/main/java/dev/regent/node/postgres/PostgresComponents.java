@@ -67,6 +67,7 @@ import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.upgrade.AfterUpgrade;
 import dev.regent.node.postgres.upgrade.FirstWrite;
 import dev.regent.node.postgres.upgrade.MajorUpgrade;
+import dev.regent.node.postgres.wal.ArchiveTail;
 import dev.regent.node.postgres.wal.ArchivedWal;
 import dev.regent.node.postgres.wal.Replay;
 import dev.regent.node.settings.PostgresSettings;
@@ -207,7 +208,15 @@ final class PostgresComponents {
         new SynchronousStandbys(
             folder, configuration, reload, watch, orders, checkpointer, walsenders);
     TriggerFile trigger = new TriggerFile(settings.triggerFile());
-    promotion = new Promotion(me, data, trigger, postmaster, watch, configuration);
+    promotion =
+        new Promotion(
+            me,
+            data,
+            trigger,
+            postmaster,
+            watch,
+            configuration,
+            new ArchiveTail(data, commands, configuration::restoreCommand));
     checkpoints = new Checkpoints(sessions);
     walUsage = new WalUsageQuery(questions, configuration::archivesAgain);
     probes = new Probes(postmaster, connection, sessions, data, settings.probeDeadline());

@@ -98,7 +98,8 @@ class ForcedPromotionPolicyTest {
     TestNode node = unnamed().knows(has).later(Duration.ofMillis(700));
     node.knows(lags, Fixtures.heartbeat(MASTER, epoch(1)));
     assertThat(accepted(node))
-        .contains("256 bytes are missing, or more; this copy had all of it 0.7 s before");
+        .contains(
+            "256 bytes are missing, or more; this copy was last known to be up to date 3.7 s ago, and the primary was last heard 3.0 s ago");
   }
 
   @Test
@@ -233,7 +234,14 @@ class ForcedPromotionPolicyTest {
   }
 
   @ParameterizedTest(name = "{0}, where the newest is {1} => timeline {2}")
-  @CsvSource({"3, 2, 4", "7000001, 2, 1702", "7000002, 1702, 1703", "8000001, 1703, 1802"})
+  @CsvSource({
+    "3, 2, 4",
+    "7000001, 2, 1702",
+    "7000002, 1702, 1703",
+    "8000001, 1703, 1802",
+    "10000001, 1905, 1956",
+    "10000002, 1956, 1957"
+  })
   void aTimelineNamesItsEpochInEveryGeneration(long epoch, int current, int timeline) {
     assertThat(PromotionRecord.timelineOf(epoch(epoch), current)).isEqualTo(timeline);
   }

@@ -5,6 +5,12 @@ public record PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn s
   private static final int FORCED = 1_000;
 
   /**
+   * The least number of timelines that a forced promotion skips. The lost members may have used
+   * them, or may use them behind a broken network link.
+   */
+  private static final int GAP = 50;
+
+  /**
    * Returns the number of the timeline that a promotion in this epoch starts. It is derived from
    * the epoch, so that two promotions never start timelines with the same number, even if one was
    * never recorded. After a forced promotion the numbers start above 1000, at a different multiple
@@ -16,7 +22,8 @@ public record PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn s
   public static int timelineOf(Epoch epoch, int current) {
     long generation = epoch.generation();
     long base = generation == 0 ? 0 : FORCED + generation % 10 * FORCED / 10;
-    return (int) Math.max(current, base + epoch.place()) + 1;
+    long gap = epoch.beganByForce() ? GAP + generation % 10 : 0;
+    return (int) Math.max(current + gap, base + epoch.place()) + 1;
   }
 
   @Override

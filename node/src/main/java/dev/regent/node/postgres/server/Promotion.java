@@ -10,6 +10,7 @@ import dev.regent.node.postgres.inspection.PromotionMark;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.wal.ArchiveStatus;
+import dev.regent.node.postgres.wal.ArchiveTail;
 import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -36,6 +37,7 @@ public final class Promotion {
   private final Postmaster postmaster;
   private final ServerWatch server;
   private final Configuration configuration;
+  private final ArchiveTail archive;
 
   public Promotion(
       MemberId me,
@@ -43,7 +45,9 @@ public final class Promotion {
       TriggerFile trigger,
       Postmaster postmaster,
       ServerWatch server,
-      Configuration configuration) {
+      Configuration configuration,
+      ArchiveTail archive) {
+    this.archive = archive;
     this.me = me;
     this.data = data;
     this.trigger = trigger;
@@ -67,6 +71,9 @@ public final class Promotion {
       if (before.looksUpName()) {
         // Otherwise the promotion would wait for a WAL receiver that is resolving a host name.
         postmaster.reload();
+      }
+      if (epoch.beganByForce()) {
+        archive.fetch(server.end(), ordered);
       }
       reached = server.end();
       prepare(epoch, reached);

@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -89,12 +90,20 @@ public final class ArchiveStatus {
     Files.deleteIfExists(status.resolve(name + READY));
   }
 
-  /** The files that wait to be archived, oldest first. */
+  /**
+   * The files that wait to be archived, oldest first. The empty history files of reserved timeline
+   * numbers come last, because there may be more than a thousand and they contain no commits.
+   */
   public List<String> waiting() throws IOException {
     return names(status).stream()
         .filter(name -> name.endsWith(READY))
         .map(name -> name.substring(0, name.length() - READY.length()))
+        .sorted(Comparator.comparing(this::isPlaceholder))
         .toList();
+  }
+
+  private boolean isPlaceholder(String name) {
+    return name.endsWith(".history") && wal.resolve(name).toFile().length() == 0;
   }
 
   private static List<String> names(Path folder) throws IOException {

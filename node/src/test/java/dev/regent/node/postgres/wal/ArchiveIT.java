@@ -140,6 +140,23 @@ class ArchiveIT {
     }
   }
 
+  @Test
+  void aForcedPromotionFirstReplaysTheArchive() throws Exception {
+    try (TestMember one = member("one").asFirstPrimary();
+        TestMember two = member("two").asStandbyOf(one)) {
+      archiveIs(true);
+      one.app("create table t (n int)");
+      awaitReplayed(one, two);
+      two.ask("detach", two.postgres.detach());
+      String last = segments(one, 3);
+      await("one archives", () -> archived().contains(last));
+      one.ask("kill", one.postgres.kill());
+
+      two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10)));
+      assertThat(rows(two)).isEqualTo(3);
+    }
+  }
+
   private static void endFetchersSession(TestMember primary) throws Exception {
     String end =
         "select pg_terminate_backend(pid, 10000) from pg_stat_activity"

@@ -32,10 +32,10 @@ class ArchiveStatusTest {
         .as("pg_control's timeline lags")
         .containsExactly(
             "000000020000000000000001",
-            "00000004.history",
             "00000005.history",
             "000000050000000000000002",
-            "000000050000000000000003");
+            "000000050000000000000003",
+            "00000004.history");
     assertThat(data.resolve("pg_wal/archive_status/000000050000000000000003.ready"))
         .as("only such a file is compared with the archive's")
         .isNotEmptyFile();
@@ -50,7 +50,7 @@ class ArchiveStatusTest {
     received("000000050000000000000003");
 
     assertThat(renewed(5, "0/4000000"))
-        .containsExactly("00000004.history", "00000005.history", "000000050000000000000003");
+        .containsExactly("00000005.history", "000000050000000000000003", "00000004.history");
   }
 
   private void history(int timeline, String text) throws IOException {
@@ -69,5 +69,15 @@ class ArchiveStatusTest {
     ArchiveStatus status = new ArchiveStatus(data);
     status.renew(new Position(timeline, Lsn.parse(end)), SEGMENT);
     return status.waiting();
+  }
+
+  @Test
+  void reservedTimelinesWaitBehindSegments() throws IOException {
+    history(3, "");
+    received("000000040000000000000003");
+    ArchiveStatus status = new ArchiveStatus(data);
+    status.archiveAgain("00000003.history");
+    status.archiveAgain("000000040000000000000003");
+    assertThat(status.waiting()).containsExactly("000000040000000000000003", "00000003.history");
   }
 }
