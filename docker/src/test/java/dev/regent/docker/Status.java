@@ -47,6 +47,11 @@ record Status(dev.regent.playground.cluster.Status all) {
     return all.primariesServing();
   }
 
+  /** Whether the member keeps a diverged copy until {@code regent reinit} discards it. */
+  boolean keepsData(Member member) {
+    return all.keepsData(member.service());
+  }
+
   Optional<MemberRow> row(Member member) {
     return all.row(member.service());
   }

@@ -94,7 +94,8 @@ final class TwoSitesIT {
     assertThat(
             cluster.type(
                 Output.folder("site"), PAGE.lines("Site failover"), "pg-master pg-slave arbiter\n"))
-        .containsPattern("\\d+ bytes are missing, or more; this copy had all of it \\d+\\.\\d s")
+        .containsPattern(
+            "\\d+ bytes are missing, or more; this copy was last known to be up to date \\d+\\.\\d s ago")
         .contains("pg-slave-new is now primary and accepts clients");
     Output.measured(
         "from an order until another site serves", Duration.between(begin, Instant.now()));
@@ -104,11 +105,14 @@ final class TwoSitesIT {
   private static void itComesBack_servesNobody_andTakesOverAgain(Cluster cluster) {
     RunningWriter run = cluster.write().start();
     Instant begin = Instant.now();
+    types(cluster, PAGE.lines("Restart the lost site"));
+    cluster.await(
+        "both keep the rows that never left",
+        now -> now.keepsData(PG_MASTER) && now.keepsData(PG_SLAVE));
     for (String line : PAGE.lines("Failback").lines().toList()) {
       types(cluster, line);
       run.goesOn();
     }
-    cluster.said(PG_MASTER, begin, "rewound");
     Output.measured(
         "from the return of a site until it serves", Duration.between(begin, Instant.now()));
     Report report = run.finish().assertNothingLost().assertOneAfterTheOther(THERE, PG_MASTER);

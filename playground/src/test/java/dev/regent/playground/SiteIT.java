@@ -43,6 +43,17 @@ final class SiteIT {
         types(trial, THERE, "promote", "--site", "b", "--accept-data-loss", "--off", off);
     assertThat(promoted.out()).contains("bytes are missing", "is now primary and accepts clients");
     here.forEach(Member::start);
+    for (Member member : here.stream().filter(Member::holdsData).toList()) {
+      // Whether a member has WAL that never left its site depends on the moment of the kill.
+      String name = member.name();
+      Status back =
+          trial.await(
+              name + " follows or keeps its data",
+              now -> now.keepsData(name) || follows(now, name));
+      if (back.keepsData(name)) {
+        types(trial, THERE, "reinit", name, "--yes");
+      }
+    }
     Status after = trial.await("the first site follows", now -> follow(now, here));
     assertThat(after.serves(THERE)).isTrue();
   }

@@ -55,6 +55,7 @@ public final class FailoverPolicy {
         && !context.rules().isArbiter()) {
       context.emit(new Effect.DropFormer());
     }
+    SiteRestartPolicy.learn(state.phase(), event, context);
     Phase next = next(state, event, context);
     return new Transition(new State(context.facts(), next), context.effects());
   }

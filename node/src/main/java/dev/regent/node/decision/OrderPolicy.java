@@ -105,14 +105,15 @@ final class OrderPolicy {
           "epoch %s has begun since the command was sent".formatted(primary.committed().epoch());
       return context.decline(replyId, sentence, false).to(phase);
     }
-    Optional<String> temporaryObstacle = temporaryObstacle(primary, context);
-    if (temporaryObstacle.isPresent()) {
-      return context.decline(replyId, temporaryObstacle.get(), true).to(phase);
-    }
+
     if (primary.committed().paused()) {
       return context
           .decline(replyId, "the cluster is paused: run regent resume first", false)
           .to(phase);
+    }
+    Optional<String> temporaryObstacle = temporaryObstacle(primary, context);
+    if (temporaryObstacle.isPresent()) {
+      return context.decline(replyId, temporaryObstacle.get(), true).to(phase);
     }
     Optional<MemberId> target = order.to().or(() -> SuccessorPolicy.target(primary, context));
     if (target.isEmpty()) {
@@ -267,6 +268,13 @@ final class OrderPolicy {
       return pause(phase, false, replyId, context);
     }
     ClusterState clusterState = context.facts().clusterState().get();
+    if (SiteRestartPolicy.isWaiting(context)) {
+      SiteRestartPolicy.waive(context);
+      // The rejection makes the command go to every member, and the next attempt is accepted.
+      return context
+          .decline(replyId, "%s was waiting for another site".formatted(context.me()), true)
+          .to(phase);
+    }
     if (!clusterState.paused()) {
       return context.accept(replyId, "not paused").to(phase);
     }

@@ -13,11 +13,13 @@ import dev.regent.node.decision.state.Phase.ServerState;
 import dev.regent.node.decision.state.Phase.Standby;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,19 +36,28 @@ final class RejoinPolicy {
    * @param reason for the log
    * @param rewindable whether the recorded history shows where the copy diverged
    * @param excess bytes of WAL after that point; 0 if unknown
+   * @param doubt why the copy may hold acknowledged commits that the primary lacks; empty if it is
+   *     proven to hold none (S16)
    */
-  record Mismatch(String reason, boolean rewindable, long excess) {}
+  record Mismatch(String reason, boolean rewindable, long excess, Optional<String> doubt) {
+    static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
+      return Optional.of(new Mismatch(reason, false, 0, doubt));
+    }
+  }
 
   /** S13: why this copy does not match the recorded history; empty if it does. */
   static Optional<Mismatch> mismatch(Facts.Data data, ClusterState clusterState, MemberId me) {
+    List<PromotionRecord> history = clusterState.history();
     if (isOfAnotherSystem(data, clusterState)) {
-      return Optional.of(
-          new Mismatch(
-              "the cluster was upgraded, and the data here is of another major version", false, 0));
+      return Mismatch.needingClone(
+          "the cluster was upgraded, and the data here is of another major version",
+          KeptDataPolicy.doubtIfForcedAfter(0, history));
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
-      return Optional.of(
-          new Mismatch("the data here had a promotion that the cluster never recorded", false, 0));
+      Epoch begun = data.directory().flatMap(Directory::promotion).orElseThrow().epoch();
+      return Mismatch.needingClone(
+          "the data here had a promotion that the cluster never recorded",
+          KeptDataPolicy.doubtAboutOwnPromotion(begun, me, history));
     }
     Optional<Mismatch> another = divergedTimeline(data, clusterState);
     if (another.isPresent()) {
@@ -56,21 +67,28 @@ final class RejoinPolicy {
     if (isOfUnrecordedPromotion(end.timeline(), clusterState)) {
       return Optional.empty();
     }
-    if (clusterState.history().stream().noneMatch(r -> r.timeline() == end.timeline())) {
-      return Optional.of(new Mismatch(unrecordedTimeline(end.timeline(), clusterState), false, 0));
+    if (history.stream().noneMatch(r -> r.timeline() == end.timeline())) {
+      return Mismatch.needingClone(
+          unrecordedTimeline(end.timeline(), clusterState),
+          KeptDataPolicy.doubtAboutTimeline(end.timeline(), clusterState));
     }
-    Optional<PromotionRecord> after =
-        clusterState.history().stream().filter(r -> r.timeline() > end.timeline()).findFirst();
-    return after
-        .filter(promotion -> end.lsn().isAfter(promotion.switchLsn()))
-        .map(
-            promotion -> {
-              long excess = end.lsn().bytesAfter(promotion.switchLsn());
-              String reason =
-                  "the WAL here ends at %s, %d bytes after timeline %d began"
-                      .formatted(end, excess, promotion.timeline());
-              return new Mismatch(reason, true, excess);
-            });
+    return surplus(end, history);
+  }
+
+  /** Finds the first later promotion that began before the end of this copy's WAL. */
+  private static Optional<Mismatch> surplus(Position end, List<PromotionRecord> history) {
+    for (int index = 0; index < history.size(); index++) {
+      PromotionRecord promotion = history.get(index);
+      if (promotion.timeline() > end.timeline() && end.lsn().isAfter(promotion.switchLsn())) {
+        long excess = end.lsn().bytesAfter(promotion.switchLsn());
+        String reason =
+            "the WAL here ends at %s, %d bytes after timeline %d began"
+                .formatted(end, excess, promotion.timeline());
+        return Optional.of(
+            new Mismatch(reason, true, excess, KeptDataPolicy.doubtAbout(history, index)));
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean isOfAnotherSystem(Facts.Data data, ClusterState clusterState) {
@@ -135,7 +153,10 @@ final class RejoinPolicy {
                         promotion.timeline(),
                         past.get(promotion.timeline()),
                         promotion.switchLsn()))
-        .map(reason -> new Mismatch(reason, false, 0));
+        .flatMap(
+            reason ->
+                Mismatch.needingClone(
+                    reason, Optional.of("another primary may have served clients on it")));
   }
 
   /**

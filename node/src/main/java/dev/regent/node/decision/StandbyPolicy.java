@@ -196,7 +196,8 @@ public final class StandbyPolicy {
 
   private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
     long now = context.now();
-    if (mayBeCandidate(phase, clusterState, context)) {
+    boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
+    if (!waits && mayBeCandidate(phase, clusterState, context)) {
       if (now < phase.candidateAt()
           || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)) {
         return phase;

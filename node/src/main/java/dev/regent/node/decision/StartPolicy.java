@@ -38,11 +38,6 @@ final class StartPolicy {
    */
   private static final long ELECTION_NANOS = 2_000_000_000L;
 
-  /**
-   * How long a starting member waits for other sites. The time allows a second attempt to connect.
-   */
-  private static final long OTHER_SITES_NANOS = 3_000_000_000L;
-
   static Phase arbiter(Arbiter phase, DecisionContext context) {
     if (context.facts().stopping()) {
       return context.emit(new Effect.Exit(0, "the arbiter was asked to stop")).to(phase);
@@ -87,27 +82,8 @@ final class StartPolicy {
     }
     return facts.data().directory().isEmpty()
             || MembershipPolicy.isOut(context) // A removed member waits until it is added again.
-            || awaitsOtherSites(phase, context)
         ? phase
         : joinOrCreate(phase, facts.data().directory().get(), context);
-  }
-
-  /**
-   * Whether a member in another site may still answer that it was promoted by force meanwhile. All
-   * members of this site may have been off, and would elect a second primary. A short delay is
-   * enough if the sites are connected.
-   */
-  private static boolean awaitsOtherSites(Starting phase, DecisionContext context) {
-    Rules rules = context.rules();
-    return context
-            .facts()
-            .clusterState()
-            .filter(known -> !context.facts().witnesses().hears(known, context.now()))
-            .isPresent()
-        && !rules.isRemote(rules.me())
-        && rules.members().stream()
-            .anyMatch(member -> rules.isRemote(member) && !phase.known().containsKey(member))
-        && context.now() - phase.since() < OTHER_SITES_NANOS;
   }
 
   private static Phase joinOrCreate(Starting phase, Directory directory, DecisionContext context) {

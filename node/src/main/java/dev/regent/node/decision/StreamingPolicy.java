@@ -12,6 +12,7 @@ import dev.regent.node.decision.state.RejoinAttempts;
 import dev.regent.node.values.ProcessFailure;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,17 +37,54 @@ final class StreamingPolicy {
     }
     boolean named = context.facts().isNamedIn(clusterState);
     if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && !named) {
-      return RejoinPolicy.replace("PostgreSQL does not start: " + complaint(context), context);
+      return replaceBroken(
+          phase, "PostgreSQL does not start: " + complaint(context), clusterState, context);
     }
     if (phase.server() != ServerState.RUNNING
         || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
       return phase;
     }
     Optional<Mismatch> mismatch = RejoinPolicy.mismatch(data, clusterState, context.me());
-    if (mismatch.isPresent() && !named) {
+    Optional<String> doubt = mismatch.flatMap(Mismatch::doubt);
+    if (doubt.isPresent() && hasDiverged(mismatch.orElseThrow(), named, data)) {
+      return KeptDataPolicy.isolate(
+          phase, mismatch.orElseThrow().reason(), doubt.get(), clusterState.epoch(), context);
+    }
+    if (mismatch.isPresent() && doubt.isEmpty() && !named) {
       return due ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context) : phase;
     }
     return stream(phase, clusterState, due && !named, context);
+  }
+
+  /**
+   * Whether the mismatch is certain to keep this copy from following. Surplus WAL that is not
+   * replayed may be the first part of a record that the primary never completed, and PostgreSQL
+   * overwrites that by itself. A server that cannot be queried reports no replayed position.
+   */
+  private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
+    if (!mismatch.rewindable()) {
+      return !inSync;
+    }
+    boolean replayed =
+        data.replayed().equals(Lsn.ZERO)
+            || data.position().lsn().bytesAfter(data.replayed()) < mismatch.excess();
+    return replayed && !(inSync && data.receiving());
+  }
+
+  /** Replaces a copy that PostgreSQL reports as unusable, unless it has to be kept (S16). */
+  private static Phase replaceBroken(
+      Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    Optional<String> doubt =
+        KeptDataPolicy.doubtAboutBrokenCopy(
+            data,
+            clusterState.history(),
+            RejoinPolicy.mismatch(data, clusterState, context.me()).flatMap(Mismatch::doubt));
+    if (doubt.isEmpty()) {
+      return RejoinPolicy.replace(problem, context);
+    }
+    KeptDataPolicy.report(problem, doubt.get(), context);
+    return phase;
   }
 
   private static String complaint(DecisionContext context) {
@@ -71,6 +109,7 @@ final class StreamingPolicy {
       if (held) {
         return phase;
       }
+      context.recordKeptData(Optional.empty());
       return context
           .log(
               "following primary %s, epoch %s (each new primary has a higher one)",
@@ -116,7 +155,7 @@ final class StreamingPolicy {
           .to(phase.server(ServerState.ENDING, now));
     }
     if (rejoinAttempts.isCopyAtFault()) {
-      return mayBeReplaced ? RejoinPolicy.replace(reason, context) : phase;
+      return mayBeReplaced ? replaceBroken(phase, reason, clusterState, context) : phase;
     }
     return context.warn("%s; reconnecting", reason).to(phase.cut(now));
   }

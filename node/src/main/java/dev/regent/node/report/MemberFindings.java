@@ -3,6 +3,9 @@ package dev.regent.node.report;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.MemberId;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** The problems that keep a member from voting or replicating, with consequence and remedy. */
 public final class MemberFindings {
@@ -32,6 +35,25 @@ public final class MemberFindings {
         message,
         "",
         "check that this member's data disk is mounted, then restart its node");
+  }
+
+  static Finding dataDiverged(MemberId member, String reason) {
+    return warning(
+            ProblemCode.DATA_DIVERGED,
+            "keeps its data and does not follow the primary: " + reason,
+            "this member may have the only copy of acknowledged commits",
+            "save the rows that you need, then discard this copy")
+        .withCommand("regent reinit " + member);
+  }
+
+  static Finding waitingForOtherSite(List<MemberId> silent) {
+    String names = silent.stream().map(MemberId::name).collect(Collectors.joining(", "));
+    return warning(
+            ProblemCode.WAITING_FOR_OTHER_SITE,
+            "waits for an answer from %s in another site".formatted(names),
+            "this site was down as a whole, and the other site may have been promoted meanwhile",
+            "restore the network link; or, if you are sure that no other site was promoted, allow an election")
+        .withCommand("regent resume");
   }
 
   static Finding startFailed(String reason) {

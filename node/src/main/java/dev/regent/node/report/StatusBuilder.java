@@ -2,6 +2,7 @@ package dev.regent.node.report;
 
 import dev.regent.node.decision.ForcedPromotionPolicy;
 import dev.regent.node.decision.PrimaryCopy;
+import dev.regent.node.decision.SiteRestartPolicy;
 import dev.regent.node.decision.state.ClientAccess;
 import dev.regent.node.decision.state.Facts;
 import dev.regent.node.decision.state.Phase;
@@ -76,7 +77,7 @@ public final class StatusBuilder {
             state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "",
             phase.code(),
             List.of());
-    return status.withFindings(finding(state, rules.me()).stream().toList());
+    return status.withFindings(finding(rules, state, now).stream().toList());
   }
 
   /** Marks a primary as degraded while PostgreSQL rejects new logins. */
@@ -90,7 +91,8 @@ public final class StatusBuilder {
   }
 
   /** Returns the most urgent problem that the coordinator knows of. */
-  private static Optional<Finding> finding(State state, MemberId me) {
+  private static Optional<Finding> finding(Rules rules, State state, long now) {
+    MemberId me = rules.me();
     Facts facts = state.facts();
     RejoinAttempts attempts = facts.data().rejoinAttempts();
     return facts
@@ -98,6 +100,12 @@ public final class StatusBuilder {
         .shortage()
         .map(MemberFindings::diskAlmostFull)
         .or(() -> PrimaryCopy.trouble(facts, me).map(MemberFindings::primaryDataMissing))
+        .or(() -> attempts.kept().map(reason -> MemberFindings.dataDiverged(me, reason)))
+        .or(
+            () ->
+                Optional.of(SiteRestartPolicy.awaited(rules, state, now))
+                    .filter(silent -> !silent.isEmpty())
+                    .map(MemberFindings::waitingForOtherSite))
         .or(
             () ->
                 attempts

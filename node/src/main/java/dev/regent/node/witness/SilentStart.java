@@ -67,7 +67,8 @@ final class SilentStart {
             0,
             identity.toAdopt(),
             identity.configured(),
-            0)
+            0,
+            false)
         : new Answer.Refused(Epoch.NONE, Optional.empty(), Optional.empty(), Refusal.NO_RECORD);
   }
 }

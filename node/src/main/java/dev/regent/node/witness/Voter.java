@@ -84,7 +84,8 @@ final class Voter {
                       record.resignation(),
                       memory.ring(),
                       record.ring())
-                  .leasing(record.leaseNanos()));
+                  .leasing(record.leaseNanos())
+                  .heardPrimary(memory.heldFor().isPresent()));
     };
   }
 

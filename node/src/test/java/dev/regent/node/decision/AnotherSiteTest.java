@@ -219,26 +219,53 @@ class AnotherSiteTest {
     assertThat(node.passes(Duration.ofSeconds(2)).phase()).isInstanceOf(Phase.Candidate.class);
   }
 
-  /** Its whole site was off, and pg-third may have been promoted by force meanwhile. */
-  @ParameterizedTest(name = "pg-third answers: {0} => PostgreSQL starts after {1} s")
-  @CsvSource({"true, 0", "false, 3"})
-  void whoComesBackFirstAsksTheOtherSite(boolean answers, int seconds) {
-    TestNode node =
-        TestNode.started(rules(MASTER))
-            .on(
-                new Event.Ticked(),
-                TestNode.witnessed(STATE),
-                new Event.DirectoryFound(Fixtures.directory(MASTERS)));
-    assertThat(node.effects(Effect.Start.class)).isEmpty();
-    if (answers) {
-      node.answered(
-          THIRD,
-          new Answer.Known(true, true, epoch(1), Optional.of(STATE), Optional.empty(), 0, 0));
-    } else {
-      node.passes(Duration.ofSeconds(seconds).minusMillis(40));
-      assertThat(node.effects(Effect.Start.class)).isEmpty();
-      node.passes(Duration.ofMillis(80));
-    }
-    assertThat(node.effects(Effect.Start.class)).hasSize(1);
+  /** The recorded primary after a restart. pg-third may have been promoted by force meanwhile. */
+  private static TestNode restartedPrimary() {
+    return TestNode.started(rules(MASTER))
+        .on(
+            new Event.Ticked(),
+            TestNode.witnessed(STATE),
+            new Event.DirectoryFound(Fixtures.directory(MASTERS)),
+            new Event.Started(at(2, "0/6000000")));
+  }
+
+  private static Answer.Known knowing(ClusterState known) {
+    return new Answer.Known(true, true, known.epoch(), Optional.of(known), Optional.empty(), 0, 0);
+  }
+
+  private static boolean asksForVotes(TestNode node) {
+    return node.passes(Duration.ofSeconds(30)).asked().stream()
+        .anyMatch(asked -> asked.request() instanceof Request.PreVote);
+  }
+
+  @ParameterizedTest(name = "{0} answers, and has heard a primary: {1} => election: {2}")
+  @CsvSource({"pg-third, false, true", "arbiter, true, true", "arbiter, false, false"})
+  void s16ASiteThatWasDownAsAWholeWaitsForTheOtherSite(String from, boolean heard, boolean elects) {
+    TestNode node = restartedPrimary();
+    assertThat(asksForVotes(node)).isFalse();
+    assertThat(SiteRestartPolicy.awaited(node.rules(), node.state(), node.now()))
+        .containsExactly(THIRD);
+    node.answered(new MemberId(from), knowing(STATE).heardPrimary(heard));
+    assertThat(asksForVotes(node)).isEqualTo(elects);
+  }
+
+  @Test
+  void s16ASiteThatLearnsOfAForcedPromotionElectsNoPrimary() {
+    ClusterState forced = STATE.forcedBy(epoch(7_000_001), THIRD);
+    assertThat(asksForVotes(restartedPrimary().answered(THIRD, knowing(forced)))).isFalse();
+  }
+
+  @Test
+  void s16ResumeEndsTheWaitForTheOtherSite() {
+    Event resume = new Event.Ordered(new Order.Resume(), 7);
+    TestNode node = restartedPrimary().on(resume).on(resume);
+    assertThat(node.effects())
+        .containsExactly(new Effect.Reply(7, new Answer.Accepted("not paused")));
+    assertThat(asksForVotes(node)).isTrue();
+  }
+
+  @Test
+  void aFailoverDoesNotWaitForTheOtherSite() {
+    assertThat(asksForVotes(TestNode.standby(rules(SLAVE), STATE))).isTrue();
   }
 }

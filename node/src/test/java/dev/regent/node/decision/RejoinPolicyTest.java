@@ -75,6 +75,13 @@ class RejoinPolicyTest {
     return new Event.Failed(operation, "a reason");
   }
 
+  private static String outcome(TestNode node) {
+    if (node.phase() instanceof Rejoining rejoining) {
+      return rejoining.step().name();
+    }
+    return node.state().facts().data().rejoinAttempts().kept().isPresent() ? "kept" : "follows";
+  }
+
   private static String phase(TestNode node) {
     return StatusBuilder.of(node.rules(), node.state(), node.now()).phase();
   }
@@ -86,17 +93,20 @@ class RejoinPolicyTest {
     "2:0/5000000, none, follows",
     "3:0/9000000, 1:2, follows",
     "2:0/5000001, 1:2, ENDING_TO_REWIND",
-    "1:0/2000001, none, ENDING_TO_CLONE",
+    "1:0/2000001, none, kept",
     "4:0/5000000, 1:2, ENDING_TO_CLONE",
     "2:0/4000000, 2:3, ENDING_TO_CLONE",
     "2:0/5000001, 2:3, ENDING_TO_CLONE",
-    "3:0/6000000, 3:3, ENDING_TO_CLONE",
+    "3:0/6000000, 3:3, kept",
     "3:0/6000000, 1:3, ENDING_TO_CLONE",
   })
   void s13ACopyWithAPastThatTheHistoryLacks(String position, String promotion, String outcome) {
     TestNode node = oldMaster(position, promotion).on(SLAVE_HEARTBEATS);
     if (outcome.equals("follows")) {
       assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Follow(SLAVE));
+    } else if (outcome.equals("kept")) {
+      assertThat(node.effects()).isEmpty();
+      assertThat(outcome(node)).isEqualTo(outcome);
     } else {
       assertThat(node.effects()).containsExactly(new Effect.AdmitReaders(false), new Effect.Kill());
       assertThat(node.phase()).isEqualTo(new Rejoining(RejoinStep.valueOf(outcome), node.now()));
@@ -108,9 +118,9 @@ class RejoinPolicyTest {
   @CsvSource({
     "3:0/9000000, 1:2, follows",
     "3:0/9000000, none, follows",
-    "2:0/4000000, 1:2, ENDING_TO_CLONE",
-    "2:0/4000000, none, ENDING_TO_CLONE",
-    "3:0/6000000, 3:4, ENDING_TO_CLONE",
+    "2:0/4000000, 1:2, kept",
+    "2:0/4000000, none, kept",
+    "3:0/6000000, 3:4, kept",
   })
   void s13ACopyFromBeforeTheFirstPromotionOnRecord(
       String position, String promotion, String outcome) {
@@ -121,8 +131,7 @@ class RejoinPolicyTest {
             .withInSync(NOBODY);
     TestNode node =
         oldMaster(position, promotion).knows(TestNode.witnessed(forgetful)).on(SLAVE_HEARTBEATS);
-    assertThat(node.phase() instanceof Rejoining rejoining ? rejoining.step().name() : "follows")
-        .isEqualTo(outcome);
+    assertThat(outcome(node)).isEqualTo(outcome);
   }
 
   @Test
@@ -149,8 +158,8 @@ class RejoinPolicyTest {
   @ParameterizedTest(name = "its timeline {0} began at {1} => {2}")
   @CsvSource({
     "3, 0/5000000, follows",
-    "3, 0/4000000, ENDING_TO_CLONE",
-    "2, 0/2000001, ENDING_TO_CLONE",
+    "3, 0/4000000, kept",
+    "2, 0/2000001, kept",
     "7, 0/4000000, follows",
   })
   void s13ACopyWhoseTimelineBeganElsewhere(int timeline, String began, String outcome) {
@@ -162,8 +171,7 @@ class RejoinPolicyTest {
             Optional.empty(),
             Map.of(timeline, lsn(began)));
     TestNode node = oldMaster("3:0/6000000", "none").holds(found).on(SLAVE_HEARTBEATS);
-    assertThat(node.phase() instanceof Rejoining rejoining ? rejoining.step().name() : "follows")
-        .isEqualTo(outcome);
+    assertThat(outcome(node)).isEqualTo(outcome);
   }
 
   @Test
@@ -268,10 +276,10 @@ class RejoinPolicyTest {
     assertThat(phase(node)).isEqualTo("following pg-slave");
     ClusterState next =
         OF_SLAVE
-            .succeededBy(epoch(4), SLAVE, NOBODY)
-            .withPromotion(new PromotionRecord(epoch(4), SLAVE, 5, lsn("0/5900000")), 200);
+            .succeededBy(epoch(4), Fixtures.THIRD, NOBODY)
+            .withPromotion(new PromotionRecord(epoch(4), Fixtures.THIRD, 5, lsn("0/5900000")), 200);
     node.knows(standbySees(at(3, "0/6000000"), false));
-    node.on(TestNode.witnessed(next)).on(Fixtures.heartbeat(SLAVE, epoch(4)));
+    node.on(TestNode.witnessed(next)).on(Fixtures.heartbeat(Fixtures.THIRD, epoch(4)));
     assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_REWIND);
   }
 

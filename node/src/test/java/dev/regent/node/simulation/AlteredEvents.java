@@ -220,4 +220,11 @@ final class AlteredEvents {
         ? new Event.Probed(new Health.Stopped(reason))
         : event;
   }
+
+  /** S16: every member claims to have been running while there was a primary. */
+  static Event everybodyHeardAPrimary(Rules rules, State state, Event event) {
+    return event instanceof Event.Answered(long round, var from, Answer.Known known)
+        ? new Event.Answered(round, from, known.heardPrimary(true))
+        : event;
+  }
 }

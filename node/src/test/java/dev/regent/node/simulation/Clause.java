@@ -108,7 +108,13 @@ enum Clause {
   S14_PROMOTED_WHEN_IT_HAS_ENDED(core(lying(AlteredEvents::overWhenAhead))),
   S14_ANOTHER_SITE_HAS_ALL(core(lying(AlteredEvents::standbysHaveAll)), Scenario.SITE_MOVED),
   S14_A_RESIGNED_EPOCH_IS_OVER(
-      ballot(MutatedVoter.deafToResignations()), Scenario.STOPPED_AND_LATE);
+      ballot(MutatedVoter.deafToResignations()), Scenario.STOPPED_AND_LATE),
+  S16_A_REELECTION_PROVES_NOTHING(
+      core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.SNAPSHOT),
+  S16_A_FORCED_PROMOTION_PROVES_NOTHING(
+      core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.SITE_LOST_WITH_COMMITS),
+  S16_A_RESTARTED_SITE_WAITS(
+      core(lying(AlteredEvents::everybodyHeardAPrimary)), Scenario.SITE_LOST_WITH_COMMITS);
 
   private static final Map<Clause, Clause> FIRST_LINES =
       Map.of(

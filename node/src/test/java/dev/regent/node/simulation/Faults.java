@@ -33,6 +33,7 @@ final class Faults {
 
   /** Strikes while a member carries out an important decision, between two of its orders. */
   void onDecision(Member member, Transition transition) {
+    operators.noticeKeptData(member, transition.next());
     if (!begun || over) {
       return;
     }

@@ -7,6 +7,7 @@ import dev.regent.node.decision.state.Phase;
 import dev.regent.node.decision.state.Rules;
 import dev.regent.node.decision.state.Transition;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -112,5 +113,12 @@ final class ForgedEvents {
                         copy.member(),
                         new Answer.Detached(phase.epoch(), copy, new Position(1, Lsn.ZERO))))
         .toList();
+  }
+
+  /** S16: a copy that should be kept is discarded, although no operator asked for it. */
+  static List<Event> keptDataIsDiscarded(Rules rules, Transition decided, Event event) {
+    return decided.next().facts().data().rejoinAttempts().kept().isPresent()
+        ? List.of(new Event.Ordered(new Order.Reinitialize(rules.me(), true), -1))
+        : List.of();
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.simulation.invariants.AcknowledgedWritesStay;
 import dev.regent.node.simulation.invariants.Invariant;
+import dev.regent.node.simulation.invariants.LastCopyIsKept;
 import dev.regent.node.simulation.invariants.ListCoversRecord;
 import dev.regent.node.simulation.invariants.LonePrimaryServes;
 import dev.regent.node.simulation.invariants.NoStandbyWithAnotherPast;
@@ -27,6 +28,7 @@ import java.util.List;
 final class Invariants {
   private final PromisesNeverFall promises = new PromisesNeverFall();
   private final NoStandbyWithAnotherPast pasts = new NoStandbyWithAnotherPast();
+  private final LastCopyIsKept lastCopy = new LastCopyIsKept();
   private final List<Invariant> all =
       List.of(
           new OnePrimaryPerEpoch(),
@@ -75,5 +77,9 @@ final class Invariants {
 
   void diskLost(MemberId member) {
     promises.forget(member);
+  }
+
+  LastCopyIsKept lastCopy() {
+    return lastCopy;
   }
 }

@@ -2,7 +2,9 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.decision.state.Event;
 import dev.regent.node.decision.state.Rules;
+import dev.regent.node.decision.state.State;
 import dev.regent.node.simulation.engine.Scheduler;
+import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
 import dev.regent.node.witness.SimulatedWitness;
@@ -21,6 +23,7 @@ import java.util.Set;
 final class Operators {
   private final World world;
   private final Scheduler scheduler;
+  private final Set<MemberId> keeping = new HashSet<>();
 
   Operators(World world) {
     this.world = world;
@@ -104,10 +107,39 @@ final class Operators {
   /** Has a standby cloned anew: repeated, as the command does while commits wait for it. */
   void reinitialize(Member standby) {
     for (int again = 0; again < 8; again++) {
-      scheduler.after(
-          again * 250L * Scheduler.MILLI,
-          () -> tell(standby, new Event.Ordered(new Order.Reinitialize(standby.me(), true), -1)));
+      scheduler.after(again * 250L * Scheduler.MILLI, () -> discard(standby));
     }
+  }
+
+  private void discard(Member standby) {
+    if (standby.server().hasDirectory()) {
+      world.laws().lastCopy().discard(standby.server().directory().copy());
+    }
+    tell(standby, new Event.Ordered(new Order.Reinitialize(standby.me(), true), -1));
+  }
+
+  /**
+   * Discards a copy some time after its member has reported it as kept (S16). No ordinary fault may
+   * make a member wait for that.
+   */
+  void noticeKeptData(Member member, State state) {
+    Optional<String> kept = state.facts().data().rejoinAttempts().kept();
+    if (kept.isEmpty() || !keeping.add(member.me())) {
+      return;
+    }
+    boolean expected = world.setting().scenario().leavesCommitsBehind();
+    if (!expected && !world.setting().forgetsPromotions()) {
+      throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
+    }
+    scheduler.after(
+        (expected ? 2000 : 100) * Scheduler.MILLI,
+        () -> {
+          keeping.remove(member.me());
+          Node node = member.node();
+          if (node != null && node.state().facts().data().rejoinAttempts().kept().isPresent()) {
+            discard(member);
+          }
+        });
   }
 
   /** Has the primary hand over to a successor of its own choice. */

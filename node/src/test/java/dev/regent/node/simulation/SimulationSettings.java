@@ -198,6 +198,10 @@ public record SimulationSettings(
     return scenario == CHANGEABLE && seed % 2 == 0 ? 1 + (int) (seed / 2 % 3) : 200;
   }
 
+  boolean forgetsPromotions() {
+    return promotions() < 200;
+  }
+
   private Rules.Timing timing(MemberId me, int start) {
     SplittableRandom dice = new SplittableRandom(31 * seed + me.name().hashCode() + 1009L * start);
     return new Rules.Timing(

@@ -228,6 +228,11 @@ final class World implements Environment, Overview, Watch {
 
   @Override
   public void decided(Node node, Event event, Transition transition) {
+    for (Effect effect : transition.effects()) {
+      if (effect instanceof Effect.Rewind || effect instanceof Effect.Clone) {
+        laws.lastCopy().replacing(node.member().server(), this);
+      }
+    }
     faults.onDecision(node.member(), transition);
     pooler.decided(node.member(), transition);
     trace(

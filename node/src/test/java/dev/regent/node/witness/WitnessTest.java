@@ -205,7 +205,8 @@ class WitnessTest {
                 0,
                 system,
                 Records.CONFIGURED,
-                0));
+                0,
+                false));
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,5 +125,12 @@ public record Status(
   public boolean standsBy(String member) {
     return inSync.contains(member)
         && row(member).filter(row -> row.isStandby() && row.ready() && row.inSync()).isPresent();
+  }
+
+  /** Whether the member keeps a diverged copy until {@code regent reinit} discards it. */
+  public boolean keepsData(String member) {
+    return row(member).stream()
+        .flatMap(row -> row.findings().stream())
+        .anyMatch(finding -> finding.code() == ProblemCode.DATA_DIVERGED);
   }
 }

@@ -100,6 +100,8 @@ public sealed interface Answer {
    * @param configured the members in its configuration, in order; a cluster is created only if all
    *     members have the same list
    * @param leaseNanos the lease that its witness last granted; 0 if there was none
+   * @param heardPrimary whether its witness has acknowledged a heartbeat since its node started;
+   *     versions before 0.4.0 do not send this
    */
   @RecordBuilder
   record Known(
@@ -112,7 +114,8 @@ public sealed interface Answer {
       long promisedRing,
       Optional<String> toAdopt,
       List<MemberId> configured,
-      long leaseNanos)
+      long leaseNanos,
+      boolean heardPrimary)
       implements WithRecord {
     public Known {
       configured = List.copyOf(configured);
@@ -137,7 +140,8 @@ public sealed interface Answer {
           promisedRing,
           Optional.empty(),
           List.of(),
-          0);
+          0,
+          false);
     }
 
     /** Adds the database that is to be adopted, if there is one. */
@@ -153,6 +157,11 @@ public sealed interface Answer {
     /** Adds the lease that the witness last granted. */
     public Known leasing(long nanos) {
       return KnownBuilder.from(this).leaseNanos(nanos).build();
+    }
+
+    /** Adds whether the witness has acknowledged a heartbeat since its node started. */
+    public Known heardPrimary(boolean heard) {
+      return KnownBuilder.from(this).heardPrimary(heard).build();
     }
   }
 

@@ -103,6 +103,15 @@ public final class DecisionContext {
     facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().givingUp(bytes));
   }
 
+  /** Records for the status why this copy is kept (S16); empty if it is not. */
+  public void recordKeptData(Optional<String> reason) {
+    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().keeping(reason));
+  }
+
+  public void recordSiteCheck(SiteCheck next) {
+    facts = FactsBuilder.from(facts).siteCheck(next).build();
+  }
+
   public DecisionContext log(String sentence, Object... values) {
     return emit(new Effect.Log(false, sentence.formatted(values)));
   }

@@ -29,6 +29,7 @@ import java.util.Set;
  * @param poolers the poolers that ask this member whether to pause
  * @param commits what commits wait for, if that was changed since the node started
  * @param stoppingSince when an operator asked the node to stop
+ * @param siteCheck what is known about a forced promotion in another site
  * @param round the number of the last request
  */
 @RecordBuilder
@@ -42,6 +43,7 @@ public record Facts(
     Poolers poolers,
     Optional<Rules.Commits> commits,
     Optional<Long> stoppingSince,
+    SiteCheck siteCheck,
     long round) {
 
   /** Whether the fence admits clients, and since when. */
@@ -69,7 +71,7 @@ public record Facts(
    * @param shortage why the disk has no space for more WAL
    * @param shortageSince when the shortage was first seen
    * @param source how far the primary's WAL reached when this copy last received some
-   * @param replayed the replayed position, for reports only; no decision depends on it
+   * @param replayed the replayed position; zero if it is not known
    * @param remote how this standby follows a primary in another site
    */
   @RecordBuilder
@@ -137,7 +139,10 @@ public record Facts(
       BegunPromotion begun =
           new BegunPromotion(epoch, PromotionRecord.timelineOf(epoch, position.timeline()));
       Directory marked = directory.orElse(Directory.ABSENT).promoting(begun);
-      return DataBuilder.from(this).directory(Optional.of(marked)).build();
+      return DataBuilder.from(this)
+          .directory(Optional.of(marked))
+          .rejoinAttempts(rejoinAttempts.keeping(Optional.empty()))
+          .build();
     }
   }
 
@@ -179,6 +184,7 @@ public record Facts(
         Poolers.NONE,
         Optional.empty(),
         Optional.empty(),
+        SiteCheck.NONE,
         0);
   }
 
@@ -240,6 +246,7 @@ public record Facts(
           with(data.of(e.directory()).rejoinAttempts(data.rejoinAttempts().made(now)));
       case Event.Started e ->
           with(data.at(e.end(), false)
+                  .replayed(Lsn.ZERO, data.remote())
                   .syncStandbys(Optional.empty())
                   .syncStandbysAhead(Optional.empty())
                   .rejoinAttempts(data.rejoinAttempts().started()))

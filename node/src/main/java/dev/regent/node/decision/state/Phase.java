@@ -40,24 +40,23 @@ public sealed interface Phase {
   sealed interface WithoutServer extends Phase {}
 
   /** The member has just started, and asks the others what they know. */
-  record Starting(Map<MemberId, Answer.Known> known, long askedAt, long since)
-      implements WithoutServer {
+  record Starting(Map<MemberId, Answer.Known> known, long askedAt) implements WithoutServer {
     public Starting {
       known = Map.copyOf(known);
     }
 
     public static Starting begin(long now) {
-      return new Starting(Map.of(), now - 1_000_000_000_000L, now);
+      return new Starting(Map.of(), now - 1_000_000_000_000L);
     }
 
     public Starting heard(MemberId from, Answer.Known answer) {
       Map<MemberId, Answer.Known> all = new HashMap<>(known);
       all.put(from, answer);
-      return new Starting(all, askedAt, since);
+      return new Starting(all, askedAt);
     }
 
     public Starting asked(long now) {
-      return new Starting(known, now, since);
+      return new Starting(known, now);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param again the earliest time of the next rewind or clone
  * @param givenUp bytes of WAL that only this copy had, and that its replacement discarded; kept
  *     when everything else is reset
+ * @param kept why the copy is not replaced although it cannot follow (S16)
  */
 @RecordBuilder
 public record RejoinAttempts(
@@ -31,10 +32,20 @@ public record RejoinAttempts(
     Optional<ProcessFailure> complaint,
     Optional<String> failure,
     Optional<Long> again,
-    long givenUp) {
+    long givenUp,
+    Optional<String> kept) {
   public static final RejoinAttempts NONE =
       new RejoinAttempts(
-          0, false, 0, false, 0, Optional.empty(), Optional.empty(), Optional.empty(), 0);
+          0,
+          false,
+          0,
+          false,
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          0,
+          Optional.empty());
 
   private static final long FIRST_BACKOFF_NANOS = 1_000_000_000L;
 
@@ -82,6 +93,7 @@ public record RejoinAttempts(
         .failedStarts(0)
         .complaint(Optional.empty())
         .failure(Optional.empty())
+        .kept(Optional.empty())
         .again(backoff(clones, now))
         .build();
   }
@@ -116,11 +128,24 @@ public record RejoinAttempts(
    */
   public RejoinAttempts reset() {
     return new RejoinAttempts(
-        0, false, 0, false, 0, Optional.empty(), Optional.empty(), Optional.empty(), givenUp);
+        0,
+        false,
+        0,
+        false,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        givenUp,
+        Optional.empty());
   }
 
   public RejoinAttempts givingUp(long bytes) {
     return RejoinAttemptsBuilder.from(this).givenUp(bytes).build();
+  }
+
+  public RejoinAttempts keeping(Optional<String> reason) {
+    return RejoinAttemptsBuilder.from(this).kept(reason).build();
   }
 
   public boolean isDue(long now) {

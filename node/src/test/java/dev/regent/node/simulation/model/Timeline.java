@@ -19,6 +19,8 @@ public final class Timeline {
   /** The furthest acknowledged write that had waited for standbys. */
   private long kept = -1;
 
+  private long forfeited = -1;
+
   private Timeline(int number, @Nullable Timeline parent, long switchAt) {
     this.number = number;
     this.parent = parent;
@@ -67,5 +69,18 @@ public final class Timeline {
 
   public void show(long index) {
     shown = Math.max(shown, index);
+  }
+
+  /** The furthest write that had waited for standbys, even if a fault has taken it back. */
+  public long everKept() {
+    return Math.max(kept, forfeited);
+  }
+
+  /** A fault outside the guarantee takes back all writes after this one. */
+  public void forfeitAfter(long index) {
+    forfeited = everKept();
+    kept = Math.min(kept, index);
+    acknowledged = Math.min(acknowledged, index);
+    shown = Math.min(shown, index);
   }
 }

@@ -1,8 +1,11 @@
 package dev.regent.node.simulation.scenario;
 
 import dev.regent.node.simulation.engine.Scheduler;
+import dev.regent.node.simulation.model.DataDirectory;
+import dev.regent.node.simulation.model.Server;
+import dev.regent.node.simulation.model.Timeline;
 
-/** The disk of the primary takes no WAL, or nothing new at all. */
+/** The primary's disk hangs, is full, or reverts to a snapshot. */
 final class DiskScenarios {
   private DiskScenarios() {}
 
@@ -30,5 +33,28 @@ final class DiskScenarios {
   /** For ever, while its node is healthy and everybody hears it. */
   static void dead(ScenarioCluster cluster, Roles roles) {
     cluster.stallDisk(roles.primary(), 1_000_000 * Scheduler.SECOND);
+  }
+
+  /**
+   * All members go down, and the primary's data directory reverts to a snapshot, which keeps its
+   * copy id. The primary is usually re-elected before the standby is back.
+   */
+  static void reverted(ScenarioCluster cluster, Roles roles) {
+    Server primary = roles.primary().server();
+    DataDirectory snapshot = primary.directory().savedAs(primary.directory().copy());
+    cluster.after(
+        cluster.millis(100, 1500),
+        () -> {
+          Timeline timeline = snapshot.flushed().timeline();
+          if (!primary.hasDirectory()
+              || !primary.directory().written().timeline().equals(timeline)) {
+            return;
+          }
+          cluster.members().forEach(cluster::down);
+          primary.replaceDirectory(snapshot);
+          timeline.forfeitAfter(snapshot.flushed().index());
+          cluster.others(roles.standby()).forEach(cluster::boot);
+          cluster.after(cluster.millis(0, 3000), () -> cluster.boot(roles.standby()));
+        });
   }
 }

@@ -27,6 +27,8 @@ public enum Scenario {
       ScenarioSettings.of(3, 1, 1).witnessGone(Duration.ofMillis(1500)), SiteScenarios::cutOff),
   SITE_LOST(ScenarioSettings.of(3, 1, 1), SiteScenarios::lost),
   SITE_MOVED(ScenarioSettings.of(3, 1, 1), SiteScenarios::moved),
+  SITE_LOST_WITH_COMMITS(ScenarioSettings.of(3, 1, 1), SiteScenarios::lostWithCommits),
+  SNAPSHOT(ScenarioSettings.small(), DiskScenarios::reverted),
   DISK_SLOW(ScenarioSettings.small(), DiskScenarios::slow),
   DISK_FULL(ScenarioSettings.small().at(Level.values()), DiskScenarios::full),
   STANDBYS_DISK_FULL(ScenarioSettings.large(), DiskScenarios::fullOfAStandby),
@@ -110,7 +112,18 @@ public enum Scenario {
 
   /** Whether the last data member is in another site than all others. */
   public boolean hasRemoteMember() {
-    return this == SITE_CUT_OFF || this == SITE_LOST || this == SITE_MOVED;
+    return this == SITE_CUT_OFF
+        || this == SITE_LOST
+        || this == SITE_LOST_WITH_COMMITS
+        || this == SITE_MOVED;
+  }
+
+  /** Whether a member may be left with commits that the primary lacks, and keeps its data (S16). */
+  public boolean leavesCommitsBehind() {
+    return this == FORCED
+        || this == SITE_LOST
+        || this == SITE_LOST_WITH_COMMITS
+        || this == SNAPSHOT;
   }
 
   /**

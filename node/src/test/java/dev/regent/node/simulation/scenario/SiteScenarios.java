@@ -4,6 +4,7 @@ import dev.regent.node.decision.state.Effect;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Member;
+import dev.regent.node.simulation.model.Timeline;
 
 /** What happens to a member in another site, and to the line between the sites. */
 final class SiteScenarios {
@@ -73,6 +74,45 @@ final class SiteScenarios {
           () -> cluster.after(cluster.millis(0, 3), () -> remote.server().end()));
     }
     handOver(cluster, remote, ATTEMPTS, () -> handOver(cluster, primary, ATTEMPTS, () -> {}));
+  }
+
+  /**
+   * The first site is lost with commits that the other site has not received. It comes back before
+   * the network link does.
+   */
+  static void lostWithCommits(ScenarioCluster cluster, Roles roles) {
+    Member remote = remote(roles);
+    Member primary = roles.primary();
+    Timeline timeline = primary.server().directory().written().timeline();
+    if (!remote.server().isReceiving()
+        || !remote.server().directory().flushed().timeline().equals(timeline)) {
+      return;
+    }
+    cluster.isolate(remote, 60 * Scheduler.SECOND);
+    cluster.after(
+        cluster.millis(200, 800),
+        () -> {
+          cluster.others(remote).forEach(cluster::down);
+          timeline.forfeitAfter(remote.server().directory().flushed().index());
+          cluster.after(roles.lease() + cluster.millis(100, 500), () -> cluster.force(remote));
+          cluster.when(
+              () -> WitnessScenarios.serves(remote),
+              10 * Scheduler.SECOND,
+              () -> comeBackBeforeTheLink(cluster, remote, primary),
+              () -> {
+                throw new Violation("SiteNotPromoted", "%s".formatted(remote.me()));
+              });
+        });
+  }
+
+  private static void comeBackBeforeTheLink(ScenarioCluster cluster, Member remote, Member former) {
+    cluster.others(remote).forEach(cluster::boot);
+    cluster.after(
+        cluster.millis(3000, 6000),
+        () -> {
+          cluster.rejoin(remote);
+          comeBack(cluster, remote, former);
+        });
   }
 
   private static void handOver(ScenarioCluster cluster, Member to, int attempts, Runnable then) {

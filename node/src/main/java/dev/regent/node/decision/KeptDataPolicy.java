@@ -1,0 +1,133 @@
+package dev.regent.node.decision;
+
+import dev.regent.node.decision.state.DecisionContext;
+import dev.regent.node.decision.state.Effect;
+import dev.regent.node.decision.state.Event.Directory;
+import dev.regent.node.decision.state.Facts;
+import dev.regent.node.decision.state.Phase.Standby;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * S16: finds the cases in which a copy may hold acknowledged commits that the primary lacks, and
+ * keeps such a copy until an operator discards it.
+ *
+ * <p>The only proof that surplus WAL was never acknowledged is a failover: an election that
+ * promoted another member from the in-sync set (S4). Each method that returns a doubt returns it as
+ * a clause for the operator, or empty if the proof exists.
+ */
+final class KeptDataPolicy {
+  private KeptDataPolicy() {}
+
+  private static final String FORCED = "a promotion was forced since";
+
+  /** The doubt about WAL that the promotion at this index of the history left behind. */
+  static Optional<String> doubtAbout(List<PromotionRecord> history, int index) {
+    if (isForced(history, index)) {
+      return Optional.of(FORCED);
+    }
+    return isReelection(history, index)
+        ? Optional.of(
+            "%s was re-elected with less WAL than before, as after a restore from a snapshot"
+                .formatted(history.get(index).primary()))
+        : Optional.empty();
+  }
+
+  private static boolean isForced(List<PromotionRecord> history, int index) {
+    return index > 0
+        && history.get(index).epoch().generation() != history.get(index - 1).epoch().generation();
+  }
+
+  /** A primary sends only WAL that is on its disk, so a restart never leaves a standby ahead. */
+  private static boolean isReelection(List<PromotionRecord> history, int index) {
+    return index > 0 && history.get(index).primary().equals(history.get(index - 1).primary());
+  }
+
+  /** The doubt that exists if any recorded promotion to a later timeline was forced. */
+  static Optional<String> doubtIfForcedAfter(int timeline, List<PromotionRecord> history) {
+    return after(timeline, history).anyMatch(index -> isForced(history, index))
+        ? Optional.of(FORCED)
+        : Optional.empty();
+  }
+
+  private static IntStream after(int timeline, List<PromotionRecord> history) {
+    return IntStream.range(0, history.size()).filter(i -> history.get(i).timeline() > timeline);
+  }
+
+  /**
+   * The doubt about this member's own promotion in an epoch that the history lacks. It never served
+   * clients if an election of the same generation replaced it, because clients are admitted only
+   * after a promotion is recorded (S13).
+   */
+  static Optional<String> doubtAboutOwnPromotion(
+      Epoch epoch, MemberId me, List<PromotionRecord> history) {
+    boolean usedByAnother =
+        history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));
+    int next = (int) history.stream().filter(it -> !it.epoch().isAfter(epoch)).count();
+    if (usedByAnother || (next < history.size() && isReelection(history, next))) {
+      return Optional.of("the other members may have been restored from snapshots");
+    }
+    return next < history.size() && history.get(next).epoch().generation() != epoch.generation()
+        ? Optional.of(FORCED)
+        : Optional.empty();
+  }
+
+  /** The doubt about a copy on a timeline that the history lacks. */
+  static Optional<String> doubtAboutTimeline(int timeline, ClusterState clusterState) {
+    if (clusterState.history().stream().allMatch(it -> it.timeline() > timeline)) {
+      return Optional.of("the promotions since then are no longer known");
+    }
+    return clusterState.epoch().generation() > 0
+        ? Optional.of("it may have followed a primary that a forced promotion replaced")
+        : Optional.empty();
+  }
+
+  /**
+   * The doubt about a copy that PostgreSQL cannot start or stream with. If the server has never
+   * reported its position, the copy may reach beyond any promotion after its own timeline.
+   */
+  static Optional<String> doubtAboutBrokenCopy(
+      Facts.Data data, List<PromotionRecord> history, Optional<String> doubtAboutMismatch) {
+    if (!data.position().equals(Position.NONE)) {
+      return doubtAboutMismatch.or(() -> doubtIfForcedAfter(data.position().timeline(), history));
+    }
+    int timeline =
+        data.directory().orElse(Directory.ABSENT).past().keySet().stream().reduce(0, Integer::max);
+    return doubtIfForcedAfter(timeline, history)
+        .or(
+            () ->
+                after(timeline, history).anyMatch(index -> isReelection(history, index))
+                    ? Optional.of("it cannot be compared with a primary that was re-elected since")
+                    : Optional.empty());
+  }
+
+  /** Keeps a diverged copy, and disconnects it from the primary and from read-only clients. */
+  static Standby isolate(
+      Standby phase, String problem, String doubt, Epoch epoch, DecisionContext context) {
+    report(problem, doubt, context);
+    if (context.facts().data().readers()) {
+      context.emit(new Effect.AdmitReaders(false));
+    }
+    return phase.upstream().isPresent()
+        ? context.emit(new Effect.Detach(epoch)).to(phase.cut(context.now()))
+        : phase;
+  }
+
+  /** Reports in the status, and once in the log, that the copy is not replaced. */
+  static void report(String problem, String doubt, DecisionContext context) {
+    String reason = "%s, and %s".formatted(problem, doubt);
+    if (context.facts().data().rejoinAttempts().kept().isEmpty()) {
+      context.warn(
+          "%s. The data here may contain acknowledged commits that the primary lacks, so it is"
+              + " kept. Save what you need, then discard it with regent reinit %s",
+          reason, context.me());
+    }
+    context.recordKeptData(Optional.of(reason));
+  }
+}
