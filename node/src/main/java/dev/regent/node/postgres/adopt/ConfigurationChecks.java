@@ -184,8 +184,8 @@ final class ConfigurationChecks {
         "pg_hba.conf: the rules for clients are kept, after Regent's own rules"
             + (without.isEmpty()
                 ? ""
-                : ". These rules will have no effect, because clients connect over TCP and"
-                    + " only members replicate: "
+                : ". These rules will have no effect, because clients connect over TCP, and rules for"
+                    + " replication or for postgres belong in regent.postgres.hba: "
                     + without));
     if (!HostAuthentication.admitsOtherMachines(former)) {
       findings.remarks.add(
