@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
@@ -51,12 +52,18 @@ class LogicalSlotsIT {
           Session second = two.superuser()) {
         one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
         assertThat(first.text("show synchronized_standby_slots")).isEqualTo("regent_two");
+        // PostgreSQL may synchronize a new slot at once, so its worker is held back for a moment.
+        String worker = "select pid from pg_stat_activity where backend_type = 'slotsync worker'";
+        await("slots are synchronized", second, "select exists(%s)".formatted(worker));
+        long pid = Long.parseLong(second.text(worker));
+        Processes.signal("STOP", pid);
         first.run(CREATE);
         assertThatThrownBy(
                 () -> one.ask("slots", one.postgres.awaitCopiedSlots(two.upstream(), SHORTLY)))
-            .as("nobody has read from it")
+            .as("it is not synchronized yet")
             .hasMessageContaining("two has no copy yet of these replication slots")
             .hasMessageContaining("capture");
+        Processes.signal("CONT", pid);
         boolean copied =
             Polling.until(
                 TIMEOUT,
