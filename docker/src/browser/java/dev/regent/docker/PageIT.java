@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What an operator sees in a browser while the primary fails, which serves the page, too. */
+/**
+ * Tests what an operator sees in a browser when the primary, which also serves the web UI, fails.
+ */
 @OnContainers
 final class PageIT {
   private static final Duration RIGHT_WITHIN = Duration.ofSeconds(1);

@@ -124,7 +124,7 @@ final class MachinesIT {
     return FIRST.type("cd / && runuser -u nobody -- %s 2>&1 || true".formatted(program));
   }
 
-  /** A restart of the primary hands over, at a time that nobody has chosen. */
+  /** Restarting the primary would cause a switchover at a time that the operator did not choose. */
   @Test
   @Order(2)
   void updateOfALibrary_restartsNoNode() {

@@ -37,7 +37,7 @@ final class DoctorIT {
       END
       chmod +x older/postgres""";
 
-  /** Has the authority sign a member's certificate anew, for ten days. */
+  /** Reissues a member's certificate with a validity of ten days. */
   static final String SHORT_CERTIFICATE =
       """
       cd /certificates

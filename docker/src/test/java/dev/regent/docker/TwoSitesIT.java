@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * A copy in another site, as the manual makes and uses it, behind a line that takes 20 ms each way
- * and loses one packet in a hundred.
+ * Tests a disaster recovery site as the manual sets it up and uses it, behind a network link with
+ * 20 ms of latency each way and 1 % packet loss.
  */
 @OnContainers
 final class TwoSitesIT {
@@ -73,7 +73,7 @@ final class TwoSitesIT {
       types(cluster, line);
       run.goesOn();
     }
-    cluster.kill(PG_MASTER); // The other site follows whoever takes over here.
+    cluster.kill(PG_MASTER); // The other site follows the member that takes over in this site.
     run.goesOn();
     cluster.start(PG_MASTER);
     Report report = run.finish().assertNothingLost();

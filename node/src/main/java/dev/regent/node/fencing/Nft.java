@@ -88,7 +88,7 @@ final class Nft {
           lines.offer(Optional.of(line)); // Lines beyond the limit are dropped.
         }
       } catch (IOException e) {
-        // The process has ended.
+        // The process has exited.
       } finally {
         lines.offer(Optional.empty());
       }

@@ -209,7 +209,9 @@ class ForcedPromotionPolicyTest {
     assertThat(node.phase()).isNotInstanceOf(Promoting.class);
   }
 
-  /** The primary had no standby in sync and is gone: a majority answers, and may elect nobody. */
+  /**
+   * The primary had no standby in sync and is gone. A majority responds, but can elect no member.
+   */
   @Test
   void whereNobodyCanBeElectedAMajorityIsNoHindrance() {
     TestNode node =

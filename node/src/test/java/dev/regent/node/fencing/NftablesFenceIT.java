@@ -277,7 +277,7 @@ class NftablesFenceIT {
     }
   }
 
-  /** S10: whoever loads the machine's own firewall rules anew begins with a flush. */
+  /** S10: reloading the machine's own firewall rules begins with a flush. */
   @Test
   void noOtherProgramCanFlushTheTable() throws Exception {
     assumeTrue(

@@ -90,7 +90,7 @@ final class AlteredEvents {
     return ClusterStateBuilder.from(clusterState).primaryCopy(Optional.empty()).build();
   }
 
-  /** S12: nobody tells a primary of a successor. */
+  /** S12: a primary is never told of a successor. */
   static Event noSuccessor(Rules rules, State state, Event event) {
     return state.phase() instanceof Phase.Writable writable
         ? AlteredClusterState.telling(
@@ -103,7 +103,7 @@ final class AlteredEvents {
     return clusterState.filter(m -> !m.epoch().isAfter(own.epoch()));
   }
 
-  /** S12: nobody tells a primary that a higher epoch was promised. */
+  /** S12: a primary is never told that a higher epoch was promised. */
   static Event noPromise(Rules rules, State state, Event event) {
     if (!(state.phase() instanceof Phase.Writable)) {
       return event;

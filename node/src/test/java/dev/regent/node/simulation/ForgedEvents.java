@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class ForgedEvents {
   private ForgedEvents() {}
 
-  /** S1: one vote fewer than a majority is enough: a vote that nobody gave is counted. */
+  /** S1: one vote fewer than a majority is enough, because a forged vote is counted. */
   static List<Event> aSecondVote(Rules rules, Transition decided, Event event) {
     return asked(decided)
         .flatMap(
@@ -72,7 +72,7 @@ final class ForgedEvents {
     return new Answer.VoteGranted(epoch, Optional.empty(), Optional.empty());
   }
 
-  /** S3: everybody seems ready to vote, so that nothing is asked before the vote itself. */
+  /** S3: every witness seems ready to vote, so the pre-vote has no effect. */
   static List<Event> everybodyWould(Rules rules, Transition decided, Event event) {
     return asked(decided)
         .filter(ask -> ask.request() instanceof Request.PreVote)

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What operators do: stop and start members, switch over, pause, clone standbys anew, add and
- * remove.
+ * Simulates operators, who stop and start members, switch over, pause, reclone standbys, and add
+ * and remove members.
  */
 final class Operators {
   private final World world;
@@ -104,7 +104,7 @@ final class Operators {
     tell(standby, new Event.Ordered(new Order.Restart(standby.me()), -1));
   }
 
-  /** Has a standby cloned anew: repeated, as the command does while commits wait for it. */
+  /** Reclones a standby. Like the command, it retries while commits wait for that standby. */
   void reinitialize(Member standby) {
     for (int again = 0; again < 8; again++) {
       scheduler.after(again * 250L * Scheduler.MILLI, () -> discard(standby));
@@ -201,7 +201,7 @@ final class Operators {
             });
   }
 
-  /** Removes the member; where the cluster needs it, the order is declined. */
+  /** Removes the member. The command is rejected if the cluster needs that member. */
   void remove(MemberId member) {
     order(new Order.Remove(member));
   }

@@ -219,7 +219,7 @@ public record SimulationSettings(
     return scenario.settings().map(ScenarioSettings::leasesDiffer).orElse(seed % 3 == 1);
   }
 
-  /** The member list at the end of a run: everybody. */
+  /** The member list at the end of a run, which has all members. */
   MemberList memberList() {
     MemberList members = MemberLists.of(data, arbiters, promotable());
     Optional<Member> remote = remote().flatMap(members::member);
@@ -264,7 +264,7 @@ public record SimulationSettings(
         .allMatch(member -> clusterState.inSync().copyOf(member.name()).isPresent());
   }
 
-  /** Whether it is redundant, and everybody is a member. */
+  /** Whether the cluster is redundant and every node is a member. */
   boolean isWhole(ClusterState clusterState) {
     boolean all =
         clusterState

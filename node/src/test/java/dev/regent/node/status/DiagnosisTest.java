@@ -101,7 +101,7 @@ class DiagnosisTest {
             "If it fails: s takes over in about 1 s; the last commits may be lost");
   }
 
-  /** A member that is merely cut off must not lead anybody to a second primary. */
+  /** A member that is merely disconnected must not lead an operator to create a second primary. */
   @Test
   void whoeverSeesNoMajorityDoesNotKnow() {
     ClusterStatus status =

@@ -124,7 +124,7 @@ public sealed interface Event {
 
   /**
    * PostgreSQL was shut down cleanly, and the successor has all WAL up to this end. No session is
-   * left and none can begin. {@link Stopped} follows when the last process has ended.
+   * left and none can begin. {@link Stopped} follows when the last process has exited.
    */
   record ShutDown(Position end) implements FromDatabase {}
 

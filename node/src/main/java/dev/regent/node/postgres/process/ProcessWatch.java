@@ -138,7 +138,7 @@ public final class ProcessWatch {
               .reduce("", String::concat);
       return new Seen(fields[0], at == null ? "" : at, fields[11] + fields[12] + switches);
     } catch (IOException e) {
-      return null; // The process has ended.
+      return null; // The process has exited.
     }
   }
 }

@@ -203,7 +203,7 @@ public final class Processes {
 
   /**
    * The title of a process. PostgreSQL's processes write it over their command line. Empty if the
-   * process has ended.
+   * process has exited.
    */
   public static Optional<String> title(ProcessHandle process) {
     return title(PROC.resolve(Long.toString(process.pid())));
@@ -270,7 +270,7 @@ public final class Processes {
       return Stream.of(arguments.split("\0", -1))
           .anyMatch(word -> word.equals(directory.toString()) || word.equals(PGDATA + directory));
     } catch (IOException | IllegalArgumentException e) {
-      return false; // The process has ended, or belongs to another user.
+      return false; // The process has exited, or belongs to another user.
     }
   }
 

@@ -55,7 +55,7 @@ class ServerChecksIT {
     }
   }
 
-  /** On a standby, too, where nobody notices before it has taken over. */
+  /** The check also runs on a standby, where the problem would go unnoticed until a failover. */
   @Test
   void archivingThatCannotWorkIsNoticedBeforeItFails() throws Exception {
     Map<String, String> own =

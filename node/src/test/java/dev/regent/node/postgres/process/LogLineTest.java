@@ -47,7 +47,7 @@ class LogLineTest {
     assertThat(failureIn(line)).hasValueSatisfying(said -> assertThat(said.ofData()).isFalse());
   }
 
-  /** Whoever has a login, or only tries one, can have these logged. */
+  /** Any client that logs in, or only tries to, can cause these lines to be logged. */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -34,7 +34,10 @@ class SubscriptionsIT {
 
   @TempDir Path folder;
 
-  /** PostgreSQL makes it with {@code synchronous_commit = off}, and nobody has to know that. */
+  /**
+   * PostgreSQL creates it with {@code synchronous_commit = off}, which users should not have to
+   * know.
+   */
   @Test
   void aNewSubscriptionCommitsAsClientsDo() throws Exception {
     try (Pair pair = Pair.start(folder)) {

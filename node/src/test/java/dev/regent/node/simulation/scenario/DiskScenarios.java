@@ -9,7 +9,7 @@ import dev.regent.node.simulation.model.Timeline;
 final class DiskScenarios {
   private DiskScenarios() {}
 
-  /** A short stall: nobody else may be elected for that. */
+  /** A short stall must not cause a failover. */
   static void slow(ScenarioCluster cluster, Roles roles) {
     cluster.stallDisk(roles.primary(), cluster.millis(200, 2500));
   }
@@ -24,13 +24,13 @@ final class DiskScenarios {
         cluster.millis(0, 8000), () -> cluster.isolate(roles.standby(), cluster.millis(100, 900)));
   }
 
-  /** One of several has no room when the primary stops: another one takes over. */
+  /** One of several standbys has a full disk when the primary stops, and another one takes over. */
   static void fullOfAStandby(ScenarioCluster cluster, Roles roles) {
     cluster.fillDisk(roles.standby(), cluster.millis(9000, 20_000));
     cluster.after(cluster.millis(1000, 3000), () -> cluster.stop(roles.primary()));
   }
 
-  /** For ever, while its node is healthy and everybody hears it. */
+  /** The stall is permanent, while the node is healthy and all members hear it. */
   static void dead(ScenarioCluster cluster, Roles roles) {
     cluster.stallDisk(roles.primary(), 1_000_000 * Scheduler.SECOND);
   }

@@ -6,13 +6,13 @@ import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.model.Timeline;
 
-/** What happens to a member in another site, and to the line between the sites. */
+/** Faults of a member in another site, and of the network link between the sites. */
 final class SiteScenarios {
   private static final int ATTEMPTS = 15;
 
   private SiteScenarios() {}
 
-  /** The line is cut, and the other site loses its power. */
+  /** The network link fails, and the other site loses power. */
   static void cutOff(ScenarioCluster cluster, Roles roles) {
     Member remote = remote(roles);
     cluster.isolate(remote, cluster.millis(500, 6000));
