@@ -272,7 +272,7 @@ class RewindIT {
       one.ask("kill", one.postgres.kill());
       Copy before = one.copy();
       assertThatThrownBy(() -> one.ask("rewind", one.postgres.rewindTo(two.upstream())))
-          .hasMessageContaining("no program pg_rewind");
+          .hasMessageContaining("do not include pg_rewind");
       assertThat(one.copy()).isEqualTo(before);
     }
   }
