@@ -231,6 +231,10 @@
                 </goals>
                 <configuration>
                   <groups>root</groups>
+                  <!-- The firewall's tests measure milliseconds. -->
+                  <systemPropertyVariables>
+                    <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
+                  </systemPropertyVariables>
                   <summaryFile>${project.build.directory}/failsafe-reports/root.summary</summaryFile>
                 </configuration>
               </execution>

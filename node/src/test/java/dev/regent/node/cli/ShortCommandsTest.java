@@ -106,7 +106,7 @@ class ShortCommandsTest {
   @Test
   void hasTimeAgainAsSoonAsItAnswered() throws Exception {
     for (int command = 0; command < 2_000; command++) {
-      assertThat(run(false, "stauts")).as("command %d", command).isPresent();
+      assertThat(run(false, "url", "-x")).as("command %d", command).isPresent();
     }
   }
 
