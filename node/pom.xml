@@ -127,6 +127,34 @@
     </resources>
     <plugins>
       <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The tests of gossip and of the firewall depend on timing, so they do not run beside the databases. -->
+            <id>default</id>
+            <configuration>
+              <excludedGroups>postgres</excludedGroups>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.mode.classes.default>same_thread</junit.jupiter.execution.parallel.mode.classes.default>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>4</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+          <execution>
+            <id>with-postgres</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>postgres</groups>
+              <summaryFile>${project.build.directory}/failsafe-reports/with-postgres.summary</summaryFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- target/man and target/help: the commands' manual pages, and what their option help prints. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -203,7 +231,7 @@
 
   <profiles>
     <profile>
-      <!-- PostgreSQL refuses to run as root, so root runs only the tests that need it. An unprivileged user runs the others. -->
+      <!-- PostgreSQL refuses to run as root, so an unprivileged user runs the tests that need it. -->
       <id>root</id>
       <activation>
         <property>
@@ -217,25 +245,9 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <id>default</id>
+                <id>with-postgres</id>
                 <configuration>
-                  <excludedGroups>root</excludedGroups>
                   <jvm>${maven.multiModuleProjectDirectory}/.mvn/unprivileged/bin/java</jvm>
-                </configuration>
-              </execution>
-              <execution>
-                <id>root</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <groups>root</groups>
-                  <!-- The firewall's tests measure milliseconds. -->
-                  <systemPropertyVariables>
-                    <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
-                  </systemPropertyVariables>
-                  <summaryFile>${project.build.directory}/failsafe-reports/root.summary</summaryFile>
                 </configuration>
               </execution>
             </executions>

@@ -6,7 +6,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** Marks a test that starts PostgreSQL servers. {@code ./regent test} leaves it out. */
+/**
+ * Marks a test that starts PostgreSQL servers. {@code ./regent test} leaves it out. When root runs
+ * the build, the node's tests with this tag run as an unprivileged user.
+ */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("postgres")

@@ -6,10 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/**
- * Marks an integration test that needs root. When root runs the build, the node's other integration
- * tests run as an unprivileged user, because PostgreSQL refuses to run as root.
- */
+/** Marks a test that needs root. {@code ./regent test} leaves it out. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("root")

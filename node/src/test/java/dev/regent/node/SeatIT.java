@@ -2,7 +2,6 @@ package dev.regent.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.fleet.ClusterFile;
 import dev.regent.node.fleet.ClusterFolder;
@@ -48,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.concurrent.ExecutionContext;
 
 /** Arbiters of several clusters in this process: what is wrong with one is no other's trouble. */
-@Isolated // It measures how long one cluster delays another.
 class SeatIT {
   private static final MemberId DATA = new MemberId("pg-1");
   private static final MemberId ARBITER = new MemberId("arbiter");

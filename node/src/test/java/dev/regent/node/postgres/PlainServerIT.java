@@ -2,6 +2,7 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.TemporaryServer;
 import dev.regent.protocol.FreePorts;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every difference between a new primary and a plain initdb server must be in the manual. */
+@NeedsPostgres
 class PlainServerIT {
   private static final Path PAGE = Path.of("..", "docs", "reference", "differences.md");
 

@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
@@ -14,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@NeedsPostgres
 class VacuumHorizonIT {
   @Test
   void namesEveryKindOfHolderAndOldDatabases(@TempDir Path folder) throws Exception {

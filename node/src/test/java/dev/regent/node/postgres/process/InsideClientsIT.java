@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** Which processes of a real server are suspended while clients are blocked (S10). */
+@NeedsPostgres
 class InsideClientsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
@@ -30,6 +31,7 @@ import org.postgresql.replication.PGReplicationStream;
 
 /** Physical replication by a client that is not a member, such as Barman or pg_receivewal. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@NeedsPostgres
 class BackupServerIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
