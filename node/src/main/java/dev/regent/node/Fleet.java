@@ -59,8 +59,8 @@ final class Fleet {
   private static final int PARALLEL_STARTS = 2;
 
   /**
-   * The number of simulated elections per cluster. With a thousand clusters, that is enough for the
-   * JIT compiler to compile all election code.
+   * How many elections are simulated per cluster to warm up the JVM. With a thousand clusters, the
+   * total is enough for the JIT compiler to compile all election code.
    */
   private static final int WARMUP_ELECTIONS_PER_CLUSTER = 15;
 
@@ -135,7 +135,7 @@ final class Fleet {
                   "stop"));
       fleet.scan();
       systemd.ready();
-      // The sweep has its own thread, because a cluster's disk may hang.
+      // Old journals are deleted on a separate thread, because a cluster's disk may hang.
       Thread.ofPlatform().daemon().start(fleet::sweep);
       while (true) {
         WatchKey noticed = changes.poll(SCAN_INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -196,8 +196,8 @@ final class Fleet {
     gone.removeAll(now.keySet());
     gone.forEach(this::leave);
     for (Map.Entry<String, Map<String, Object>> file : now.entrySet()) {
-      // Retry rejected files too, because a change to another cluster may have resolved the
-      // conflict.
+      // Retry a rejected file even if it is unchanged. The cluster that it conflicted with may have
+      // changed.
       if (!file.getValue().equals(seen.get(file.getKey())) || refused.containsKey(file.getKey())) {
         new ClusterLog(file.getKey()).wrap(() -> startOrReload(file.getKey())).run();
       }
@@ -224,7 +224,7 @@ final class Fleet {
             .filter(seat -> !seat.cluster().name().equals(name))
             .flatMap(seat -> file.conflictWith(seat.cluster()).stream())
             .findFirst()
-            // Reject a new cluster that would overload the running ones.
+            // Reject a new cluster if the process has no capacity for it.
             .or(
                 () ->
                     running.isPresent()

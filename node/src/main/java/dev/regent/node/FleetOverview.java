@@ -29,12 +29,12 @@ final class FleetOverview {
    */
   private static final long MIN_CACHE_NANOS = 2_000_000_000L;
 
-  /** The cache time per cluster, which keeps polling cheap when there are many clusters. */
+  /** The cache time grows by this much per cluster, because a refresh queries every cluster. */
   private static final long CACHE_NANOS_PER_CLUSTER = 10_000_000;
 
   /**
-   * Status requests are spaced out. If all were sent at once, the last answers would miss their
-   * deadline.
+   * The pause between the status requests for two clusters. If all requests were sent at once, the
+   * last answers would miss their deadline.
    */
   private static final long REQUEST_SPACING_NANOS = 1_000_000;
 
@@ -86,7 +86,8 @@ final class FleetOverview {
   }
 
   /**
-   * Returns the status of all clusters as their arbiters see it. Blocks for a few seconds at most.
+   * Returns the status of every cluster in this process, as seen by the arbiter member that runs
+   * here for that cluster. Blocks for a few seconds at most.
    */
   synchronized FleetStatus status() {
     if (System.nanoTime() - statusAt
@@ -127,7 +128,10 @@ final class FleetOverview {
       now.slowElections()
           .ifPresent(
               warning ->
-                  LOG.warn("{}: spread clusters that share a rack over several arbiters", warning));
+                  LOG.warn(
+                      "{}: use different arbiters for clusters whose primaries"
+                          + " can fail together, such as those in one rack",
+                      warning));
     }
   }
 

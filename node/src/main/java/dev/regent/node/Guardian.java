@@ -101,7 +101,8 @@ final class Guardian {
       Supplier<CompletionStage<ClusterStatus>> status) {}
 
   /**
-   * The root of the control system.
+   * Creates the root actor of the control system, the actor system that runs everything except
+   * gossip.
    *
    * @param started completed when all actors have started
    * @param exit completed when the node has to exit
@@ -210,8 +211,8 @@ final class Guardian {
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
                 status,
-                // A shared arbiter does not monitor lease heartbeats, because one brief stall would
-                // make it suspect all primaries at once.
+                // A shared arbiter does not pass heartbeats to its failure detectors. Otherwise one
+                // brief stall of its process would make it suspect all primaries at once.
                 node.surroundings().shared() ? (from, request) -> {} : ring::heard,
                 watchers.tally()::countRejected)),
         "request-router",
@@ -260,8 +261,8 @@ final class Guardian {
     LOG.info("the members are {}", memberList);
     if (currentMembers.differs()) {
       LOG.info(
-          "the configuration lists {} instead: the recorded member list applies, so"
-              + " update the configuration when convenient",
+          "the configuration lists {} instead. The member list in the cluster state takes"
+              + " precedence; update the configuration when convenient",
           settings.memberList());
     }
   }
@@ -278,7 +279,7 @@ final class Guardian {
         record);
   }
 
-  /** Adds the details that the coordinator does not know to the status. */
+  /** Completes the status with details that the coordinator does not know. */
   private MemberStatus complete(MemberStatus status) {
     MemberStatus known = status.withFindings(witnessFindings).withFindings(certificate);
     return data.map(side -> side.describe(known)).orElse(known);

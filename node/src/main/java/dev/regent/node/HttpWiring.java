@@ -63,8 +63,8 @@ final class HttpWiring {
   private static final Duration OPENING_DELAY = Duration.ofSeconds(1);
 
   /**
-   * The delay before findings are first evaluated, because a starting cluster has many transient
-   * problems.
+   * How long after startup the node first checks the cluster for problems. A starting cluster has
+   * many problems that resolve by themselves.
    */
   private static final Duration FIRST_FINDINGS_DELAY = Duration.ofSeconds(30);
 

@@ -77,7 +77,8 @@ record LocalDatabase(
   private static final Duration CAVEATS_PERIOD = Duration.ofMinutes(1);
 
   /**
-   * How often a standby advances its replication slots. The slots retain up to this much extra WAL.
+   * How often a standby advances its replication slots. Between two runs, the slots retain WAL that
+   * may no longer be needed.
    */
   private static final Duration SLOTS_PERIOD = Duration.ofSeconds(30);
 
@@ -85,17 +86,19 @@ record LocalDatabase(
   private static final Duration SESSION_END_DELAY = Duration.ofMillis(10);
 
   /**
-   * How long slot maintenance waits after a replication session ends. The cause may be a failover,
-   * which has priority.
+   * How long slot maintenance waits after a replication session ends. The session may have ended
+   * because of a failover, and slot maintenance must not compete with that.
    */
   private static final Duration FAILOVER_DELAY = Duration.ofSeconds(2);
 
-  /** How long the caveat check waits after a promotion, so that more urgent work runs first. */
+  /**
+   * How long after a promotion the node checks for {@code caveats}. More urgent work runs first.
+   */
   private static final Duration AFTER_PROMOTION = Duration.ofSeconds(5);
 
   /**
-   * Blocks clients, then inspects the data directory. PostgreSQL starts later, when the failover
-   * policy decides so.
+   * Blocks clients, then inspects the data directory. This does not start PostgreSQL; the failover
+   * policy decides when to do that.
    */
   static LocalDatabase prepare(NodeSettings settings) {
     List<Upstream> dataPeers =
@@ -132,8 +135,9 @@ record LocalDatabase(
   }
 
   /**
-   * Checks that a directory marked for adoption matches this member's role. The member list may
-   * have been reordered since the directory was marked.
+   * Checks a data directory that {@code regent adopt} has marked. The first data member must have
+   * the primary's directory, and every other member a standby's. That may no longer be true if the
+   * member list was reordered after the directory was marked.
    */
   private static DataDirectory checkAdoptionRole(DataDirectory found, NodeSettings settings) {
     boolean misplaced =
@@ -213,8 +217,8 @@ record LocalDatabase(
   }
 
   /**
-   * Returns the reason why Regent cannot log in to PostgreSQL. Returns an empty string while
-   * PostgreSQL is starting, because the phase already shows that.
+   * Returns the reason why Regent cannot log in to PostgreSQL. Returns empty while PostgreSQL is
+   * starting, because the status already reports the startup as the member's phase.
    */
   private Optional<Finding> loginTrouble(MemberStatus status) {
     return postgres.loginTrouble().filter(trouble -> !status.role().equals("none"));
@@ -279,7 +283,10 @@ record LocalDatabase(
         !currentMembers.inMySite().contains(member.name()));
   }
 
-  /** Whether this member's own connections to other servers come from reserved ports. */
+  /**
+   * Whether this member connects to other PostgreSQL servers from reserved source ports (512 to
+   * 1023). Those ports let the other member's fence tell replication from client connections.
+   */
   boolean usesReservedPorts() {
     int port = settings.me().postgresPort();
     return fence.portTo(port) != port;
@@ -296,7 +303,7 @@ record LocalDatabase(
     void membersChanged();
   }
 
-  /** Spawns the sensors and actuators for PostgreSQL and the fence. */
+  /** Spawns the actors that monitor and control PostgreSQL and the fence. */
   Actuators spawn(
       ActorContext<Coordinator.Command> context,
       CurrentMembers currentMembers,

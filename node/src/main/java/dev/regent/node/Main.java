@@ -26,7 +26,8 @@ public final class Main {
   }
 
   /**
-   * Starts the servers. Only they initialize logging, which takes longer than most commands run.
+   * Starts a node or a shared arbiter. The other commands do not initialize logging, because that
+   * would take longer than most of them run.
    */
   private static final class Nodes implements NodeEntry {
     @Override

@@ -42,19 +42,22 @@ import org.slf4j.LoggerFactory;
 public final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-  /** The name of the control system, which is part of every member's address. */
+  /** The name of the control actor system, which is part of every member's address. */
   private static final String SYSTEM = "regent";
 
   /**
-   * The time that a shutdown gets to stop all processes and resign, on top of the timeouts for the
-   * handover and for PostgreSQL's shutdown. After that the process exits regardless, and the kernel
-   * blocks clients.
+   * The time allowed during a shutdown for stopping all processes and resigning. It is added to the
+   * timeouts for the handover and for PostgreSQL's shutdown. When the total has passed, the process
+   * exits regardless, and the kernel blocks clients.
    */
   private static final Duration STOP_RESERVE = Duration.ofSeconds(15);
 
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
-  /** How long to wait for the history. Writing it takes milliseconds unless the disk hangs. */
+  /**
+   * How long a shutdown waits for the event history to be written. That takes milliseconds unless
+   * the disk hangs.
+   */
   private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(1);
 
   /**
@@ -201,8 +204,8 @@ public final class Node {
               .formatted(me.name(), me.port(), Failures.describeRootCause(e)));
     }
   }
-  /** Completes when the member has to exit. The caller must then call {@link #close}. */
 
+  /** Completes when the member has to exit. The caller must then call {@link #close}. */
   CompletionStage<Effect.Exit> ended() {
     return exit.copy();
   }

@@ -20,9 +20,10 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Enables {@code synchronous_commit = remote_write} once every standby has durably recorded that it
- * will confirm commits from memory (S4). Until then, commits wait for the standby to flush WAL to
- * disk.
+ * Enables {@code synchronous_commit = remote_write} safely (S4). At that level a standby confirms
+ * WAL that is only in memory, and a reboot can lose that WAL. Every standby must therefore first
+ * write a marker to disk, so that it is not trusted after a reboot. Until all have done so, commits
+ * wait for the standby to flush WAL to disk.
  */
 final class RemoteWrite {
   private static final String LEVEL = "remote_write";
@@ -45,10 +46,11 @@ final class RemoteWrite {
   }
 
   /**
-   * Asks the standbys to prepare, if the configured level is {@code remote_write} and is not in
-   * effect yet. Blocks. A standby that connects later checks the level with this member itself.
+   * Asks the standbys to write their markers, and enables {@code remote_write} if all of them have.
+   * Does nothing if another level is configured or {@code remote_write} is already in effect.
+   * Blocks. A standby that connects later asks this member's server for the level by itself.
    *
-   * @return the condition that is still missing, or empty if the level is in effect
+   * @return the condition that is not met yet, as text; empty if the configured level is in effect
    */
   Optional<String> begin(String configured) {
     if (!configured.equals(LEVEL) || postgres.synchronousCommit().equals(LEVEL)) {
@@ -75,7 +77,7 @@ final class RemoteWrite {
             .collect(Collectors.joining(", "));
     if (!missing.isEmpty()) {
       return Optional.of(
-          "it is recorded by %s: check that each is running and has this version of Regent"
+          "these standbys are ready for it: %s. Check that each is running and has this version of Regent"
               .formatted(missing));
     }
     try {

@@ -51,8 +51,8 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * Members that gossip has lost are still asked, with this short timeout, because they may have
-   * just returned.
+   * The timeout for status requests to members that gossip reports as unreachable. They are still
+   * asked, because they may have just returned.
    */
   private static final Duration LOST_STATUS_TIMEOUT = Duration.ofMillis(100);
 
@@ -153,9 +153,9 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   }
 
   /**
-   * Sends a command to the member that it names, or else to the recorded primary. If the primary
-   * does not accept a resume command, it goes to all members, because an election can also end a
-   * pause.
+   * Sends a command to the member that it names, or else to the primary in the cluster state. If
+   * the primary does not accept a resume command, the command is sent to all members. A standby can
+   * then end the pause by winning an election.
    */
   private CompletionStage<Answer> send(Order order) {
     if (order instanceof Order.ForcePromotion(var member, var off, long generation)) {
@@ -265,7 +265,10 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
     return ask(allAndMe(), request, within);
   }
 
-  /** Returns the members whose witnesses grant the numbers of this site's gossip rings. */
+  /**
+   * Returns the members of this site, including this node. Only their witnesses take part in
+   * granting the number of a new gossip ring.
+   */
   private Set<MemberId> site() {
     Set<MemberId> site = new HashSet<>(currentMembers.inMySite().names());
     site.add(currentMembers.me());

@@ -61,7 +61,7 @@ final class Seat {
   /**
    * Starts the cluster's arbiter in the background.
    *
-   * @param starts runs the start; limits how many clusters start at the same time
+   * @param starts the executor that starts arbiters; it limits how many start at the same time
    */
   static Seat open(ClusterFile cluster, Executor starts, Journal journal) {
     Seat seat = new Seat(cluster, starts, journal);
@@ -124,8 +124,9 @@ final class Seat {
   }
 
   /**
-   * Writes any journal entry back to the witness record's file, so that the next user of the record
-   * needs no journal, and releases the lock. Blocks.
+   * Closes the witness record and releases its lock. If the newest version of the record is in the
+   * shared journal, it is first written to the record's own file. The next process that uses the
+   * record then needs no journal. Blocks.
    */
   private void unlock() {
     try {
@@ -133,9 +134,12 @@ final class Seat {
         record.close().join();
       }
     } catch (CompletionException e) {
-      // Other errors were already logged by the failed start.
+      // Any other error means that the start failed too, and was logged then.
       if (e.getCause() instanceof UncheckedIOException) {
-        LOG.warn("the witness's record still depends on the journal: {}", Failures.describe(e));
+        LOG.warn(
+            "cannot copy the witness's record from the journal to its own file, so do not"
+                + " delete the journal: {}",
+            Failures.describe(e));
       }
     }
     record = null;

@@ -46,7 +46,7 @@ final class SettingsReload {
   private static final String LEVEL = "replication.synchronous-commit";
   private static final String POSTGRES_PREFIX = "postgres.settings.";
 
-  /** How often to retry a commit level that is waiting for other members. */
+  /** How often to retry enabling {@code remote_write} while other members are not ready for it. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
   /**
@@ -63,7 +63,9 @@ final class SettingsReload {
 
   sealed interface Command {}
 
-  /** Reloads the configuration and sends the result to this request. */
+  /**
+   * Reloads the configuration, and sends the result as the answer to the request {@code replyId}.
+   */
   record Read(long replyId) implements Command {}
 
   private enum Retry implements Command {
@@ -77,7 +79,7 @@ final class SettingsReload {
   private final SettingsInForce inForce;
   private final Supplier<Config> configuration;
 
-  /** The condition that the configured commit level is waiting for, or empty if it is in effect. */
+  /** Why the configured {@code synchronous_commit} level is not in effect yet; empty if it is. */
   private Optional<String> waitsFor = Optional.empty();
 
   private SettingsReload(
@@ -111,8 +113,8 @@ final class SettingsReload {
                 timers -> {
                   SettingsReload reload =
                       new SettingsReload(node, postgres, coordinator, scatterGather, status);
-                  // Check the level at startup too, because it may have changed while the node was
-                  // stopped.
+                  // Apply the commit level at startup too, because it may have changed while the
+                  // node was stopped.
                   context.getSelf().tell(Retry.DUE);
                   return Behaviors.receiveMessageWithSame(
                       command -> {
@@ -158,15 +160,15 @@ final class SettingsReload {
     } catch (SettingsException e) {
       return new Answer.Declined(String.valueOf(e.getMessage()), false);
     } catch (CompletionException e) {
-      // The failed reload may have interrupted the activation of the current level.
+      // The failed reload may have interrupted enabling the current commit level, so resume that.
       applyCommitLevel(inForce.now().value(LEVEL));
       return new Answer.Declined(Failures.describe(e), false);
     }
   }
 
   /**
-   * Applies the settings to PostgreSQL before telling the coordinator, which must not assume that
-   * commits wait for standbys before they really do.
+   * Applies the settings to PostgreSQL, and then tells the coordinator. In the opposite order, the
+   * coordinator could assume that commits wait for standbys before they really do.
    */
   private List<PendingSetting> apply(NodeSettings next, Postgres server) {
     PostgresSettings changed =

@@ -19,11 +19,12 @@ import scala.concurrent.ExecutionContext;
  * The services that a member gets from the process that it runs in.
  *
  * @param configuration reloads the member's configuration
- * @param libraries the base configuration of its actor systems, which Regent's own settings
- *     override
- * @param lane runs its actors in a shared arbiter; empty if the member has the process to itself
- * @param systemd receives its state changes
- * @param record the storage of its witness record
+ * @param libraries the base configuration of the member's actor systems, which Regent's own
+ *     settings override
+ * @param lane the executor for the member's actors in a shared arbiter; empty if the process runs
+ *     only this member
+ * @param systemd reports the member's state changes to systemd
+ * @param record the storage of the member's witness record
  */
 record Surroundings(
     Supplier<Config> configuration,

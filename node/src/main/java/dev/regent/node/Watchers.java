@@ -30,10 +30,16 @@ import org.slf4j.LoggerFactory;
 final class Watchers implements Coordinator.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(Watchers.class);
 
-  /** The delay for decisions that change something. Most of a takeover is over by then. */
+  /**
+   * How long the observers wait before they process a decision that changes something. Most of a
+   * failover is over by then, so they do not slow it down.
+   */
   private static final long CHANGE_DELAY_MILLIS = 100;
 
-  /** The delay for routine decisions, which lets an idle member sleep. */
+  /**
+   * How long the observers wait before they process routine decisions. The delay saves an idle
+   * member from waking up for each one.
+   */
   private static final Duration ROUTINE_DELAY = Duration.ofSeconds(2);
 
   private final CurrentState state;
@@ -45,8 +51,8 @@ final class Watchers implements Coordinator.Observer {
   private final LaterObserver others;
 
   Watchers(NodeSettings settings, Rules rules, Surroundings surroundings) {
-    // A shared arbiter uses the cluster's lane, because waking another thread per cluster would
-    // cost more than the work itself.
+    // A shared arbiter uses the cluster's own executor. Waking a separate thread for each cluster
+    // would cost more than the work itself.
     this.thread = surroundings.shared() ? surroundings.lane().get() : new Background(10, () -> {});
     Executor late = task -> EventLoop.later(ROUTINE_DELAY, () -> thread.execute(task));
     // A shared arbiter always uses the long delay, because other clusters may still be holding

@@ -114,7 +114,7 @@ final class Demo {
     }
   }
 
-  /** Shows the web UI address of the last member, because the demo does not make it fail. */
+  /** Shows the address of the last member's web UI. The demo never makes that member fail. */
   private void showWebUi(Cluster cluster) {
     String page = "http://" + cluster.members().getLast().managementAddress() + "/";
     screen.now("", "watch it in a browser: " + page, Tone.QUIET);

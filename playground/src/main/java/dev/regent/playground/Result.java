@@ -68,9 +68,9 @@ record Result(
     return verdict.lost() == 0 || waits
         ? Long.toString(verdict.lost())
         : verdict.lost()
-            + ": under "
+            + ": with synchronous_commit = "
             + level
-            + " commits do not wait for a standby, so a crash may lose the latest ones";
+            + ", commits do not wait for a standby, so a crash may lose the latest ones";
   }
 
   private static void line(Screen screen, String name, String value) {

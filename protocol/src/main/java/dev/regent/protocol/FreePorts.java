@@ -15,8 +15,9 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class FreePorts {
   /**
-   * The range lies below Linux's ephemeral ports, so that an allocated port stays free, and avoids
-   * the ports that docker-compose.yml publishes.
+   * The first port of the range. The range is below Linux's ephemeral ports, so no outgoing
+   * connection takes a port after it was allocated. It also avoids the ports that
+   * docker-compose.yml publishes.
    */
   private static final int FIRST = 18_000;
 

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a JSON document from members over the public HTTP API. It uses {@code HttpURLConnection}
- * because {@code HttpClient} would dominate the run time of a short command, mostly at JVM exit.
+ * Fetches a JSON document from members over the public HTTP API. It uses {@code HttpURLConnection},
+ * because starting and especially stopping an {@code HttpClient} would take most of the run time of
+ * a short command.
  *
  * @param <T> the document's type
  */

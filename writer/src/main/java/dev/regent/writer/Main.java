@@ -11,7 +11,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    // Do not cache DNS: a restarted container may have a new address, and a stopped one has none.
+    // Cache DNS results only briefly: a restarted container may have a new address.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
     // Resolving an unknown host blocks a carrier thread for seconds, so provide spare ones.

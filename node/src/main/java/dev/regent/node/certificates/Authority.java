@@ -52,8 +52,9 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   private static final Duration CA_VALIDITY = Duration.ofDays(20 * 365);
 
   /**
-   * Member certificates are long-lived, because an expiry would only cause an outage. A removed
-   * member is rejected even while its certificate is valid.
+   * Member certificates are valid for ten years, because an expired one would cause an outage. A
+   * shorter period is not needed to lock out a removed member: the other members reject any name
+   * that is not in the member list.
    */
   private static final Duration MEMBER_VALIDITY = Duration.ofDays(10 * 365);
 

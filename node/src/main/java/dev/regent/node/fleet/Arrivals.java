@@ -144,7 +144,7 @@ public final class Arrivals implements Destination {
 
   @Override
   public Optional<String> trouble(Move move) {
-    // The file is missing if the cluster has moved again since.
+    // The file is missing if the cluster has since been moved on to yet another host.
     return Files.exists(folder.file(move.cluster()))
         ? arbiter.trouble(folder.read(move.cluster()))
         : Optional.empty();

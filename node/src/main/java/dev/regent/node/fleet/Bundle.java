@@ -117,8 +117,8 @@ public record Bundle(Map<String, byte[]> files) {
           "a cluster named %s already exists: choose another name with --name".formatted(called));
     }
     Optional<String> moving = Optional.ofNullable(folder.moving().get(called));
-    // The cluster may already run at the destination, and two arbiters must never vote as the same
-    // member.
+    // The cluster's arbiter may already run at the destination of the move, and two arbiters must
+    // never vote as the same member.
     if (moving.isPresent()) {
       throw new SettingsException(
           ("%s is being moved to %2$s: complete that move first with regent arbiter"

@@ -86,8 +86,8 @@ public record ClusterFolder(Path path) {
   }
 
   /**
-   * Returns the witness directories at their default locations, including those of removed
-   * clusters.
+   * Returns all witness directories that are at the default location, {@code NAME/witness}. This
+   * includes those of clusters that have been removed.
    */
   public List<Path> witnesses() throws IOException {
     try (Stream<Path> homes = Files.list(path)) {

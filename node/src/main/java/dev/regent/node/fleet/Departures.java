@@ -90,8 +90,8 @@ public final class Departures {
             ? new Departure(UUID.randomUUID().toString(), identity, where)
             : Departure.read(folder.departure(cluster));
     if (!departure.to().equals(identity)) {
-      // The cluster may already run at the first destination, and two arbiters must never vote as
-      // the same member.
+      // The cluster's arbiter may already run at the destination of the interrupted move, and two
+      // arbiters must never vote as the same member.
       throw new SettingsException(
           "the cluster is being moved to %1$s: complete that move first with --to %1$s"
               .formatted(departure.where()));
@@ -153,8 +153,8 @@ public final class Departures {
         part.withValue(MEMBERS, ConfigValueFactory.fromIterable(members))
             .withValue("regent.member", ConfigValueFactory.fromAnyRef(me.name().name()));
     for (String listening : List.of("regent.listen", "regent.management.host")) {
-      // Keep a specific listen address, because clusters may use the same ports on different
-      // addresses.
+      // Do not fall back to the default listen address if the cluster has a specific one, because
+      // several clusters may use the same ports on different addresses.
       String address = file.config().getString(listening);
       if (host.isEmpty() || address.equals(me.host())) {
         part = part.withValue(listening, ConfigValueFactory.fromAnyRef(host.orElse(address)));

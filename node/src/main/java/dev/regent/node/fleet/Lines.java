@@ -21,7 +21,8 @@ public final class Lines {
 
   /** Summarizes a cluster whose arbiter is running. */
   public static Line of(String cluster, String page, ClusterStatus status) {
-    // The summary lists the primary, then commit safety, then the successor or the next step.
+    // The summary has three lines: the primary, whether commits are safe, and either the standby
+    // that would take over or what the operator should do.
     List<SummaryLine> summary = status.summary();
     Tone worst =
         summary.stream().map(SummaryLine::tone).max(Comparator.naturalOrder()).orElse(Tone.UNKNOWN);

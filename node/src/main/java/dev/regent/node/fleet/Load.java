@@ -81,8 +81,8 @@ public final class Load {
   }
 
   /**
-   * Returns the reason why the process's limits do not allow more than this many clusters, or empty
-   * if they do.
+   * Checks whether the process's memory and open file limits allow another cluster in addition to
+   * this many. Returns the reason if they do not, and empty if they do.
    */
   public static Optional<String> excessOf(int clusters) {
     Room most = Resource.atMost(limits());

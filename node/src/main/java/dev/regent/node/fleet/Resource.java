@@ -12,7 +12,9 @@ enum Resource {
   /** CPU time of the event loop that runs all clusters' actors, in thousandths of a core. */
   TIME("processor time", 8, 0.2, 0.6, "move some clusters to another arbiter"),
 
-  /** Heap in use after a garbage collection, in MiB. Above the threshold, collections slow down. */
+  /**
+   * Heap in use after a garbage collection, in MiB. Collections slow down if the heap is too full.
+   */
   HEAP(
       "memory of the Java process",
       22,
@@ -38,10 +40,11 @@ enum Resource {
   private final String remedy;
 
   /**
-   * Describes a resource.
+   * Describes a resource. The values of {@code base} and {@code each} come from {@code
+   * bench/fleet}.
    *
    * @param base the usage of a process without clusters
-   * @param each the minimum usage per cluster; {@code bench/fleet} measures this and {@code base}
+   * @param each the minimum usage per cluster
    * @param most the highest acceptable utilization, from 0 to 1
    */
   Resource(String words, int base, double each, double most, String remedy) {

@@ -97,8 +97,9 @@ public final class CurrentMembers {
   }
 
   /**
-   * Whether the member's PostgreSQL is believed to connect from reserved ports. If it does, the
-   * fence treats all other connections from that host as client connections.
+   * Whether the member's PostgreSQL is believed to connect from reserved source ports (512 to
+   * 1023). If it does, the fence treats connections from that host's other ports as client
+   * connections.
    */
   public boolean usesReservedPorts(Member member) {
     return !withoutReservedPorts.contains(member.name());

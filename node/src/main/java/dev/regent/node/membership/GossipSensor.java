@@ -25,8 +25,8 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 final class GossipSensor {
 
   /**
-   * A report from one ring system. The generation lets the receiver ignore reports from a ring
-   * system that has been replaced.
+   * A report from one {@link RingSystem}. The generation is that system's sequence number. It lets
+   * the receiver ignore reports from a system that has since been replaced.
    */
   sealed interface Report {
     long generation();

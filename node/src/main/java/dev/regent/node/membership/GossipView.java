@@ -82,9 +82,9 @@ record GossipView(
   }
 
   /**
-   * Returns the members that this node's failure detector has lost. A member stays lost until one
-   * of its incarnations is up and reachable again, even if the ring marks it as down or removes it
-   * in the meantime. A member that leaves the ring gracefully is not lost.
+   * Returns the members that this node's failure detector has lost contact with. A member stays in
+   * this set until one of its incarnations is up and reachable again, even if the ring marks it as
+   * down or removes it in the meantime. A member that leaves the ring gracefully is not included.
    *
    * @param before the previous result
    */
@@ -101,7 +101,7 @@ record GossipView(
   }
 
   /**
-   * Returns the incarnations that are unreachable from every node that this node can reach. A
+   * Returns the incarnations that neither this node nor any of its reachable peers can reach. A
    * single failed network link therefore does not put an incarnation in this set.
    */
   Set<UniqueAddress> unheard() {

@@ -37,7 +37,7 @@ public final class Liveness {
   /** Updates the sender's failure detector if the request is a heartbeat or a resignation. */
   public void heard(MemberId from, Request request) {
     if (request instanceof Request.Heartbeat heartbeat) {
-      // An arbiter receives only every second heartbeat.
+      // An arbiter receives only every second heartbeat, so it waits twice as long for the next.
       long lease = mayTakeOver ? heartbeat.leaseNanos() : 2 * heartbeat.leaseNanos();
       detector(from, it -> it.heartbeat(lease, System.nanoTime()));
       if (mayTakeOver) {

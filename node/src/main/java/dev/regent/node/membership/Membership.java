@@ -29,10 +29,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps this node in the gossip ring and reports which members its failure detector has lost.
+ * Keeps this node in the gossip ring and reports which members are unreachable.
  *
- * <p>This actor runs in the control system. It owns the ring system and replaces it whenever the
- * node has to join a ring again. {@link RingPolicy} decides when to do that and which ring to join.
+ * <p>This actor runs in the node's main actor system, the control system. Gossip runs in a second
+ * one, the {@link RingSystem}, which this actor replaces whenever the node has to join a ring
+ * again. {@link RingPolicy} decides when to do that and which ring to join.
  */
 public final class Membership extends AbstractMatchingBehavior<Membership.Command> {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);

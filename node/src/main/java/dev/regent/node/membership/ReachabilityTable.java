@@ -11,8 +11,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * Reads from Pekko's gossip which nodes each failure detector considers unreachable.
  *
  * <p>This is the only class that uses {@link Reachability}, which is internal to Pekko (Pekko
- * Management uses it too). The public events do not name the observer: after a single network link
- * fails, they report both of its ends as unreachable to every node.
+ * Management uses it too). Pekko's public events are not enough, because they do not say which node
+ * made an observation. After a single network link fails, they tell every node that both ends of
+ * the link are unreachable.
  */
 final class ReachabilityTable {
   private ReachabilityTable() {}

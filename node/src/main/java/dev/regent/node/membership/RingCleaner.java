@@ -13,9 +13,9 @@ import org.apache.pekko.cluster.typed.ClusterCommand;
 import org.apache.pekko.cluster.typed.Down;
 
 /**
- * Marks a member as down in the gossip ring after it has been unreachable from all nodes for a long
- * time, because an unreachable member keeps other nodes from joining. This affects only gossip: the
- * cluster state still lists the member.
+ * Marks a member as down in the gossip ring after no node has been able to reach it for a long
+ * time. This is necessary because Pekko lets no node join a ring that has an unreachable member.
+ * Only gossip is affected: the cluster state still lists the member.
  */
 final class RingCleaner {
 
@@ -87,8 +87,9 @@ final class RingCleaner {
   }
 
   /**
-   * Returns the incarnations that this node should mark as down if they stay unreachable. Only the
-   * first reachable member in the member list does this, and only if it can reach a majority.
+   * Returns the incarnations (runs of a member's gossip actor system) that this node should mark as
+   * down if they stay unreachable. The result is empty unless this node is the first reachable
+   * member in the member list and can reach a majority.
    */
   static Set<UniqueAddress> toDown(GossipView view, RingMembers ringMembers) {
     var reached = view.reached(ringMembers);

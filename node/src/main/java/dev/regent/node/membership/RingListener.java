@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public interface RingListener {
 
   /**
-   * Called whenever the set of members that the failure detector has lost changes. The set is empty
-   * while this node is not in a ring.
+   * Called whenever the set of members that the failure detector considers unreachable changes. The
+   * set is empty while this node is not in a ring.
    */
   void lost(Set<MemberId> members);
 

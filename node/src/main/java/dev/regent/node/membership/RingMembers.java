@@ -29,7 +29,7 @@ record RingMembers(CurrentMembers currentMembers) {
     return some.stream().filter(members::contains).distinct().count() > members.size() / 2;
   }
 
-  /** Returns the given member that comes first in the member list. */
+  /** Returns whichever of the given members comes first in the member list. */
   Optional<MemberId> first(Collection<MemberId> some) {
     return members().stream().filter(some::contains).findFirst();
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which gossip ring this node should be in. A pure function of state and event.
  *
- * <p>Every ring has a number, which a majority of the witnesses grants to one founder only. A node
- * that learns of a ring with a higher number moves there. So all members that can reach each other
- * end up in one ring.
+ * <p>Every ring has a number. A member may form a ring only after a majority of the witnesses has
+ * granted it a number, and each number is granted once. A node that learns of a ring with a higher
+ * number moves to that ring. All members that can reach each other therefore end up in one ring.
  */
 record RingPolicy(RingMembers ringMembers) {
   /**
@@ -29,8 +29,9 @@ record RingPolicy(RingMembers ringMembers) {
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * A separated node leaves its ring after this many checks. That is longer than gossip needs to
-   * recover from a network outage or to complete a join.
+   * A node leaves its ring if this many consecutive checks find it separated: its ring contains
+   * only a minority, while members outside the ring answer. The checks take longer than gossip
+   * needs to recover from a network outage or to complete a join.
    */
   static final int SEPARATED_ROUNDS = 8;
 
@@ -42,7 +43,9 @@ record RingPolicy(RingMembers ringMembers) {
     }
   }
 
-  /** The ring system is being replaced, and all other events are ignored until it is ready. */
+  /**
+   * The {@link RingSystem} is being replaced. All events are ignored until the new one is ready.
+   */
   record Renewing() implements Standing {}
 
   /**
@@ -83,7 +86,7 @@ record RingPolicy(RingMembers ringMembers) {
   /** The witnesses' answers to a claim. */
   record Claimed(Map<MemberId, Answer> answers) implements Event {}
 
-  /** This node is up in a ring. */
+  /** This node has joined a ring and has the status "up" in it. */
   record Entered() implements Event {}
 
   /**
@@ -94,7 +97,9 @@ record RingPolicy(RingMembers ringMembers) {
    */
   record Overdue(boolean welcomed) implements Event {}
 
-  /** The ring system was expelled, and cannot join a ring any more. */
+  /**
+   * This node was expelled from its ring. Its current {@link RingSystem} cannot join another one.
+   */
   record Expelled(String reason) implements Event {}
 
   sealed interface Move {}

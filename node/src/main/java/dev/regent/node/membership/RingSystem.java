@@ -18,8 +18,8 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /**
- * The actor system for gossip. Pekko lets it join a ring only once, so it must be replaced after it
- * has left.
+ * The actor system for gossip, called the ring system. Pekko lets an actor system join a ring only
+ * once, so it must be replaced after it has left its ring.
  */
 final class RingSystem {
   /** How long leaving the ring may take. */

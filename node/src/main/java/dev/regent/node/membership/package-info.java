@@ -1,6 +1,7 @@
 /**
- * The gossip ring: which ring this node is in, and which members its failure detector has lost.
- * Gossip only raises suspicion (S3); this package makes no decisions about PostgreSQL.
+ * Failure detection by gossip. The members that gossip with each other form a ring. This package
+ * keeps the node in a ring and reports which members are unreachable. Such a report can only start
+ * an election (S3); this package makes no decisions about PostgreSQL.
  */
 @NullMarked
 package dev.regent.node.membership;

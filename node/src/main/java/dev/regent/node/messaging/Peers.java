@@ -34,8 +34,8 @@ public final class Peers {
   /**
    * Creates a sender that always uses the current member list.
    *
-   * @param reservedPorts whether this member connects from reserved ports; each {@link Reply} tells
-   *     the other members
+   * @param reservedPorts whether this member's PostgreSQL connects from reserved source ports;
+   *     every {@link Reply} reports this to the other members
    */
   public Peers(
       ActorSystem<?> system,

@@ -39,13 +39,14 @@ public final class RequestRouter {
   /**
    * The parts of the node that answer requests.
    *
-   * @param witness answers requests for votes and records, and heartbeats
+   * @param witness answers heartbeats, vote requests and requests to store a cluster state
    * @param pendingReplies holds requests that the coordinator answers later
-   * @param confirmFromMemory makes a standby record that commits may be confirmed from memory (S4),
-   *     then runs the given action
+   * @param confirmFromMemory makes this standby write the marker that {@code remote_write} requires
+   *     (S4), then runs the given action
    * @param status reports this member's status
-   * @param heard receives the sender of every request, which proves that it is alive
-   * @param rejected receives each message of an unknown sender
+   * @param heard is called for every accepted request, because a request proves that its sender is
+   *     alive
+   * @param rejected is called for every rejected request
    */
   public record Recipients(
       ToWitness witness,

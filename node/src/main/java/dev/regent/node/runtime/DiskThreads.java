@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs tasks that block on disk I/O. They share a small pool, because a thread for each of a
- * thousand clusters would cost more than the writes. A task that has been queued too long gets its
- * own thread, because the tasks ahead of it may be stuck on another disk.
+ * Runs tasks that block on disk I/O. The tasks share a small thread pool, because a thread for each
+ * of a thousand clusters would cost more than the writes. A task that has been queued too long gets
+ * its own thread, because the tasks ahead of it may be stuck on a different disk that hangs.
  */
 public final class DiskThreads {
   static final int FEW = 32;

@@ -21,8 +21,8 @@ import scala.concurrent.package$;
  */
 public final class EventLoop {
   /**
-   * Timers fire early only after the loop has been idle for this long. A busy loop has no wakeups
-   * to save.
+   * Repeated tasks run early (see {@link EarlyTimers}) only if the loop was idle for this long
+   * before it woke up. Running them early saves wakeups, and a busy loop does not sleep anyway.
    */
   private static final long MIN_IDLE_NANOS = 5_000_000;
 

@@ -31,7 +31,7 @@ public final class Failures {
           rootCause(e) instanceof UnresolvedAddressException
               ? "cannot resolve the host name"
               : "cannot connect";
-      // Pekko's timeouts list actor paths and message classes.
+      // The messages of Pekko's timeouts list actor paths and classes, which do not help operators.
       case TimeoutException e -> "timed out";
       case EOFException e when e.getMessage() == null -> "unexpected end of input";
       case CharacterCodingException e -> "invalid character encoding";
@@ -49,7 +49,7 @@ public final class Failures {
     return cause == null ? failure : rootCause(cause);
   }
 
-  /** Java leaves the reason out of these exceptions. The texts are those of strerror(3). */
+  /** Returns the reason for exceptions that Java creates without one, as strerror(3) words it. */
   private static String reason(FileSystemException failure) {
     return switch (failure) {
       case NoSuchFileException e -> "No such file or directory";

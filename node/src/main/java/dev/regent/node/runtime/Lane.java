@@ -67,8 +67,8 @@ public final class Lane implements Executor {
     }
 
     /**
-     * Ends the turn. This also happens before a task blocks, because it may be waiting for a later
-     * task in this lane.
+     * Ends the turn. A turn also ends when a task is about to block, because that task may be
+     * waiting for a later task in this lane.
      */
     private void end() {
       if (!over) {

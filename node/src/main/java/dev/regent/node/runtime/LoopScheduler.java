@@ -37,8 +37,9 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
   }
 
   /**
-   * Whether Pekko repeats this task with a fixed delay. Pekko implements such a task as an
-   * anonymous class inside a {@code Cancellable}, and the task schedules its own next run.
+   * Whether Pekko repeats this task with a fixed delay. Such a task schedules its own next run
+   * through {@code scheduleOnce}. It can be recognized because Pekko implements it as an anonymous
+   * class inside a {@code Cancellable}.
    */
   private static boolean isRepeated(Runnable task) {
     Class<?> owner = task.getClass().getEnclosingClass();

@@ -55,7 +55,8 @@ public final class ServerLogAppender extends UnsynchronizedAppenderBase<ILogging
             .filter(name -> !name.isBlank())
             .map(Path::of),
         MAX_FILE_BYTES,
-        // System.err has a lock, for which other threads would wait if the reader hangs.
+        // Bypass System.err. If the reader hangs, a write would hold its lock and block other
+        // threads.
         new FileOutputStream(FileDescriptor.err));
   }
 
@@ -67,7 +68,8 @@ public final class ServerLogAppender extends UnsynchronizedAppenderBase<ILogging
 
   @Override
   protected void append(ILoggingEvent event) {
-    // Clients can put control characters into the log. Tabs stay: they mark continuation lines.
+    // Replace control characters, which clients can put into the log. Keep tabs, which mark
+    // continuation lines.
     String line =
         Stream.of(event.getFormattedMessage().split("\t", -1))
             .map(part -> PlainText.of(part.replace("\r", "")))

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Runs programs without the capability to change the host's firewall. Only the node needs that
- * capability; PostgreSQL and hooks must not have it. Otherwise they could inherit it from the node
- * or, in a container, gain it by running {@code nft}.
+ * Runs programs without the Linux capability to change the host's firewall. Only the node needs
+ * that capability; PostgreSQL and hooks must not have it. Without this class they could inherit the
+ * capability from the node or, in a container, gain it by running {@code nft}.
  */
 public final class Unprivileged {
   private static final List<String> WITHOUT =

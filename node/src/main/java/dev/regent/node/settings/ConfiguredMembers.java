@@ -268,9 +268,10 @@ final class ConfiguredMembers {
   }
 
   /**
-   * Compose accepts {@code ADDRESS:PORT} in a port variable, and application.conf puts {@code
-   * localhost:} before that variable. Clients must then use the bound address instead, unless that
-   * includes localhost.
+   * Corrects a published address that was built from a Compose port variable. The file
+   * application.conf puts {@code localhost:} before the variable, but Compose also accepts {@code
+   * ADDRESS:PORT} as its value. This method turns the resulting {@code localhost:ADDRESS:PORT} into
+   * {@code ADDRESS:PORT}, or into {@code localhost:PORT} for a loopback or wildcard address.
    */
   private static String reachable(String address) {
     return address

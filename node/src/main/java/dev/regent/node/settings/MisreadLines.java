@@ -120,7 +120,10 @@ final class MisreadLines {
         : Optional.empty();
   }
 
-  /** HOCON has no single quotes, so it interprets {@code #}, {@code //} and {@code "} in them. */
+  /**
+   * Checks a value in single quotes. HOCON does not treat them as quotes, so {@code #}, {@code //}
+   * and {@code "} keep their special meaning between them.
+   */
   private static Optional<String> alteredInSingleQuotes(
       String text, String assignment, String line) {
     Matcher written = Pattern.compile(assignment + "(" + SingleQuotes.VALUE + ")").matcher(line);

@@ -38,7 +38,8 @@ public record NodeSettings(
   /**
    * How commits are replicated.
    *
-   * @param confirmations how many standbys must confirm each commit; fewer if fewer are in sync
+   * @param confirmations how many standbys must confirm each commit; if fewer standbys are in sync,
+   *     all of those must confirm it
    * @param maximumLag how many bytes a standby may lag
    * @param strict whether clients are blocked while no standby can confirm their commits
    */

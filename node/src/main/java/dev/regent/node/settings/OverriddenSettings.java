@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * PostgreSQL settings that Regent overrides even if an operator sets them. Ignoring the operator's
- * value is safe, so the member still starts.
+ * PostgreSQL settings that Regent overrides even if an operator sets them. Setting one is not an
+ * error, because the operator's value can safely be ignored.
  */
 public final class OverriddenSettings {
   private static final String PREFIX = "postgres.settings.";
@@ -13,7 +13,7 @@ public final class OverriddenSettings {
   private OverriddenSettings() {}
 
   /**
-   * Returns what overrides this value, or empty if the value takes effect.
+   * Returns a description of what overrides this value and why, or empty if the value takes effect.
    *
    * @param name the name of the PostgreSQL setting, or its key below {@code regent}
    */

@@ -7,15 +7,17 @@ import java.util.List;
  * The problems found while reading a configuration.
  *
  * @param errors problems that keep a node from starting
- * @param warnings lines that are probably not read as their author meant them. Released versions
- *     started with such lines, so a node still does, but a reload rejects them.
+ * @param warnings lines that probably do not mean what their author intended. A reload rejects
+ *     them. A node still starts with them, because earlier releases did.
  */
 record Problems(List<String> errors, List<String> warnings) {
   Problems() {
     this(new ArrayList<>(), new ArrayList<>());
   }
 
-  /** Throws if there is an error. The warnings are included, because one may be its cause. */
+  /**
+   * Throws if there is an error. The message includes the warnings, which may explain the error.
+   */
   void throwIfInvalid() {
     if (!errors.isEmpty()) {
       List<String> all = new ArrayList<>(warnings);

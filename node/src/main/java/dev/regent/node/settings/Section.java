@@ -37,7 +37,7 @@ final class Section {
 
   private static final Pattern NUMBER = Pattern.compile("\\+?[\\d.]*\\d\\.?([eE][+-]?\\d+)?");
 
-  /** Also matches 1.000, in which the point may be meant as a thousands separator. */
+  /** Matches a number with a fraction. This includes 1.000, whose author may have meant 1000. */
   private static final Pattern FRACTION = Pattern.compile("[+-]?\\d*\\.(?!0$)\\d+");
 
   private final Config config;

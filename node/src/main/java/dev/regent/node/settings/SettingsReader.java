@@ -64,9 +64,11 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads the configuration file from disk, without the libraries' defaults, which would slow down
-   * every command. The configuration cached by {@link #load} is not affected, so a new error in the
-   * file cannot keep the gossip ring from restarting.
+   * Reads the configuration file from disk. It skips the libraries' defaults, because loading them
+   * would slow down every command.
+   *
+   * <p>This does not change the configuration that {@link #load} has cached. Gossip restarts with
+   * the cached configuration, so an error that was added to the file since cannot prevent that.
    *
    * @throws SettingsException if the file cannot be read
    */
@@ -168,8 +170,8 @@ public final class SettingsReader {
   }
 
   /**
-   * The settings that could be read from a possibly invalid configuration. They are good enough to
-   * find the members.
+   * The settings that could be read from a possibly invalid configuration. They are complete enough
+   * to find the members' addresses.
    *
    * @param mistake why a node would not start with this configuration, or empty if it would
    */
@@ -234,9 +236,10 @@ public final class SettingsReader {
   }
 
   /**
-   * Disables TLS for an older Compose file that mounts no certificates into the container, so that
-   * such a deployment keeps working. If the directory is mounted or the configuration has TLS
-   * settings, missing certificates remain an error.
+   * Disables TLS if the configuration does not mention TLS and the certificate directory is missing
+   * although its parent exists. That is the case with an older Compose file, which mounts no
+   * certificates into the container, and such a deployment must keep working. In all other cases,
+   * missing certificates remain an error.
    */
   static Config plainWithoutCertificates(Config config) {
     if (!config.hasPath(TLS) || !config.hasPath(CERTIFICATES)) {
@@ -252,8 +255,8 @@ public final class SettingsReader {
   }
 
   /**
-   * Locates Regent's own reference.conf next to this class. A class path search would open the
-   * archive of every library, because many have a file with that name.
+   * Locates Regent's own reference.conf in the JAR or directory that contains this class. A class
+   * path search would be slower, because many libraries also have a reference.conf.
    */
   private static URL ownDefaults() {
     URL code = SettingsReader.class.getProtectionDomain().getCodeSource().getLocation();
@@ -312,8 +315,9 @@ public final class SettingsReader {
   }
 
   /**
-   * Describes each line that is probably not read as its author meant it, with a correction. These
-   * are not errors at startup, because an update must not keep a node from starting.
+   * Returns a warning and a correction for each line that probably does not mean what its author
+   * intended. Such lines are not errors at startup, because a node must still start after Regent
+   * has been upgraded.
    */
   public static List<String> warnings(Config config) {
     Problems problems = new Problems();

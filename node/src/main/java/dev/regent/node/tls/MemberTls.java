@@ -23,8 +23,8 @@ public final class MemberTls implements SSLEngineProvider {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
   /**
-   * ChaCha20 comes first, because it is several times as fast as AES without the JVM's C2 compiler,
-   * which node.options disables.
+   * The cipher suites in order of preference. The file node.options disables the JVM's C2 compiler,
+   * and without C2, ChaCha20 is several times as fast as AES.
    */
   private static final String[] CIPHERS = {
     "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256"

@@ -23,7 +23,7 @@ final class UnprovenConnections {
   private static final Logger LOG = LoggerFactory.getLogger(UnprovenConnections.class);
 
   /**
-   * The limit is higher than the number of connections that all members open at once. Each
+   * This limit leaves enough connections for all members to connect at the same time. Each
    * connection uses about 100 kB.
    */
   private static final int MAX_UNAUTHENTICATED = 128;

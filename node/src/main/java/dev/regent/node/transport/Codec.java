@@ -28,8 +28,8 @@ final class Codec {
   private static final Set<String> SUPPORTED_MANIFESTS = Set.of("a", "b", "d", "e");
 
   /**
-   * Regent does not use Pekko's receptionist, but it starts with gossip and sends occasional
-   * messages. Those are dropped without a warning.
+   * The path of Pekko's receptionist. Regent does not use it, but Pekko starts it together with
+   * gossip, and it sends occasional messages. Those messages are dropped without a warning.
    */
   private static final String RECEPTIONIST = "/system/clusterReceptionist/";
 

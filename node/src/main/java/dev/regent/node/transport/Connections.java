@@ -32,7 +32,8 @@ final class Connections {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * The handshake request is repeated each time a connection's age has doubled, plus this interval.
+   * The shortest interval between two handshake requests on a connection. The interval grows: it is
+   * this value plus the connection's age at the previous request, so it roughly doubles each time.
    */
   private static final Duration MIN_HANDSHAKE_INTERVAL = Duration.ofSeconds(1);
 
@@ -57,10 +58,13 @@ final class Connections {
   /**
    * Creates the connection table. No connection is opened yet.
    *
+   * <p>Each connection repeats its handshake request at growing intervals. A single request is not
+   * enough: the peer ignores it if the peer is still discarding its state for an earlier actor
+   * system that had our address.
+   *
    * @param header the bytes that start every connection
-   * @param handshake creates the handshake request that follows the header. It is repeated at
-   *     growing intervals, because Pekko ignores a request that arrives while it is discarding the
-   *     previous actor system at this address
+   * @param handshake creates the handshake request for a remote address, which is sent after the
+   *     header
    */
   Connections(Network network, byte[] header, Function<Address, byte[]> handshake) {
     this.network = network;

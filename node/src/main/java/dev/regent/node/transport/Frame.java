@@ -66,8 +66,10 @@ record Frame(
   /**
    * Decodes a frame without its length prefix. Throws if the bytes are malformed.
    *
-   * @return empty if the frame uses a compression table. Such a table was agreed with an earlier
-   *     actor system at this address, and the sender discards it at the next handshake
+   * <p>This transport does not support Artery's compression tables. A sender may still use a table
+   * that it agreed on with an earlier actor system at this address, until the next handshake.
+   *
+   * @return the frame, or empty if it uses a compression table
    */
   static Optional<Frame> of(byte[] bytes) {
     ByteBuffer frame = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);

@@ -72,8 +72,8 @@ final class Listener {
   }
 
   /**
-   * Closes the oldest connection that has not sent a header, or the oldest of all if every
-   * connection has.
+   * Closes the oldest connection that has not sent its header yet. If all connections have sent
+   * one, closes the oldest connection.
    */
   private void evictOne(int number) {
     Channel victim =

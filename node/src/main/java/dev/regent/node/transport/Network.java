@@ -37,7 +37,8 @@ record Network(Optional<SSLEngineProvider> tls, Executor actors) {
   private static final Logger LOG = LoggerFactory.getLogger(Network.class);
 
   /**
-   * The limit per actor system and direction. A cluster's members need fewer connections than this.
+   * The maximum number of incoming connections of one actor system, and also of outgoing ones. A
+   * cluster's members need fewer than this.
    */
   static final int MAX_CONNECTIONS = 128;
 

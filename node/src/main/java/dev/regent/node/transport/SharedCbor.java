@@ -15,8 +15,8 @@ import org.apache.pekko.serialization.jackson.JacksonSerializer;
 
 /**
  * Pekko's CBOR serializer, changed to share one Jackson mapper among all actor systems of the
- * process. A mapper introspects each message type on first use, and with a mapper per cluster that
- * delay would hit every cluster's first election.
+ * process. A mapper is slow the first time it sees a message type, because it has to inspect the
+ * class. With one mapper per cluster, that would delay every cluster's first election.
  */
 public final class SharedCbor extends JacksonSerializer {
   /** The ID of Pekko's CBOR serializer. */

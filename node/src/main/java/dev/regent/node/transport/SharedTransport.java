@@ -122,9 +122,9 @@ public final class SharedTransport extends RemoteTransport {
         () -> {
           listener.close();
           connections.close();
-          // Java releases the port only at the event loop's next select. A timer that is set on the
-          // event loop fires after that select, while one set from another thread may fire before
-          // it.
+          // Java releases the port only at the event loop's next select() call, so wait for that
+          // call. The timer is set here on the event loop, which makes it fire after the call. A
+          // timer set from another thread could fire before it.
           var unused =
               Network.THREAD.schedule(() -> free.complete(Done.done()), 1, TimeUnit.MILLISECONDS);
         });
@@ -174,8 +174,9 @@ public final class SharedTransport extends RemoteTransport {
 
   /**
    * Queues a frame unless an identical one is already queued. Members repeat requests that are not
-   * answered quickly, which would add load to an arbiter that is already busy. Control messages are
-   * never deduplicated, because a terminating system expects one reply for each of its streams.
+   * answered quickly, and the duplicates would add load to an arbiter that is already busy. Control
+   * messages are always queued, because a terminating actor system sends one on each of its streams
+   * and expects a reply to each.
    */
   private void receive(Frame frame) {
     if (frame.recipient().isEmpty() || waiting.add(frame)) {

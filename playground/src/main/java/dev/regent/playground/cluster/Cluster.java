@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * A real cluster on the loopback interface. Each member is a process, and each data member has a
- * real PostgreSQL. It runs the same code as in containers; only settings, fence and clone differ.
+ * real PostgreSQL server. The members run the same code as in containers. Only the settings, the
+ * kind of fence and the way in which standbys are cloned may differ.
  */
 public final class Cluster implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -101,7 +102,7 @@ public final class Cluster implements AutoCloseable {
     return member;
   }
 
-  /** Removes a member from the expected members, so that it may stop. */
+  /** Stops treating the member as part of the cluster, so that its exit is not an error. */
   public void forget(Member member) {
     members.remove(member);
     former.add(member);

@@ -221,8 +221,8 @@ public final class Member {
   }
 
   /**
-   * The postmaster, a child of the node. If it was killed while the node was suspended, it is a
-   * zombie without arguments.
+   * Returns the postmaster, which is a child of the node. A postmaster that was killed while the
+   * node was suspended is not found, because it is a zombie process and has no arguments.
    */
   private Optional<ProcessHandle> postmaster() {
     String data = home().resolve("data").toString();

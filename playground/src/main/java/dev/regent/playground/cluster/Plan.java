@@ -14,8 +14,8 @@ public record Plan(
     String commitLevel, int standbys, int arbiters, Account account, PostgresBinaries postgres) {
 
   /**
-   * How many arbiters are needed. Two databases need a third member that votes; more databases do
-   * not.
+   * Returns how many arbiters are needed. Two data members need an arbiter as the third voter;
+   * three or more need none.
    */
   public static int arbitersFor(int standbys) {
     return standbys == 1 ? 1 : 0;

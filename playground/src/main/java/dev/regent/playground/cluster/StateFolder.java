@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The folder with all files of this user's playgrounds: a numbered folder for each, and the
- * unpacked PostgreSQL that they share. A lock prevents concurrent creation and deletion, also
- * between processes.
+ * The folder that holds all of this user's playgrounds (local clusters). It contains a numbered
+ * folder for each playground, and the unpacked PostgreSQL that they share. A file lock ensures that
+ * only one process at a time creates or deletes a playground.
  *
  * @param root the path of the folder
  */

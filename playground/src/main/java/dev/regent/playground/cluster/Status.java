@@ -91,7 +91,7 @@ public record Status(
     return members.keySet().stream().filter(this::serves).count();
   }
 
-  /** Whether clients can write on the recorded primary. */
+  /** Whether clients can write on the primary that the cluster state names. */
   public boolean served() {
     return primary.filter(this::serves).isPresent();
   }
@@ -121,13 +121,13 @@ public record Status(
             .allMatch(this::standsBy);
   }
 
-  /** Whether the member is a standby that could take over: recorded as in sync, and ready. */
+  /** Whether the member is a standby that could take over: it is in the in-sync set and ready. */
   public boolean standsBy(String member) {
     return inSync.contains(member)
         && row(member).filter(row -> row.isStandby() && row.ready() && row.inSync()).isPresent();
   }
 
-  /** Whether the member keeps a diverged copy until {@code regent reinit} discards it. */
+  /** Whether the member's data has diverged and is kept until {@code regent reinit} discards it. */
   public boolean keepsData(String member) {
     return row(member).stream()
         .flatMap(row -> row.findings().stream())

@@ -59,7 +59,7 @@ public final class Screen {
     out.println(colours ? BOLD + text + PLAIN : text);
   }
 
-  /** Prints a line, and restarts the time, which is shown with a plus sign from now on. */
+  /** Prints an incident. Later lines show the time since this incident, with a plus sign. */
   public synchronized void incident(String text) {
     long now = System.currentTimeMillis();
     incidents.push(now);

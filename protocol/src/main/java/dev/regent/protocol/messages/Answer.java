@@ -43,7 +43,7 @@ public sealed interface Answer {
   /** The request was executed. */
   sealed interface Confirmation extends Answer {}
 
-  /** An answer intended for operators. Failover decisions use none of them except the status. */
+  /** An answer intended for operators. Only {@link StatusReported} can also affect a decision. */
   sealed interface ToOperator extends Answer {}
 
   /**
@@ -67,21 +67,25 @@ public sealed interface Answer {
   record ClusterStateRecorded(Epoch epoch, long revision) implements Confirmation {}
 
   /**
-   * The copy no longer receives WAL from a primary of a lower epoch, and its WAL ends at this
+   * The standby no longer receives WAL from a primary of a lower epoch, and its WAL ends at this
    * position.
    */
   record Detached(Epoch epoch, Copy copy, Position position) implements Confirmation {}
 
   /**
-   * The standby has recorded that it confirms commits from memory. After a reboot of its machine it
-   * counts as a new copy (S4).
+   * The standby has written the marker that {@code remote_write} requires. Because it may now
+   * confirm WAL that is only in memory, it is no longer considered in sync after a reboot of its
+   * machine (S4).
    */
   record ConfirmsFromMemory() implements Confirmation {}
 
   /** The witness has recorded that the primary resigned. */
   record ResignationRecorded(Epoch epoch) implements Confirmation {}
 
-  /** The request was refused. The answer contains what the sender may not know yet (S2). */
+  /**
+   * The request was refused. The answer includes the witness's promised epoch and cluster state,
+   * because the sender's may be out of date (S2).
+   */
   record Refused(
       Epoch promise,
       Optional<ClusterState> clusterState,
@@ -121,7 +125,10 @@ public sealed interface Answer {
       configured = List.copyOf(configured);
     }
 
-    /** Creates the answer of a witness, which knows neither the database nor the configuration. */
+    /**
+     * Creates the part of the answer that the witness knows, without the database to adopt and the
+     * configured members.
+     */
     public Known(
         boolean recorded,
         boolean holdsData,
@@ -165,7 +172,7 @@ public sealed interface Answer {
     }
   }
 
-  /** The sender of the request may form this ring. */
+  /** The witness allows the sender of the request to form the gossip ring with this number. */
   record RingGranted(long number) implements Confirmation {}
 
   /** The request was received. This does not promise any action. */

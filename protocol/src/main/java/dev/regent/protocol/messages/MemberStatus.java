@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param lastBackup when the last backup ended, in ISO 8601; empty unless this is a primary that
  *     archives its WAL
  * @param slots the logical replication slots of its PostgreSQL server
- * @param trouble the {@code findings} as one text, for members of 0.3.0 and earlier
+ * @param trouble the {@code findings} as one text, for members that run Regent 0.3.0 or earlier
  * @param loss which commits a forced promotion of this standby would lose; empty while it receives
  *     the primary's heartbeats
  * @param replayDelayMillis the configured apply delay of a delayed standby; otherwise 0
@@ -109,7 +109,8 @@ public record MemberStatus(
   /**
    * The state of the fence.
    *
-   * @param movedMillisAgo how long ago client access last changed, or the node started
+   * @param movedMillisAgo the time since client access was last opened or blocked, or since the
+   *     node started if access has not changed
    */
   public record Fence(String kind, boolean open, long movedMillisAgo, String note) {}
 
@@ -157,7 +158,7 @@ public record MemberStatus(
       long lagBytes,
       long delayMicros) {
 
-    /** Adds the delay of confirmations. */
+    /** Returns this standby with {@code delayMicros} set to the given delay. */
     public Standby delayed(Duration delay) {
       return new Standby(
           applicationName, member, state, confirmed, lagBytes, delay.toNanos() / 1000);

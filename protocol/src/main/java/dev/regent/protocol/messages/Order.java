@@ -45,13 +45,13 @@ public sealed interface Order {
   record Pause() implements Order {}
 
   /**
-   * Promotes a member without an election, in a new generation, because a majority is permanently
-   * lost.
+   * Promotes a member without an election, because a majority of the voters is permanently lost.
+   * The epoch jumps to a new generation (see {@link Epoch}).
    *
-   * @param off the members that the operator has declared powered off; a primary that is still
-   *     running would keep serving clients
-   * @param generation increases with each forced promotion, so that two isolated members never
-   *     start the same generation
+   * @param off the members that the operator has confirmed to be powered off; this matters because
+   *     an old primary that is still running would keep serving clients
+   * @param generation the lowest generation to use; it grows with time, so that forced promotions
+   *     on two isolated members do not start the same generation
    */
   record ForcePromotion(MemberId member, Set<MemberId> off, long generation) implements Order {
     public ForcePromotion {
@@ -70,7 +70,7 @@ public sealed interface Order {
   /** Adds a member, or changes the address and settings of an existing one. */
   record Add(Member member) implements Order {}
 
-  /** Removes a member, after it has lost its vote and commits no longer wait for it. */
+  /** Removes a member. The member first loses its vote, and commits stop waiting for it. */
   record Remove(MemberId member) implements Order {}
 
   /**
@@ -112,7 +112,9 @@ public sealed interface Order {
    */
   record UndoUpgrade(boolean force) implements Order {}
 
-  /** Deletes the copies of the old major version, after which a rollback is impossible. */
+  /**
+   * Deletes the data directories of the old major version, after which a rollback is impossible.
+   */
   record FinishUpgrade() implements Order {}
 
   /** Ends a pause. If there is no primary, a standby then becomes a candidate. */

@@ -10,7 +10,7 @@ public enum Refusal {
   JUST_STARTED("this witness has just started and withholds its vote for one lease"),
   /** The witness received a heartbeat from the primary within the lease. */
   REACHES_PRIMARY("this witness reaches the primary"),
-  /** The epoch is not above the witness's promise. */
+  /** The witness has promised a higher epoch, or has voted for another candidate in this epoch. */
   PROMISED("this witness has promised a higher epoch, or has voted for another candidate"),
   /** The witness has a newer cluster state. */
   OUTDATED("this witness has a newer cluster state"),

@@ -44,8 +44,8 @@ public sealed interface Request {
   record Heartbeat(Epoch epoch, long revision, long sequence, long leaseNanos)
       implements ToWitness, OfDataMember {
     /**
-     * How long a witness votes for no other member after it granted a lease: 2 % longer than the
-     * lease, because clocks may run at different speeds.
+     * Returns how long a witness refuses to vote for another member after it has granted a lease.
+     * That is 2% longer than the lease, because clocks may run at different speeds.
      */
     public static long hold(long leaseNanos) {
       return leaseNanos + leaseNanos / 50;
@@ -80,21 +80,21 @@ public sealed interface Request {
   record BecomeCandidate(Epoch epoch) implements ToNode, OfDataMember {}
 
   /**
-   * Asks the primary to remove the sender from the in-sync set, because it is about to stop and no
-   * commit should wait for it.
+   * Asks the primary to remove the sender from the in-sync set. The sender is about to stop, and
+   * commits should not wait for it.
    */
   record Leave() implements ToNode, OfDataMember {}
 
   /**
-   * Asks a standby to record that it confirms commits from memory, before {@code remote_write}
-   * takes effect (S4).
+   * Asks a standby to write a marker to disk, which says that it may confirm WAL that is only in
+   * memory. Sent before {@code remote_write} takes effect (S4).
    */
   record ConfirmFromMemory() implements ToNode, OfDataMember {}
 
   /** Asks what the member knows. Answered even by a witness without a record (S2). */
   record Inquire() implements ToWitness {}
 
-  /** Asks the witness to grant the sender the gossip ring with this number. */
+  /** Asks the witness for permission to form the gossip ring with this number. */
   record ClaimRing(long number) implements ToWitness {}
 
   /** Forwards an operator's command to the member that can execute it. */

@@ -64,7 +64,7 @@ public record ClusterStatus(
       formerData = list(formerData);
     }
 
-    /** The members whose confirmation commits wait for. */
+    /** Returns the synchronous standbys: the members that confirm commits. */
     public List<String> inSyncMembers() {
       return inSync.stream().map(CopyRow::member).toList();
     }
@@ -79,7 +79,7 @@ public record ClusterStatus(
    * @param code the problem that the line reports, if any
    */
   public record SummaryLine(String title, String text, Tone tone, Optional<ProblemCode> code) {
-    /** Earlier versions send no code. */
+    /** Fills in the code, which earlier versions do not send. */
     public SummaryLine {
       code = code == null ? Optional.empty() : code;
     }
@@ -106,14 +106,14 @@ public record ClusterStatus(
     return members.stream().filter(row -> row.member().equals(name)).findFirst();
   }
 
-  /** The recorded primary; empty before the first election. */
+  /** Returns the primary that the cluster state names; empty before the first election. */
   public String recordedPrimary() {
     return clusterState.map(RecordedState::primary).orElse("");
   }
 
   /**
-   * Whether the member is in another site than the recorded primary, and therefore neither votes
-   * nor confirms commits.
+   * Whether the member is in a different site from the primary, and therefore neither votes nor
+   * confirms commits.
    */
   public boolean isRemote(MemberRow row) {
     return member(recordedPrimary())
@@ -136,7 +136,7 @@ public record ClusterStatus(
     return members.stream().filter(row -> row.isPrimary() && row.ready()).findFirst();
   }
 
-  /** The members whose confirmation commits wait for. */
+  /** Returns the synchronous standbys: the members that confirm commits. */
   public List<String> inSync() {
     return clusterState.map(RecordedState::inSyncMembers).orElse(List.of());
   }

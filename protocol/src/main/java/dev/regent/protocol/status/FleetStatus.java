@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * The clusters of a shared arbiter, those with problems first: {@code GET /regent/clusters}.
  *
- * @param warning why this arbiter should take no more clusters, or should give some up
+ * @param warning describes an overload, because of which this arbiter should take no more clusters
+ *     or some should be moved away
  * @param room its remaining capacity; empty until that has been estimated
  */
 public record FleetStatus(List<Line> clusters, Optional<String> warning, Optional<Room> room) {
@@ -25,11 +26,15 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
   public static final FleetStatus NOTHING =
       new FleetStatus(List.of(), Optional.empty(), Optional.empty());
 
-  /** Capacity is low when the remainder is less than the number of clusters divided by this. */
+  /**
+   * Capacity is low when the number of clusters that still fit is less than the current number
+   * divided by this.
+   */
   private static final int LOW_CAPACITY_DIVISOR = 5;
 
   /**
-   * Elections per second on two cores with half the speed of those used for {@code bench/fleet}.
+   * How many elections a shared arbiter handles per second. The estimate assumes two cores with
+   * half the speed of those on which {@code bench/fleet} was measured.
    */
   private static final int ELECTIONS_A_SECOND = 1000;
 
@@ -137,7 +142,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       code = code == null ? Optional.empty() : code;
     }
 
-    /** Whether the arbiter can tell that the cluster has a primary, or that it has none. */
+    /** Whether the arbiter knows if the cluster has a primary. */
     public boolean known() {
       return commitsTone != Tone.UNKNOWN;
     }

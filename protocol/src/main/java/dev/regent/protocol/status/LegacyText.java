@@ -12,13 +12,13 @@ import java.util.Optional;
  * and they recognize phases and problems by their first words. No other class matches on a message.
  */
 public final class LegacyText {
-  /** The commits of a cluster whose primary may or may not be running. */
+  /** The text for a cluster's commits if it is unknown whether the primary is running. */
   public static final String COMMITS_UNKNOWN = "not known here";
 
-  /** The commits of a cluster that survive the loss of the primary, in a fleet's status. */
+  /** The text in a shared arbiter's status for commits that survive the loss of the primary. */
   public static final String COMMITS_SAFE = "safe";
 
-  /** The first prefix that matches applies. */
+  /** Maps the start of a phase text to its code. The first prefix that matches applies. */
   private static final List<Map.Entry<String, PhaseCode>> PHASES =
       List.of(
           entry("starting", PhaseCode.STARTING),
@@ -97,7 +97,7 @@ public final class LegacyText {
   public static String trouble(Finding finding) {
     String problem = finding.problem();
     return switch (finding.code()) {
-      // Earlier versions have no remedy of their own to show for these.
+      // Include the remedy, because earlier versions have none of their own for these problems.
       case LOGIN_FAILED, SETTINGS_REJECTED -> problem + ": " + finding.remedy();
       default ->
           Optional.ofNullable(TROUBLES.get(finding.code()))
@@ -107,7 +107,7 @@ public final class LegacyText {
     };
   }
 
-  /** Returns the tone of the commits in a fleet's line that arrived without one. */
+  /** Derives {@code commitsTone} for a cluster whose shared arbiter is too old to send it. */
   static Tone commitsTone(String commits, boolean hasPrimary) {
     if (hasPrimary) {
       return commits.equals(COMMITS_SAFE) ? Tone.GOOD : Tone.WARNING;

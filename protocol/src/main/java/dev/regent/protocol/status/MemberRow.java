@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One member in the {@link ClusterStatus}. For an unreachable member, the row has only what is
- * configured, recorded, or seen by the primary.
+ * One member in the {@link ClusterStatus}. For an unreachable member, the row has only the values
+ * that come from the configuration, the cluster state or the primary.
  *
  * @param address where the other members reach it
  * @param page where browsers reach its web UI
@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param role {@code primary}, {@code standby}, {@code arbiter}, or {@code none} while undecided
  * @param silentMillis how long it has been unreachable, if known
  * @param lagBytes how much WAL it has not confirmed, as the primary sees it
- * @param inSync whether its copy is in the recorded in-sync set
+ * @param inSync whether the cluster state lists it as a synchronous standby
  * @param unreachable the members that are unreachable according to its gossip
  * @param starts how many times its node has started PostgreSQL
  * @param trouble the {@code findings} as one text

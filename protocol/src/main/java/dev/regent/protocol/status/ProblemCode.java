@@ -150,8 +150,8 @@ public enum ProblemCode {
   }
 
   /**
-   * Whether both the status and a check of the doctor report this problem. The status may be a
-   * minute old, so the doctor relies on its own check.
+   * Whether both the status and {@code regent doctor} detect this problem. The doctor then uses the
+   * result of its own check, because the status may be a minute old.
    */
   public boolean isCheckedByDoctor() {
     return kind == Kind.CHECKED_BY_DOCTOR;

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the output of another program line by line. Only the beginning of a long line is kept, with
- * the number of omitted bytes: a failed statement of 200 MB is a single line in PostgreSQL's log.
+ * Reads the output of another program line by line. A long line is truncated, with a note of how
+ * many bytes were omitted. The limit is needed because PostgreSQL logs a failed statement as a
+ * single line, even if it is 200 MB long.
  */
 public final class BoundedLines implements Closeable {
   /** The default for how many bytes of a line are kept. */

@@ -22,7 +22,10 @@ public final class PlainText {
     return CONTROL.matcher(line).replaceAll(REPLACEMENT);
   }
 
-  /** Like {@link #of(String)}, but truncates the text to {@code most} characters and says so. */
+  /**
+   * Like {@link #of(String)}, but truncates the text to {@code most} characters and appends the
+   * number of omitted characters.
+   */
   public static String of(String text, int most) {
     if (text.length() <= most) {
       return of(text);

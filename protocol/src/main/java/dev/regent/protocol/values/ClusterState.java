@@ -6,15 +6,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The state of the cluster that a majority of the witnesses has recorded: the primary, and the
- * copies that can be promoted without losing a commit. It is one small record that is replaced as a
- * whole, not a log.
+ * The state of the cluster that a majority of the witnesses has stored on disk. It names the
+ * primary, and the copies (data directories) that can be promoted without losing a commit. It is
+ * one small record that is replaced as a whole, not a log.
  *
  * @param revision starts at 1 in each epoch and increases by one with each change
- * @param primaryCopy the primary's own copy, without which it cannot be re-elected (S4); empty
- *     until the first bootstrap is complete
+ * @param primaryCopy the primary's own data directory; the primary can be re-elected only if it
+ *     still has this directory (S4). Empty until the first bootstrap is complete
  * @param systemId PostgreSQL's system identifier; empty until the first bootstrap is complete
- * @param history the latest promotions, newest last; bounded because it is sent with every vote
+ * @param history the latest promotions, newest last; the length is limited because the state is
+ *     sent with every vote
  * @param paused whether an operator has paused the cluster, so that only the primary itself can be
  *     elected
  * @param voters the members whose votes count (S1)
@@ -58,8 +59,8 @@ public record ClusterState(
   /**
    * The first cluster state of a new cluster that adopts an existing database.
    *
-   * @param first the first epoch; at least the database's timeline, because later timelines are
-   *     numbered by their epoch
+   * @param first the first epoch; it must be at least the database's timeline number, because the
+   *     numbers of later timelines are derived from their epochs
    */
   public static ClusterState founding(Epoch first, MemberId primary, Voters voters) {
     return new ClusterState(
@@ -76,7 +77,7 @@ public record ClusterState(
         Optional.empty());
   }
 
-  /** Returns the same revision with the primary's copy. */
+  /** Returns this state with {@code primaryCopy} set. The revision does not change. */
   public ClusterState withPrimaryCopy(Copy copy) {
     return ClusterStateBuilder.from(this).primaryCopy(Optional.of(copy)).build();
   }
@@ -124,8 +125,9 @@ public record ClusterState(
 
   /**
    * Returns the first revision of a later epoch. If the primary changes, a pause ends and an
-   * upgrade is cancelled. The primary's copy is cleared so that it is recorded again, except during
-   * an upgrade, when it must keep naming the copy that was upgraded.
+   * upgrade is cancelled. The field {@code primaryCopy} is cleared, and the primary sets it again
+   * later. It is kept only if the same primary continues an upgrade, because it must then still
+   * identify the data directory from which the upgrade started.
    */
   public ClusterState succeededBy(Epoch later, MemberId newPrimary, InSyncSet newInSync) {
     boolean same = newPrimary.equals(primary);
@@ -168,14 +170,14 @@ public record ClusterState(
   }
 
   /**
-   * Returns the same revision with the upgraded system, which the primary may use as an alternative
-   * to the current one.
+   * Returns this state with the database system that {@code pg_upgrade} has created. The primary
+   * may then run either that system or the current one. The revision does not change.
    */
   public ClusterState withNextSystem(DatabaseSystem next) {
     return ClusterStateBuilder.from(this).upgrade(Optional.of(upgradeOrNone().made(next))).build();
   }
 
-  /** Returns the same revision without the upgraded system. */
+  /** Returns this state with the upgrade cancelled. The revision does not change. */
   public ClusterState withoutNextSystem() {
     return ClusterStateBuilder.from(this).upgrade(upgrade.map(Upgrade::cancelled)).build();
   }
@@ -191,8 +193,8 @@ public record ClusterState(
   }
 
   /**
-   * Returns the next revision, in which the upgraded system is current and has its first promotion.
-   * The copies of the old system are kept for a rollback.
+   * Returns the next revision, in which the upgraded system is the current one and the given
+   * promotion starts its history. The old system's data directories stay listed for a rollback.
    */
   public ClusterState upgraded(PromotionRecord promotion) {
     DatabaseSystem next = nextSystem().orElseThrow();
@@ -207,8 +209,8 @@ public record ClusterState(
 
   /**
    * Returns the next revision, in which the system of the old major version is current again. The
-   * old primary's copy was upgraded and no longer exists on any member, so only a copy that was in
-   * sync can be elected.
+   * old primary's data directory was upgraded, so no member has it in the old version any more.
+   * Only a standby that was in sync before the upgrade can therefore be elected.
    */
   public ClusterState backInFormerSystem() {
     DatabaseSystem former = formerSystem().orElseThrow();
@@ -269,7 +271,7 @@ public record ClusterState(
         || upgrade.filter(it -> it.knows(system)).isPresent();
   }
 
-  /** The newer of two records, either of which may be missing. */
+  /** Returns the newer of two cluster states, either of which may be missing. */
   public static Optional<ClusterState> newest(Optional<ClusterState> a, Optional<ClusterState> b) {
     return Stream.concat(a.stream(), b.stream()).max(ClusterState::compareTo);
   }

@@ -18,8 +18,9 @@ public record Copy(MemberId member, String id) implements Comparable<Copy> {
   }
 
   /**
-   * The application_name with which this copy streams. It differs for each copy, so that a new
-   * clone does not match {@code synchronous_standby_names} until it is added there (S4, S7).
+   * Returns the {@code application_name} that a standby with this data directory uses for
+   * streaming. The name includes the copy id, so that a new clone does not match {@code
+   * synchronous_standby_names} until it is added there (S4, S7).
    */
   public String applicationName() {
     return member.name() + "_" + id;

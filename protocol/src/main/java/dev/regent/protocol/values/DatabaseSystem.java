@@ -8,9 +8,9 @@ import java.util.Optional;
  * during a major version upgrade, or the former system after it.
  *
  * @param id PostgreSQL's system identifier
- * @param primaryCopy the primary's copy of it
- * @param inSync the copies that have every acknowledged commit that was made in it
- * @param history its latest promotion; empty if there was none
+ * @param primaryCopy the primary's data directory in this system
+ * @param inSync the standbys' data directories that have every acknowledged commit of this system
+ * @param history the latest promotion in this system; empty if there was none
  */
 public record DatabaseSystem(
     String id, Optional<Copy> primaryCopy, InSyncSet inSync, List<PromotionRecord> history) {

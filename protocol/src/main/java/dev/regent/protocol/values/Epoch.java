@@ -1,8 +1,9 @@
 package dev.regent.protocol.values;
 
 /**
- * The number of a primary's term. Only an election increases it (S1). A forced promotion begins a
- * new generation, which is higher than every epoch for which the lost members may have voted.
+ * The number of a primary's term. Only an election increases it (S1). The exception is a forced
+ * promotion, which jumps ahead by a million or more and so begins a new generation of epochs. The
+ * new epoch is then higher than every epoch for which the lost members may have voted.
  */
 public record Epoch(long number) implements Comparable<Epoch> {
   /** The epoch before the first election. */

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A set of copies, and how many of them must confirm each commit. It represents both the in-sync
- * set of a cluster state and the list in {@code synchronous_standby_names} (S6).
+ * A set of standbys, identified by their data directories, and how many of them must confirm each
+ * commit. This type represents both the in-sync set of a cluster state and the list in {@code
+ * synchronous_standby_names} (S6).
  *
  * @param copies sorted, without duplicates
  * @param acks the number of confirmations: from 1 to the number of copies, or 0 if there are no
@@ -55,8 +56,8 @@ public record InSyncSet(List<Copy> copies, int acks) {
   }
 
   /**
-   * How many of these copies must have detached from the old primary before one can be promoted
-   * (S4).
+   * Returns how many of these standbys must have stopped receiving WAL from the old primary before
+   * one of them can be promoted (S4). The remaining standbys are then too few to confirm a commit.
    */
   public int votersNeeded() {
     return isEmpty() ? Integer.MAX_VALUE : copies.size() - acks + 1;

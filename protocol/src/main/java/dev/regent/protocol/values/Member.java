@@ -97,7 +97,7 @@ public record Member(
         .collect(Collectors.toSet());
   }
 
-  /** Returns a copy of this member in the given site. */
+  /** Returns this member with its site set to the given one. */
   public Member in(String place) {
     return MemberBuilder.from(this).site(place).build();
   }

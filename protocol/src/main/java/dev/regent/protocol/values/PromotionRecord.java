@@ -5,19 +5,22 @@ public record PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn s
   private static final int FORCED = 1_000;
 
   /**
-   * The least number of timelines that a forced promotion skips. The lost members may have used
-   * them, or may use them behind a broken network link.
+   * The minimum number of timelines that a forced promotion skips. The lost members may have used
+   * those numbers already, or may still be running behind a broken network link and use them later.
    */
   private static final int GAP = 50;
 
   /**
-   * Returns the number of the timeline that a promotion in this epoch starts. It is derived from
-   * the epoch, so that two promotions never start timelines with the same number, even if one was
-   * never recorded. After a forced promotion the numbers start above 1000, at a different multiple
-   * of 100 for each of ten consecutive generations. They cannot jump as far as the epochs do,
-   * because PostgreSQL probes every lower number in turn.
+   * Returns the number of the timeline that a promotion in this epoch starts. The number is derived
+   * from the epoch, so two promotions never start timelines with the same number, even if one of
+   * them never reached the cluster state.
    *
-   * @param current the newest timeline that the copy knows; PostgreSQL never uses a lower number
+   * <p>After a forced promotion, the numbers start above 1000, 1100 and so on up to 1900, depending
+   * on the last digit of the epoch's generation. They cannot jump into the millions as the epochs
+   * do, because PostgreSQL looks for the history file of every lower number in turn.
+   *
+   * @param current the newest timeline that the data directory knows; PostgreSQL never uses a lower
+   *     number
    */
   public static int timelineOf(Epoch epoch, int current) {
     long generation = epoch.generation();

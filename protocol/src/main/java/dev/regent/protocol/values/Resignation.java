@@ -31,7 +31,8 @@ public record Resignation(
   }
 
   /**
-   * Whether this one is newer: it has a later epoch, or adds the final position of the same epoch.
+   * Whether this resignation is newer than the other. It is newer if it has a later epoch, or if it
+   * has the same epoch and only the other is an early resignation.
    */
   public boolean isNewerThan(Resignation other) {
     return epoch.isAfter(other.epoch)

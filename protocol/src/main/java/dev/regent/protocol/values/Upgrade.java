@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 
 /**
  * The progress of a PostgreSQL major version upgrade. {@code pg_upgrade} creates a new database
- * system, so the cluster temporarily has two.
+ * system, with a new system identifier, so the cluster temporarily has two systems.
  *
  * @param to the major version to which the primary is currently upgrading
- * @param next the upgraded system, as long as no client has been admitted to it; until then any
- *     member can still use the current system instead
+ * @param next the upgraded system, until clients are admitted to it; before that, the cluster can
+ *     still continue with the current system instead
  * @param former the system of the old version, which is kept for a rollback
  * @param systems the identifiers of all other systems that this cluster has had
  */

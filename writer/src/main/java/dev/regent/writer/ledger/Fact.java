@@ -9,8 +9,8 @@ public sealed interface Fact {
   record Started(UUID run, long atMillis) implements Fact {}
 
   /**
-   * Written before the row is sent, so that the ledger of a killed writer has every row that may
-   * exist.
+   * A row is about to be sent. This line is written first, so that the ledger lists every row that
+   * may exist even if the writer is killed.
    */
   record Sent(long id) implements Fact {}
 

@@ -73,8 +73,8 @@ public final class LedgerFile implements Closeable {
   }
 
   /**
-   * Reads complete lines only, which {@link BufferedReader#readLine} cannot distinguish from
-   * incomplete ones.
+   * Reads complete lines only. {@link BufferedReader#readLine} would also return a last line that
+   * has no line feed.
    */
   private static final class Lines {
     private long number;

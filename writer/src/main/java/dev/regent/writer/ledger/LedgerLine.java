@@ -33,10 +33,11 @@ final class LedgerLine {
       }
       case "f" -> new Fact.Failed(number(at(field, 1)), at(field, 2));
       case "u" -> new Fact.Unknown(number(at(field, 1)), at(field, 2));
-      // A newer format starts with its number and the oldest version that reads it.
+      // A ledger in a newer format starts with the line "regent-format N VERSION". N is the
+      // format's number, and VERSION is the oldest Regent release that can read it.
       case "regent-format" ->
           throw new IllegalArgumentException(
-              "format %s, which this version does not read: use the writer of Regent %s or later"
+              "the ledger has format %s, which this version does not read: run writer verify from Regent %s or later"
                   .formatted(at(field, 1), at(field, 2)));
       default -> throw new IllegalArgumentException("unknown kind of line: " + kind);
     };

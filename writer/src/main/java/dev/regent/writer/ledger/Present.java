@@ -9,7 +9,8 @@ public final class Present {
   private long alien;
 
   /**
-   * Adds a row. A repeated id is a duplicate, and an id that no writer could have sent is alien.
+   * Adds a row. A repeated id counts as a duplicate. An id outside the range that writers use
+   * counts as alien.
    */
   public void add(long id) {
     if (id < 1 || id >= Integer.MAX_VALUE) {

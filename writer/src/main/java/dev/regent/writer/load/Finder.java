@@ -22,10 +22,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Finds the primary for writers that have lost their session. During a search every host is queried
- * repeatedly and independently, so that an unresponsive host delays no other. Sessions with
- * standbys are kept, so that the next query notices a promotion. Every search starts from scratch,
- * because the previous primary is the least likely candidate.
+ * Finds the primary for writers that have lost their session. During a search, every host is
+ * queried repeatedly and independently, so an unresponsive host does not delay the others. Sessions
+ * with standbys stay open, so that the next query notices a promotion quickly. A new search does
+ * not prefer the previous primary, which is the host least likely to be the primary now.
  */
 final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   sealed interface Command {}
@@ -40,8 +40,8 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   record Lost(Address host, String reason) implements Command {}
 
   /**
-   * The reply: this host was the primary a moment ago. One of the requesters also receives the
-   * session that was used for the check, and must close it.
+   * The reply to {@link Find}: this host was the primary a moment ago. One of the requesters also
+   * receives the session that was used for the check, and must close it.
    */
   record Primary(Address address, Optional<Session> session) {}
 
@@ -113,7 +113,8 @@ final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   }
 
   /**
-   * Queries a host, unless there is no request, or the host is already being queried or pausing.
+   * Queries a host. Does nothing if no request is waiting, or if a query of this host is running or
+   * has only just finished.
    */
   private void probe(Address host) {
     if (questions.isEmpty() || !probed.add(host)) {

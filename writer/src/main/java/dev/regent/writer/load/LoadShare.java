@@ -7,7 +7,10 @@ import java.time.Duration;
  * {@code last}, one per interval.
  */
 record LoadShare(long first, long step, long last, Duration interval) {
-  /** The maximum backlog that is caught up after a pause, to avoid a burst after an outage. */
+  /**
+   * After a delay, at most this much of the missed schedule is made up. The limit avoids a burst of
+   * rows after an outage.
+   */
   private static final Duration BACKLOG = Duration.ofMillis(100);
 
   /** The next id of a writer, and the earliest time to send it (as System.nanoTime). */

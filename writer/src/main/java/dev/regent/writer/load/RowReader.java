@@ -20,8 +20,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Reads the newest rows, one read at a time, from a standby if one accepts connections. The driver
- * never moves an open session to another server, so a reader on the primary regularly looks for a
- * standby with a second session, and switches between two reads.
+ * never moves an open session to another server. A reader that is connected to the primary
+ * therefore regularly opens a second session to look for a standby, and switches to the standby
+ * between two reads.
  */
 final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
   sealed interface Command {}
@@ -125,7 +126,7 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
     }
   }
 
-  /** Switches to a standby if one was found, then reads or opens a missing session. */
+  /** Switches to a standby if one was found. Then reads, or opens a session if there is none. */
   private void act() {
     if (stopping) {
       return;

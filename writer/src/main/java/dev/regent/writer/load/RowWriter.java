@@ -184,7 +184,8 @@ final class RowWriter {
                 setup.finder().tell(new Finder.Find(direction, stalled));
                 yield Behaviors.same();
               }
-              // Another host was promoted. Abort, because a frozen server would block for seconds.
+              // Another host was promoted. Abort the session, because a server that hangs would
+              // keep this write waiting for seconds.
               case Directed(Finder.Primary other) -> {
                 flight.link().session().abort();
                 yield sending(flight.divertedTo(other));

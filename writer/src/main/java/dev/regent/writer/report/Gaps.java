@@ -36,7 +36,7 @@ final class Gaps {
     latestAt = at;
   }
 
-  /** The end of writing closes the last gap: an outage that outlives the run still counts. */
+  /** Records the end of writing. This closes the last gap, so an ongoing outage is counted too. */
   void ended(long nanos) {
     if (begun && nanos > latestNanos) {
       note(nanos);
@@ -58,7 +58,7 @@ final class Gaps {
     }
   }
 
-  /** The longest gap so far, the one that is still open included. */
+  /** Returns the longest gap so far, including the time since the last acknowledgement. */
   Duration longest(long nowNanos) {
     Duration open = begun ? Duration.ofNanos(Math.max(0, nowNanos - latestNanos)) : Duration.ZERO;
     return open.compareTo(longestOfAll.length()) > 0 ? open : longestOfAll.length();

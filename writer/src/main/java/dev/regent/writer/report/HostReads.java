@@ -3,7 +3,7 @@ package dev.regent.writer.report;
 import java.time.Instant;
 
 /**
- * The reads that one host served in one role, as the host itself reported it.
+ * The reads that one host served in one role, primary or standby. Each read reports the role.
  *
  * @param rows how many rows these reads counted
  * @param behind the maximum number of rows by which a read lagged behind the acknowledged rows

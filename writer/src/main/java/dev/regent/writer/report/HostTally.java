@@ -3,8 +3,8 @@ package dev.regent.writer.report;
 import java.time.Instant;
 
 /**
- * The rows that one host acknowledged. If the times of two hosts overlapped, that would be a split
- * brain.
+ * The rows that one host acknowledged. If two hosts acknowledged rows during the same period, the
+ * cluster had a split brain.
  */
 public record HostTally(
     String host, long acknowledged, Instant firstAcknowledgedAt, Instant lastAcknowledgedAt) {

@@ -26,8 +26,9 @@ public final class ReadTally {
   }
 
   /**
-   * Adds a read. If all readers are now served again, returns how long the fault lasted. A read
-   * that completes after the end of the run is ignored.
+   * Adds a successful read. If it ends a {@link ReadFault}, because all readers now have a server
+   * again, returns how long that fault lasted. A read that completes after the end of the run is
+   * ignored.
    */
   Optional<Duration> served(int reader, Served read) {
     if (over) {
@@ -44,7 +45,7 @@ public final class ReadTally {
     return faults.served(reader, mark(one.firstServedAt(), read.nanos())).map(ReadFault::length);
   }
 
-  /** Adds a failed read. Returns whether it starts a fault. */
+  /** Adds a failed read. Returns whether it starts a {@link ReadFault}. */
   boolean failed(int reader, Instant at, long nanos) {
     if (over) {
       return false;

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 
 /**
- * Distinguishes rejected rows from those whose outcome is unknown. A row counts as failed only when
- * the server itself reported an SQLSTATE that it cannot report after a commit; everything doubtful
- * is unknown.
+ * Distinguishes rejected rows from those whose outcome is unknown. A row counts as failed only if
+ * the server itself reported an SQLSTATE that can occur only before the commit. After any other
+ * error, the outcome is unknown.
  */
 final class Classifier {
   private static final String READ_ONLY = "25006";
@@ -33,8 +33,9 @@ final class Classifier {
   }
 
   /**
-   * A commit that returns with a warning may not have waited for its standby: cancelling that wait
-   * gives success and a warning. Empty if there is no warning.
+   * Returns an unknown outcome if the commit returned a warning, and empty otherwise. Such a commit
+   * may not have reached a standby: if the wait for the standby is cancelled, PostgreSQL reports
+   * success with a warning.
    */
   static Optional<Outcome> ofWarnings(
       @Nullable SQLWarning statement, @Nullable SQLWarning session) {

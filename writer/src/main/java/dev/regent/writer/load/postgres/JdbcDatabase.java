@@ -23,10 +23,10 @@ public final class JdbcDatabase implements Database {
   private static final Duration READER_DEADLINE = Duration.ofSeconds(4);
 
   /**
-   * Options of readers. The driver must not cache the hosts' roles, so that a returning standby is
-   * used at once. Readers are distributed over the standbys. A host that accepts connections but
-   * does not answer delays the driver's search, so each answer may take only one second until the
-   * session is open.
+   * The connection options of readers. The driver must not cache the hosts' roles, so that it uses
+   * a returning standby at once. Readers are distributed over the standbys. The socket timeout is
+   * only one second until the session is open, because a host that accepts connections but does not
+   * answer would delay the driver's search.
    */
   private static final Map<String, String> READER =
       Map.of(
