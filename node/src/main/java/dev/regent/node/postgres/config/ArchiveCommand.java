@@ -13,19 +13,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Builds the {@code archive_command} that PostgreSQL runs from the operator's {@code
- * archive_command} and {@code restore_command}.
+ * Builds the {@code archive_command} that Regent gives to PostgreSQL. It is a shell wrapper around
+ * the {@code archive_command} and {@code restore_command} that the operator configured.
  */
 public final class ArchiveCommand {
   static final String ARCHIVE = "archive_command";
   static final String RESTORE = "restore_command";
 
-  /** The temporary file, relative to the data directory like all paths that PostgreSQL inserts. */
+  /**
+   * The temporary file into which the wrapper restores an archived file to compare it. The path is
+   * relative to the data directory, where PostgreSQL runs the command.
+   */
   private static final String FETCHED = "pg_wal/regent.archived";
 
   /**
-   * The value for {@code %r}, the oldest file that a restore still needs. All zeros means that
-   * every file is needed.
+   * The value that replaces {@code %r} in {@code restore_command}. It names the oldest WAL file
+   * that is still needed; all zeros means that every file is needed.
    */
   private static final String OLDEST = "0".repeat(24);
 
@@ -43,8 +46,10 @@ public final class ArchiveCommand {
   private ArchiveCommand() {}
 
   /**
-   * Returns the program that the command runs first, if it is not installed on this machine.
-   * Returns empty if it is installed, or if only a shell could resolve it.
+   * Checks that the first program in a shell command is installed on this machine.
+   *
+   * @return the program's name if it is missing; empty if it is installed or cannot be checked, for
+   *     example because the command begins with a shell keyword or a relative path
    */
   public static Optional<String> missingProgram(String command) {
     Matcher words = PROGRAM.matcher(command);
@@ -65,9 +70,9 @@ public final class ArchiveCommand {
 
   /**
    * Wraps the operator's {@code archive_command} so that archiving is idempotent, because a new
-   * primary may archive a file for the second time. A file counts as archived if the archive
-   * already has it with the same content, and an empty history file never replaces an existing one.
-   * Returns empty unless both {@code archive_command} and {@code restore_command} are set.
+   * primary may archive a file for the second time. Archiving such a file succeeds if the archive
+   * already has it with the same content. An empty history file never replaces a file in the
+   * archive. Returns empty unless both {@code archive_command} and {@code restore_command} are set.
    *
    * @throws IllegalArgumentException if a setting contains a shell comment, which would hide the
    *     rest of the wrapper

@@ -37,7 +37,10 @@ public final class Configuration {
 
   public static final String READING = "regent.reading";
 
-  /** The setting that shows a standby whether commits may be confirmed from its memory (S4). */
+  /**
+   * The setting that tells a standby whether the primary may use {@code remote_write}, so that
+   * commits rely on WAL that the standby has not flushed to disk yet (S4).
+   */
   public static final String FROM_MEMORY = "regent.from_memory";
 
   /** The socket directory on Debian. PostgreSQL's built-in default is {@code /tmp}. */
@@ -56,17 +59,21 @@ public final class Configuration {
   /** Why the server does not use the configured settings; empty if it does. */
   private volatile String setAside = "";
 
-  /** Whether every standby has recorded that it confirms commits before flushing them to disk. */
+  /**
+   * Whether {@code remote_write} is in effect. It takes effect only after every standby has
+   * recorded on disk that it confirms commits before flushing them.
+   */
   private volatile boolean reliesOnMemory;
 
   /**
-   * The value of {@link #FROM_MEMORY}. Once true, it stays true while this node runs, because
-   * running statements keep their {@code synchronous_commit} level.
+   * The value of {@link #FROM_MEMORY}. Once true, it stays true until this node exits, because
+   * statements that are already running keep their old {@code synchronous_commit} level.
    */
   private volatile boolean fromMemory;
 
   /**
-   * Whether the server was started with the settings that a standby needs to copy logical slots.
+   * Whether the server was started with the settings that a standby needs to synchronize logical
+   * replication slots from the primary.
    */
   private volatile boolean copiesSlots;
 
@@ -131,12 +138,18 @@ public final class Configuration {
     return settings;
   }
 
-  /** Whether Regent generated the configuration in a directory, possibly on another member. */
+  /**
+   * Whether the directory contains configuration files that Regent generated, on this member or on
+   * another one.
+   */
   public static boolean isIn(Path directory) {
     return Files.exists(directory.resolve(STATIC));
   }
 
-  /** Writes all files except the one with the settings that change at run time. */
+  /**
+   * Writes all configuration files except {@code regent.runtime.conf}, which holds the settings
+   * that change at run time.
+   */
   public void generate(Path directory, int majorVersion, Map<String, Integer> limits)
       throws IOException {
     FormerConfiguration former = new FormerConfiguration(directory);
@@ -157,11 +170,11 @@ public final class Configuration {
         directory.resolve(FormerConfiguration.USERS),
         HostAuthentication.renderIdent(
             System.getProperty("user.name", "postgres"), former.users()));
-    // The file of ALTER SYSTEM is read last, and would override all others.
+    // PostgreSQL reads postgresql.auto.conf last, so its settings would override all others.
     Durable.write(directory.resolve(FormerConfiguration.AUTO), "# Regent keeps this file empty.\n");
     if (majorVersion < ServerSettings.ALTER_SYSTEM_OFF) {
-      // ALTER SYSTEM writes a temporary file of this name. A folder of the same name makes it fail,
-      // as PostgreSQL does itself from 17 on.
+      // ALTER SYSTEM writes a temporary file with this name, so a directory with the same name
+      // makes ALTER SYSTEM fail. From version 17 on, allow_alter_system = off has that effect.
       Files.createDirectory(directory.resolve(FormerConfiguration.AUTO + ".tmp"));
     }
     Path main = directory.resolve(FormerConfiguration.MAIN);
@@ -172,11 +185,11 @@ public final class Configuration {
   }
 
   /**
-   * Writes the settings with which the server starts. A running server applies changes after a
-   * reload, where that is possible.
+   * Writes the settings with which the server starts. After a reload, a running server applies
+   * those that need no restart.
    *
-   * @param reading identifies this version of the file; sessions show it as {@link #READING} once
-   *     the server has read it
+   * @param reading an id for this version of the file. After the server has read the file, the
+   *     setting {@link #READING} has this value
    */
   public void generateSettings(
       Path directory, int majorVersion, Map<String, Integer> limits, String reading)
@@ -238,7 +251,9 @@ public final class Configuration {
    * @return the members whose names cannot be resolved
    */
   public List<String> lookUp() {
-    lookups.lock(); // Lookups are serialized, so that the last result is for the newest peers.
+    // Only one lookup runs at a time, so a slow lookup for an old list of peers cannot overwrite a
+    // newer result.
+    lookups.lock();
     try {
       List<Upstream> others = peers;
       List<String> unknown = new ArrayList<>();
@@ -273,7 +288,9 @@ public final class Configuration {
     return ServerSettings.isHeldBySlots(settings, place) ? place.logicalSlots() : List.of();
   }
 
-  /** Whether the running server takes part in copying logical slots to standbys. */
+  /**
+   * Whether the running server is configured to synchronize logical replication slots to standbys.
+   */
   public boolean copiesSlots() {
     return copiesSlots;
   }
@@ -308,6 +325,8 @@ public final class Configuration {
   /**
    * Changes the run-time settings, unless this request has been superseded. A late request must not
    * undo a newer one (S5, S6).
+   *
+   * @param newest returns false once a newer request has been made
    */
   public synchronized void changeRuntime(Path directory, BooleanSupplier newest, Change change)
       throws IOException {
@@ -318,10 +337,10 @@ public final class Configuration {
   }
 
   /**
-   * Removes the upstream before a promotion.
+   * Removes the upstream from the run-time settings before a promotion.
    *
-   * @param ordered whether the promotion is still wanted; the server may be following another
-   *     primary by now
+   * @param ordered whether the promotion is still wanted. If it is not, the server may already
+   *     follow another primary and must keep that upstream
    * @return the previous settings, which stay in effect until the next reload
    */
   public synchronized RuntimeSettings endStreaming(Path directory, BooleanSupplier ordered)
@@ -334,12 +353,13 @@ public final class Configuration {
   }
 
   /**
-   * Gives a primary PostgreSQL's default {@code wal_retrieve_retry_interval}, unless the operator
-   * has set one. On a primary it is the pause before a failed subscription is retried, for which a
-   * standby's value is far too short. The next start undoes this.
+   * Sets {@code wal_retrieve_retry_interval} on a primary to PostgreSQL's default, unless the
+   * operator has configured a value. A primary waits this long before it retries a failed
+   * subscription, and the value that Regent uses for standbys is far too short for that. The next
+   * start restores the value for standbys.
    *
-   * @param isPrimary checked under the lock, so that a server that was just restarted is not
-   *     affected
+   * @param isPrimary whether the server is still the primary. It is checked under the lock, so that
+   *     a server that was just restarted as a standby is not affected
    * @return whether the file has changed, so that the server has to reload it
    */
   public synchronized boolean usePrimaryRetryInterval(Path directory, Polling.Condition isPrimary)
@@ -356,13 +376,16 @@ public final class Configuration {
   }
 
   /**
-   * Opens or blocks client access with the next reload. Sessions then show the id of this request
-   * as {@link RuntimeSettings#CLIENTS}.
+   * Rewrites {@code pg_hba.conf} to open or block client access. The change takes effect with the
+   * next reload.
+   *
+   * @param order the id of this request. After the reload, the setting {@link
+   *     RuntimeSettings#CLIENTS} has this value
    */
   public void admit(Path directory, boolean clients, String order) throws IOException {
     writeHostAuthentication(directory, clients);
-    // The id is written after pg_hba.conf, and PostgreSQL reads it before pg_hba.conf. So a session
-    // that shows this id also uses the new pg_hba.conf.
+    // The id is written after pg_hba.conf, and PostgreSQL reads the settings before pg_hba.conf. So
+    // if a session shows this id, PostgreSQL has also read the new pg_hba.conf.
     changeRuntime(directory, old -> old.admitting(order));
   }
 
@@ -371,7 +394,7 @@ public final class Configuration {
         directory.resolve(FormerConfiguration.HOSTS), hostAuthentication(directory, clients));
   }
 
-  /** Whether the file already has the content that {@link #admit} would write. */
+  /** Whether {@code pg_hba.conf} already has the content that {@link #admit} would write. */
   public boolean admits(Path directory, boolean clients) throws IOException {
     return FormerConfiguration.read(directory.resolve(FormerConfiguration.HOSTS))
         .equals(hostAuthentication(directory, clients));
@@ -424,8 +447,9 @@ public final class Configuration {
   }
 
   /**
-   * Records the socket directories on the server's command line. The file repeats them, because
-   * PostgreSQL would otherwise log at every reload that the file contains errors.
+   * Records the socket directories that are passed on the server's command line. The configuration
+   * file must repeat the same value, or PostgreSQL would log at every reload that the file contains
+   * errors.
    */
   public void noteSockets(String directories) {
     socketDirectories = directories;

@@ -41,8 +41,8 @@ public final class Conninfo {
   }
 
   /**
-   * A connection string for a standby that also copies logical replication slots, which needs a
-   * database.
+   * A connection string for a standby that also synchronizes logical replication slots. Slot
+   * synchronization requires a database name in {@code primary_conninfo}.
    */
   public String copyingSlots(Upstream upstream, String applicationName) throws IOException {
     return of(upstream, applicationName) + RuntimeSettings.DATABASE + quoted(MEMBERS_DATABASE);

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The original configuration files of an adopted data directory. They are kept in the directory and
- * in all its clones, because some of their settings stay in effect.
+ * The configuration files that a data directory had before Regent adopted it. They are saved in the
+ * subdirectory {@code regent.adopted}, also in every clone, because some of their settings stay in
+ * effect.
  */
 public final class FormerConfiguration {
   public static final String FOLDER = "regent.adopted";
@@ -43,7 +44,10 @@ public final class FormerConfiguration {
   private static final Pattern INCLUDED =
       Pattern.compile("(?im)^(\\h*+include[a-z_]*+\\h*+=?+\\h*+'?+)(?=[^/])");
 
-  /** Preserves every byte, because the encoding of comments is unknown. */
+  /**
+   * A character set that preserves every byte, because the encoding of the files' comments is
+   * unknown.
+   */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
 
   private final Path directory;
@@ -54,7 +58,10 @@ public final class FormerConfiguration {
     this.kept = directory.resolve(FOLDER);
   }
 
-  /** The only saved file that is in Regent's format rather than PostgreSQL's. */
+  /**
+   * The path of the saved list of settings. It is the only saved file that is in Regent's format
+   * rather than PostgreSQL's.
+   */
   public static Path ownFile(Path directory) {
     return directory.resolve(FOLDER).resolve(SETTINGS);
   }
@@ -64,7 +71,10 @@ public final class FormerConfiguration {
     return Files.isDirectory(kept);
   }
 
-  /** Saves the files in one atomic step, before anything else is changed. */
+  /**
+   * Saves the original configuration files in one atomic step. Must be called before the adoption
+   * changes anything else.
+   */
   public void keep(Map<String, String> settings) throws IOException {
     Path half = directory.resolve(FOLDER + ".tmp");
     Durable.deleteTree(half);

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 public final class FormerSettings {
   private static final List<String> PREFERENCES = List.of("shared_buffers", "password_encryption");
 
-  /** The original value of these settings is kept only if it is higher than this minimum. */
+  /**
+   * The original value of each of these settings is kept only if it is higher than the minimum
+   * given here.
+   */
   private static final Map<String, Integer> MINIMUMS =
       Map.of(
           "max_connections", 0,
@@ -32,7 +35,10 @@ public final class FormerSettings {
 
   public static final String PRELOADED = "shared_preload_libraries";
 
-  /** These are not reported as overridden, because the files only move into the data directory. */
+  /**
+   * Regent overrides these settings without reporting it, because the files only move into the data
+   * directory.
+   */
   private static final Set<String> PLACES = Set.of("hba_file", "ident_file");
 
   private static final String WAL_LEVEL = "wal_level";
@@ -55,7 +61,8 @@ public final class FormerSettings {
         staying.put(name, value);
       }
     }
-    if (files.value(WAL_LEVEL).equals(LOGICAL)) { // A server with logical slots needs it to start.
+    // A server that has logical slots does not start with a lower wal_level.
+    if (files.value(WAL_LEVEL).equals(LOGICAL)) {
       staying.put(WAL_LEVEL, LOGICAL);
     }
     List<String> libraries = libraries(files.value(PRELOADED));

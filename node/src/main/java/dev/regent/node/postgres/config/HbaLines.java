@@ -6,7 +6,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Interprets the operator's {@code hba} lines where they concern roles that Regent restricts. */
+/**
+ * Interprets those of the operator's {@code hba} lines that concern roles whose logins Regent
+ * restricts.
+ */
 final class HbaLines {
   private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|[^\\s\"])++");
   private static final String SUPERUSER = "postgres";
@@ -37,9 +40,12 @@ final class HbaLines {
   }
 
   /**
-   * Returns the lines that go before Regent's rules for the role {@code postgres}, narrowed to that
-   * role. Only a line that names it can admit it; a line for {@code all} never does. An earlier
-   * line that rejects {@code all} is included, because the first matching line decides.
+   * Selects the operator's lines that apply to the role {@code postgres}, and rewrites them to
+   * match only that role. They are placed before Regent's own rules for the role.
+   *
+   * <p>A line admits {@code postgres} only if it names the role explicitly; a line for {@code all}
+   * never admits it. A preceding line that rejects {@code all} is selected too, because PostgreSQL
+   * uses the first matching line.
    */
   static List<String> forSuperuser(List<String> lines) {
     List<String> selected = new ArrayList<>();
@@ -57,7 +63,7 @@ final class HbaLines {
     return selected;
   }
 
-  /** Whether the line names this role in order to admit it. */
+  /** Whether the line names this role explicitly and does not reject it. */
   static boolean admits(String text, String role) {
     Line line = Line.of(text);
     return line.names(role) && !line.rejects();

@@ -7,35 +7,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates {@code pg_hba.conf} and {@code pg_ident.conf}. This node connects by its own socket.
- * The members' roles may connect only from the other data members. The role {@code postgres} from
- * another machine, and physical replication by a client, each need an explicit line of the
- * operator's.
+ * Generates {@code pg_hba.conf} and {@code pg_ident.conf}. This node connects through its private
+ * Unix-domain socket. The roles {@code replicator} and {@code rewind} may connect only from the
+ * other data members. Two kinds of access are rejected unless the operator adds an {@code hba} line
+ * for them: logins as {@code postgres} from another machine, and physical replication by a client.
  */
 public final class HostAuthentication {
   private HostAuthentication() {}
 
-  /** Regent's own role, as which a node connects to its own server. */
+  /** The role that a node uses to connect to its own server. */
   public static final String SUPERVISOR = "regent";
 
   /** All roles that a node may use for its own server. */
   public static final List<String> SUPERVISORS = List.of(SUPERVISOR, "postgres");
 
   /**
-   * A role that does not exist. The server asks it for a password only while client access is open,
-   * which shows whether it is.
+   * The name of a role that does not exist, used to test whether client access is open. If access
+   * is open, the server asks this role for a password. Otherwise it rejects the login immediately.
    */
   public static final String ANY_CLIENT = "regent_any_client";
 
   /**
-   * The database by which other members read this one's data directory. Clients do not use it, so
-   * changes to their databases, including {@code postgres}, cannot prevent a rewind or clone.
+   * The database to which other members connect to read this member's data directory. Clients do
+   * not use it. So a rewind or clone still works whatever clients do to their own databases,
+   * including {@code postgres}.
    */
   public static final String MEMBERS_DATABASE = "regent_members";
 
   /**
-   * Matches lines that Regent's own earlier lines override: TCP lines for the role {@code
-   * postgres}, lines for Unix-domain sockets, and replication lines other than those of initdb.
+   * Matches lines of an adopted {@code pg_hba.conf} that have no effect, because one of Regent's
+   * lines matches first. These are TCP lines for the role {@code postgres}, lines for Unix-domain
+   * sockets, and replication lines other than the defaults that initdb writes.
    */
   private static final Pattern WITHOUT_EFFECT =
       Pattern.compile(
@@ -58,9 +60,10 @@ public final class HostAuthentication {
   /**
    * Another data member.
    *
-   * @param address the address; not a host name, because PostgreSQL would need a reverse lookup
-   * @param membersOnly whether the firewall always admits its whole machine, so that clients from
-   *     there must be rejected here
+   * @param address its IP address. A host name is not used, because PostgreSQL would need a reverse
+   *     DNS lookup
+   * @param membersOnly whether {@code pg_hba.conf} must reject clients from this address. That is
+   *     necessary if the firewall always admits all connections from the member's machine
    */
   public record Peer(String address, boolean membersOnly) {}
 
@@ -95,8 +98,8 @@ public final class HostAuthentication {
   }
 
   /**
-   * The first lines for clients, including the operator's own. They admit TCP only, because no
-   * firewall protects a Unix-domain socket.
+   * Renders the first part of the rules for clients, including the operator's own lines. Clients
+   * are admitted over TCP only, because a firewall cannot block a Unix-domain socket.
    */
   public static String clientsBegin(List<String> operatorLines) {
     StringBuilder text = new StringBuilder();
@@ -107,8 +110,8 @@ public final class HostAuthentication {
     line(text, "host", "all", "postgres", "::1/128", "scram-sha-256");
     line(text, "host", "all", "postgres", "all", "reject");
     operatorLines.forEach(line -> text.append(line).append('\n'));
-    // Physical replication needs a line of the operator's. An adopted file may still list old
-    // standbys.
+    // Only the operator's lines above can admit a client for physical replication. The lines of an
+    // adopted pg_hba.conf, which follow, may still list old standbys.
     line(text, "host", "replication", "all", "all", "reject");
     return text.toString();
   }
@@ -129,7 +132,7 @@ public final class HostAuthentication {
     return former.lines().map(line -> line.replaceFirst("#.*", "").strip().replaceAll("\\s+", " "));
   }
 
-  /** Explains why a line of the operator's cannot take effect; empty if it can. */
+  /** Explains why one of the operator's {@code hba} lines cannot take effect; empty if it can. */
   public static Optional<String> objection(String line) {
     return Stream.concat(Stream.of(SUPERVISOR), MEMBERS.stream())
         .filter(role -> HbaLines.admits(line, role))
@@ -149,10 +152,11 @@ public final class HostAuthentication {
   }
 
   /**
-   * Maps this process's operating system user to the superusers on the local socket.
+   * Renders {@code pg_ident.conf}, which lets this process's operating system user log in as a
+   * superuser on the local socket.
    *
-   * @param former the original pg_ident.conf of an adopted directory, to which its pg_hba.conf may
-   *     refer
+   * @param former the original {@code pg_ident.conf} of an adopted directory. It is appended,
+   *     because the original {@code pg_hba.conf} may refer to its maps
    */
   static String renderIdent(String systemUser, String former) {
     return "# Generated by Regent at each start: do not edit.\n"

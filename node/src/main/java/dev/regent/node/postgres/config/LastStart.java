@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Records in the data directory the operator's settings with which the server last started, so that
- * a later start can fall back to them.
+ * Records the operator's settings with which the server last started, in a file in the data
+ * directory. If the server does not start with newer settings, Regent falls back to the recorded
+ * ones.
  */
 public final class LastStart {
   private static final String FILE = "regent.started";
@@ -40,8 +41,8 @@ public final class LastStart {
   }
 
   /**
-   * Returns the given settings with the recorded values instead; empty if they are the same or none
-   * are recorded.
+   * Returns the given settings with the values from the last successful start substituted. Returns
+   * empty if the values are the same, or if no start has been recorded.
    */
   public Optional<PostgresSettings> insteadOf(PostgresSettings next) throws IOException {
     String text = read();

@@ -16,7 +16,8 @@ import java.util.List;
  */
 public final class LogicalSlots {
   /**
-   * The offset of the slot's database in {@code ReplicationSlotOnDisk}; a physical slot has none.
+   * The offset of the database OID in a slot's state file ({@code ReplicationSlotOnDisk}). The OID
+   * is 0 for a physical slot.
    */
   private static final int DATABASE = 80;
 

@@ -24,8 +24,8 @@ public final class OfflineSettings {
       Pattern.compile("(LOG|WARNING|NOTICE|HINT|DETAIL|CONTEXT):  ");
 
   /**
-   * A directory without a {@code postgresql.auto.conf}, because PostgreSQL always reads that file
-   * if it exists.
+   * The data directory to use when no configuration file may be read. It must not contain a {@code
+   * postgresql.auto.conf}, because PostgreSQL always reads that file if it exists.
    */
   private static final Path NOWHERE = Path.of("/");
 
@@ -58,7 +58,9 @@ public final class OfflineSettings {
         ask(
             "shared_memory_size",
             List.of(
-                "ssl=off", // The certificate's files may be given relative to the data directory.
+                // SSL is turned off, because the paths of the certificate files may be relative to
+                // the real data directory.
+                "ssl=off",
                 "shared_preload_libraries="
                     + Stream.of(
                             value("shared_preload_libraries"), value("session_preload_libraries"))
@@ -94,7 +96,8 @@ public final class OfflineSettings {
   }
 
   /**
-   * Whether the main file may set it. This saves a run of {@code postgres -C} for most settings.
+   * Whether {@code postgresql.conf} mentions the setting or includes other files. For most settings
+   * this check saves a run of {@code postgres -C}.
    */
   private boolean isMentioned(String name) throws IOException {
     String text = FormerConfiguration.read(directory.resolve(FormerConfiguration.MAIN));

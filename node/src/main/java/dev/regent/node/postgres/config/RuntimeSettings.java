@@ -9,13 +9,14 @@ import java.util.regex.Pattern;
  * @param primaryConninfo the connection to the upstream; empty to receive no WAL
  * @param primarySlotName the slot on the upstream; empty to use none
  * @param synchronousStandbyNames the standbys that confirm commits; empty if commits do not wait
- * @param synchronizedStandbySlots the slots of the same standbys, for which consumers of failover
- *     slots wait; empty if PostgreSQL does not support that
+ * @param synchronizedStandbySlots the physical slots of the synchronous standbys. Consumers of
+ *     failover slots receive a change only after these standbys have it. Empty if PostgreSQL does
+ *     not support that
  * @param restoreCommand the command that fetches WAL from the archive; empty to stream only
  * @param replayDelay the value of {@code recovery_min_apply_delay} in milliseconds; empty for no
  *     delay
- * @param retryInterval the value of {@code wal_retrieve_retry_interval}; empty for the short one
- *     that a streaming standby needs
+ * @param retryInterval the value of {@code wal_retrieve_retry_interval}; empty for the short
+ *     interval that a streaming standby needs
  * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
  *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
@@ -31,7 +32,10 @@ public record RuntimeSettings(
   public static final String CLIENTS = "regent.clients";
   public static final RuntimeSettings EMPTY = new RuntimeSettings("", "", "", "", "", "", "", "");
 
-  /** Part of the connection string only if the standby copies logical slots. */
+  /**
+   * The database parameter. A standby's connection string has it only if the standby synchronizes
+   * logical replication slots.
+   */
   static final String DATABASE = " dbname=";
 
   static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
@@ -90,7 +94,7 @@ public record RuntimeSettings(
         conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", "", clients);
   }
 
-  /** Gets all WAL from the archive. */
+  /** Returns settings with which the standby gets all WAL from the archive and does not stream. */
   public RuntimeSettings restoring(String command) {
     return new RuntimeSettings(
         "",
@@ -116,8 +120,8 @@ public record RuntimeSettings(
   }
 
   /**
-   * Removes the upstream. The synchronous standbys stay, because without them waiting commits would
-   * be acknowledged.
+   * Removes the upstream. {@code synchronous_standby_names} is kept, because clearing it would
+   * acknowledge commits that are still waiting for a standby.
    */
   public RuntimeSettings detached() {
     return streaming("", "");

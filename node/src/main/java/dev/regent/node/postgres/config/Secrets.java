@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the roles' passwords from the secrets directory. The only other copy is a libpq password
- * file next to the data directory, which only its owner can read. A running cluster continues with
- * that file if the secrets directory is lost.
+ * Reads the roles' passwords from the secrets directory. The passwords of {@code replicator} and
+ * {@code rewind} are also written to a libpq password file next to the data directory, which only
+ * its owner can read. They are stored nowhere else. If the secrets directory is lost, a running
+ * cluster continues with the password file.
  */
 public final class Secrets {
   private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
@@ -22,7 +23,7 @@ public final class Secrets {
   private final Path folder;
   private final Path passwordFile;
 
-  /** The missing files that were already logged. */
+  /** The roles whose unreadable password file has already been logged. */
   private final Set<String> missing = ConcurrentHashMap.newKeySet();
 
   public Secrets(Path folder, Path dataDirectory) {

@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Generates the settings with which the server starts: first Regent's own, then former settings of
- * an adopted directory, then the operator's.
+ * Generates the settings with which the server starts. Regent's own settings come first, then the
+ * settings that an adopted directory keeps, then the operator's. Later settings override earlier
+ * ones.
  */
 final class ServerSettings {
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_.]*");
@@ -37,9 +38,9 @@ final class ServerSettings {
   private static final String SLOT_CAP = "max_slot_wal_keep_size";
 
   /**
-   * Limits that clients and members share. Clients get the operator's value or PostgreSQL's
-   * default. The members' share is added to it, because PostgreSQL cannot reserve slots or WAL
-   * senders.
+   * The limits that clients and members share. PostgreSQL cannot reserve slots or WAL senders, so
+   * Regent adds {@code OF_MEMBERS} to the operator's value, or to PostgreSQL's default if the
+   * operator has set none.
    */
   private static final List<String> SHARED = List.of("max_replication_slots", "max_wal_senders");
 
@@ -58,7 +59,7 @@ final class ServerSettings {
   private static final String WAL_LEVEL = "wal_level";
   private static final String LOGICAL = "logical";
 
-  /** First version whose standbys copy logical slots. */
+  /** The first version that can synchronize logical replication slots to standbys. */
   private static final int COPIED_SLOTS = 17;
 
   /** First version with the setting {@code reserved_connections}. */
@@ -107,11 +108,11 @@ final class ServerSettings {
   /**
    * The data directory for which the settings are generated.
    *
-   * @param limits the values in {@code pg_control} of the settings that a hot standby must not have
-   *     lower than its primary
+   * @param limits the minimum values of settings such as {@code max_connections}, read from {@code
+   *     pg_control}. A hot standby does not run with lower values than its primary
    * @param former the original settings that an adopted directory keeps
-   * @param logicalSlots its logical slots; if there are any, the server starts only with {@code
-   *     wal_level = logical}
+   * @param logicalSlots the directory's logical slots; if there are any, the server starts only
+   *     with {@code wal_level = logical}
    */
   record Place(
       Path directory,
@@ -126,9 +127,9 @@ final class ServerSettings {
   }
 
   /**
-   * Throws an {@link IllegalArgumentException} with the name of a setting that cannot be used.
-   * Without a firewall, Regent must be able to recognize client sessions among PostgreSQL's
-   * processes, so settings that add other processes are rejected.
+   * Throws an {@link IllegalArgumentException} that names the first setting that cannot be used.
+   * Without a firewall, {@code logging_collector} is rejected as well: Regent must then recognize
+   * client sessions among PostgreSQL's processes, and that setting adds another process.
    */
   static void check(PostgresSettings settings) {
     settings.own().forEach((name, value) -> check(name, value, settings));
@@ -181,7 +182,9 @@ final class ServerSettings {
     return text.toString();
   }
 
-  /** Whether a standby with these settings copies its primary's logical slots. */
+  /**
+   * Whether a standby with these settings synchronizes logical replication slots from its primary.
+   */
   static boolean copiesSlots(PostgresSettings settings, int majorVersion, Place place) {
     return majorVersion >= COPIED_SLOTS
         && (wantsLogical(requested(settings, place)) || !place.logicalSlots().isEmpty());
@@ -253,7 +256,7 @@ final class ServerSettings {
 
     lines.put(WAL_LEVEL, "replica");
     if (copiesSlots(settings, majorVersion, place)) {
-      // Otherwise the primary may remove rows that the copied slots need.
+      // Otherwise vacuum on the primary may remove rows that the synchronized slots need.
       lines.put("hot_standby_feedback", "on");
     }
     lines.put("wal_log_hints", "on");
@@ -272,7 +275,8 @@ final class ServerSettings {
     putRecovery(lines, majorVersion);
 
     lines.put("lc_messages", "C"); // Untranslated, because ProcessFailure parses the messages.
-    lines.put("update_process_title", "on"); // Process titles show why no login is possible.
+    // Regent reads the process titles to observe the server when it cannot log in.
+    lines.put("update_process_title", "on");
     lines.put(LOG, "stderr");
     lines.put(COLLECTOR, "off");
     // The prefix has the process type but no user or database name, because clients choose those
@@ -283,20 +287,21 @@ final class ServerSettings {
       lines.put("cron.use_background_workers", "on");
     }
     if (majorVersion >= ALTER_SYSTEM_OFF) {
-      // The file of ALTER SYSTEM would override these files.
+      // Settings made with ALTER SYSTEM would override the generated files.
       lines.put("allow_alter_system", "off");
     }
     if (majorVersion >= 18 && !copiesSlots(settings, majorVersion, place)) {
-      // PostgreSQL invalidates slots that are idle for longer, and their consumers miss changes.
-      // One day leaves time to repair a consumer.
+      // PostgreSQL invalidates a slot that is idle for longer than this, and its consumer then
+      // misses changes. One day leaves time to repair a consumer.
       lines.put("idle_replication_slot_timeout", "1d");
     }
     return lines;
   }
 
   /**
-   * Whether pg_cron is loaded without a host of the operator's choice. It would then log in at
-   * localhost without a password, which pg_hba.conf does not allow.
+   * Whether pg_cron is loaded and the operator has not set {@code cron.host}. By default pg_cron
+   * logs in at localhost without a password, which {@code pg_hba.conf} does not allow, so it must
+   * use background workers instead.
    */
   private static boolean needsCronWorkers(Map<String, String> requested) {
     return !requested.containsKey("cron.host")
@@ -305,8 +310,9 @@ final class ServerSettings {
   }
 
   /**
-   * Reserves connections for a member that is being rewound, unless there are too few. Too many
-   * reserved connections would prevent the start.
+   * Returns the value of {@code reserved_connections}, which keeps two connections free for a
+   * member that is being rewound. Returns 0 if {@code max_connections} is very low, because
+   * PostgreSQL does not start with too many reserved connections.
    */
   private static String reservedConnections(Map<String, String> requested) {
     int all = number(requested, "max_connections", 100);
@@ -331,10 +337,11 @@ final class ServerSettings {
       lines.put("recovery_init_sync_method", "syncfs");
     }
     lines.put("wal_receiver_status_interval", "1s");
-    // A standby reconnects quickly, because commits may be waiting for it. A primary overrides
-    // this.
+    // A standby must reconnect quickly, because commits may be waiting for it. On a primary,
+    // Configuration.usePrimaryRetryInterval overrides this value.
     lines.put(RuntimeSettings.RETRY_INTERVAL, "100ms");
-    // A query on a standby must not delay replay, and thereby a promotion, for longer.
+    // A query on a standby may delay replay by one second at most, because it would also delay a
+    // promotion.
     lines.put("max_standby_streaming_delay", "1s");
     lines.put("max_standby_archive_delay", "1s");
   }
@@ -344,7 +351,7 @@ final class ServerSettings {
         .forEach((name, value) -> text.append(RuntimeSettings.line(name, value)));
   }
 
-  /** Raises settings to the minimum that recovery needs. */
+  /** Appends a line that raises a setting if it is below the minimum that recovery needs. */
   private static void atLeast(
       StringBuilder text, String name, int limit, Map<String, String> requested) {
     if (number(requested, name, -1) < limit) {

@@ -1,6 +1,6 @@
 /**
- * Generates the server's configuration files and handles its passwords, including former settings
- * of an adopted database.
+ * Generates the server's configuration files, including the settings that an adopted database
+ * keeps, and reads the roles' passwords.
  */
 @NullMarked
 package dev.regent.node.postgres.config;

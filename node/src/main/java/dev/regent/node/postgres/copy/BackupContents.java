@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decides which files of a data directory belong in a base backup: all except those that
- * PostgreSQL's manual excludes, and those of unlogged and temporary tables, which a start in
- * recovery would empty anyway.
+ * Decides which files of a data directory belong in a base backup. It excludes the files that
+ * PostgreSQL's manual says to omit. It also excludes unlogged and temporary tables, which a start
+ * in recovery would empty anyway.
  */
 final class BackupContents {
   /** Folders that must exist but be empty. WAL is copied separately. */

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 public interface BaseBackup {
 
   /**
-   * The folders for a copy.
+   * The directories that a base backup uses.
    *
-   * @param side the new copy; may contain the remains of an interrupted copy, unless the source has
-   *     tablespaces
-   * @param old an older copy, which need not exist
-   * @param tablespaces the folders of tablespaces by their paths on the source
-   * @param wal the folder for its WAL, if that is not in the copy itself
+   * @param side the directory that receives the backup. It may contain files from an interrupted
+   *     backup, unless the source has tablespaces
+   * @param old an older data directory whose files may be reused; it need not exist
+   * @param tablespaces the local directory of each tablespace, by its path on the source
+   * @param wal the directory for the WAL, if the WAL is kept outside the data directory
    */
   record Place(Path side, Path old, Map<Path, Path> tablespaces, Optional<Path> wal) {
     /** All folders that contain parts of the copy. */
@@ -41,17 +41,21 @@ public interface BaseBackup {
   }
 
   /**
-   * Makes the copy.
+   * Takes the base backup.
    *
-   * @param to the folders for the copy; everything is on disk when this returns
+   * @param to the target directories; everything is on disk when this returns
    * @param name the application name on the source
-   * @param wanted returns false once the copy is cancelled, already before {@link #cancel}
+   * @param wanted returns false once the backup is cancelled, even if {@link #cancel} has not been
+   *     called yet
    */
   void fetch(Upstream source, Place to, String name, BooleanSupplier wanted) throws Exception;
 
   /** How many bytes of the current copy have arrived. */
   long done(Place to) throws IOException;
 
-  /** Cancels the current copy from any thread. Its caller gets an exception. */
+  /**
+   * Cancels the current backup, so that {@link #fetch} throws an exception. May be called from any
+   * thread.
+   */
   void cancel();
 }

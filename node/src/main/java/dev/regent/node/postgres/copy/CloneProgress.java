@@ -14,7 +14,10 @@ final class CloneProgress implements AutoCloseable {
   /** The time without progress after which the status mentions it. */
   private static final Duration STALL_NOTICE = Duration.ofMinutes(2);
 
-  /** Long, because no data arrives during the source's checkpoint and the final fsync. */
+  /**
+   * The time without progress after which the clone is cancelled. It is long, because no data
+   * arrives during the source's checkpoint and the final fsync.
+   */
   static final Duration STALL_LIMIT = Duration.ofHours(1);
 
   private final long all;
@@ -55,7 +58,7 @@ final class CloneProgress implements AutoCloseable {
     return stalled;
   }
 
-  /** Takes a measurement that was made this long after the clone began. */
+  /** Records how many bytes had arrived at the given time after the start of the clone. */
   void measured(long bytes, Duration elapsed) {
     if (bytes > most) {
       most = bytes;

@@ -82,8 +82,8 @@ public final class Cloning {
   public DataDirectory.Present from(Upstream source, BooleanSupplier wanted) throws Exception {
     Path side = folder.side.clone;
     Copy copy = CopyFile.fresh(me);
-    // The name differs from the application name of the finished copy: an unfinished clone has WAL
-    // that is not on disk yet, so it must not confirm commits.
+    // The clone uses a different application name than the finished standby will. An unfinished
+    // clone has not flushed its WAL, so it must not be able to confirm commits.
     String name = Sessions.APPLICATION_NAME + "_clone_" + copy.id();
     Tablespaces.Places tablespaces;
     long bytes;
@@ -132,7 +132,10 @@ public final class Cloning {
     return new Inspection(folder).present();
   }
 
-  /** Whether it is worth comparing an existing copy, which also takes time. */
+  /**
+   * Whether the files of an interrupted clone or an older data directory are large enough to be
+   * worth reusing. Comparing them with the source also takes time.
+   */
   private boolean isWorthResuming() throws IOException {
     return sizeOf(folder.side.clone) + sizeOf(folder.side.older()) >= WORTH_COMPARING;
   }
@@ -170,8 +173,9 @@ public final class Cloning {
   }
 
   /**
-   * Fails if a standby's last restartpoint, where its backup begins, is older than the last
-   * promotion. Otherwise {@link #checkEnd} would fail hours later.
+   * Fails if the source is a standby whose last restartpoint is older than the last promotion, even
+   * after a checkpoint. A backup of a standby begins at that restartpoint, so {@link #checkEnd}
+   * would reject the clone, possibly hours later.
    */
   private void checkBeginning(Session session, Upstream source) throws SQLException, IOException {
     if (!session.inRecovery()) {
@@ -189,9 +193,9 @@ public final class Cloning {
   }
 
   /**
-   * Fails if the source has followed a new primary during the copy, and so changed its timeline.
-   * The copy may then lack WAL, and its server would wait for it for ever because it starts without
-   * an upstream (S5).
+   * Fails if the source changed its timeline during the clone, because it followed a new primary.
+   * The clone may then lack WAL. Its server starts without an upstream (S5), and would wait for
+   * that WAL forever.
    */
   private static void checkEnd(Upstream source, Path side)
       throws IOException, InterruptedException {

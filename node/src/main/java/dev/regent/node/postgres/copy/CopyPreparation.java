@@ -14,8 +14,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Turns a directory from another member, or of an existing standby, into this member's copy with a
- * new copy id (S4).
+ * Prepares a data directory for use by this member, and gives it a new copy id (S4). The directory
+ * comes from another member or from an existing standby.
  */
 public final class CopyPreparation {
   private final MemberId me;
@@ -29,8 +29,9 @@ public final class CopyPreparation {
   }
 
   /**
-   * Deletes files that belong to the source. The copy id is written last, because an adoption mark
-   * is valid until then.
+   * Deletes the files that belong to the source, and configures the directory as a standby. The
+   * copy id is written last, because an adoption mark requests an adoption only while the directory
+   * has no copy id.
    */
   public void adapt(Path side, Copy copy) throws IOException, InterruptedException {
     int major = folder.checkVersion(side);

@@ -18,10 +18,11 @@ import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies files, but sends only the parts that differ from an existing older version. The content is
- * compared, so the older version may come from anywhere.
+ * Copies files from the source server, and transfers only the chunks that differ from an older
+ * local version. Chunks are compared by content, so it does not matter where the older version came
+ * from.
  *
- * @param between called after each chunk that was sent
+ * @param between called after each transferred chunk
  */
 record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between between) {
   private static final int CHUNK = RemoteFiles.CHUNK;
@@ -29,7 +30,7 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
   /** How many chunks of 1 MB are compared by one query. */
   private static final int CHUNKS = 32;
 
-  /** A file below this size is sent, because that is as fast as comparing it. */
+  /** A file below this size is always transferred, because that is as fast as comparing it. */
   private static final int WORTH_COMPARING = CHUNK / 8;
 
   private static final int DIGEST = 32;
@@ -82,7 +83,10 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
     }
   }
 
-  /** Copies some chunks, and returns where they end. */
+  /**
+   * Compares the next batch of chunks and transfers those that differ. Returns the file offset at
+   * which the batch ends.
+   */
   private long compare(
       String path, long size, long from, FileChannel older, FileChannel file, boolean inPlace)
       throws SQLException, IOException {
@@ -156,7 +160,8 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e); // Every Java runtime has SHA-256.
     } catch (IOException e) {
-      return new byte[chunks * DIGEST]; // Parts that cannot be read here are sent.
+      // If the local file cannot be read, no digest matches and the chunks are transferred.
+      return new byte[chunks * DIGEST];
     }
   }
 }

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Archives the remaining WAL of an old primary before its copy is rewound or replaced, because no
- * other member may have it. This class runs {@code archive_command} itself, because PostgreSQL does
- * not archive in recovery.
+ * Archives the remaining WAL of an old primary before its data directory is rewound or replaced,
+ * because it may be the only member that has this WAL. This class runs {@code archive_command}
+ * itself, because PostgreSQL does not archive in recovery.
  */
 public final class LastArchiving {
   private static final Logger LOG = LoggerFactory.getLogger(LastArchiving.class);
@@ -56,7 +56,9 @@ public final class LastArchiving {
         archive(waiting, new FileCommand(commands, data, command));
       }
     } catch (PostgresException e) {
-      LOG.warn("WAL that this copy has not archived is discarded with it: {}", e.getMessage());
+      LOG.warn(
+          "cannot archive the remaining WAL of this member, so that WAL is discarded: {}",
+          e.getMessage());
     }
   }
 

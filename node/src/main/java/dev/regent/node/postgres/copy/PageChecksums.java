@@ -100,7 +100,7 @@ final class PageChecksums {
     return both * PRIME ^ both >>> 17;
   }
 
-  /** Removes the checksum, which is in the first two bytes. */
+  /** Zeroes the stored page checksum, which occupies the first two bytes of this value. */
   private static int withoutChecksum(int value) {
     return ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? value & 0xFFFF0000 : value & 0xFFFF;
   }

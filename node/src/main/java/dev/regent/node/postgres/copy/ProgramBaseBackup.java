@@ -22,7 +22,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies with {@code pg_basebackup}, if the binaries have it. */
+/**
+ * Takes a base backup with {@code pg_basebackup}. It is used if the PostgreSQL binaries include
+ * that program.
+ */
 public final class ProgramBaseBackup implements BaseBackup {
   public static final String PROGRAM = "pg_basebackup";
 
@@ -44,10 +47,10 @@ public final class ProgramBaseBackup implements BaseBackup {
   private volatile int major;
 
   /**
-   * Creates the object without starting a copy.
+   * Creates the object without starting a backup.
    *
-   * @param versions provides the program of the source's version, which may be newer than the local
-   *     copy
+   * @param versions provides {@code pg_basebackup} of the source's major version, which may be
+   *     newer than the version of the local data directory
    * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
    */
   public ProgramBaseBackup(
@@ -108,9 +111,10 @@ public final class ProgramBaseBackup implements BaseBackup {
   }
 
   /**
-   * Completes a copy with damaged pages. In that case pg_basebackup exits after it has copied all
-   * files, but before the last WAL. The copy is kept, because a damaged primary needs a standby
-   * most.
+   * Fetches the remaining WAL for a backup that contains damaged pages. If it finds such pages,
+   * {@code pg_basebackup} exits after it has copied all files, but before it has fetched the last
+   * WAL. The backup is used anyway, because a standby is especially important when the primary is
+   * damaged.
    */
   private void complete(Upstream source, Place to, String name)
       throws SQLException, IOException, InterruptedException {

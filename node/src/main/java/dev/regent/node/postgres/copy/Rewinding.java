@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes changes that are not part of the primary's history with {@code pg_rewind}. An interrupted
- * rewind leaves an unusable directory, so the directory is moved aside meanwhile.
+ * Uses {@code pg_rewind} to remove changes that are not part of the primary's history. An
+ * interrupted rewind leaves an unusable directory, so the directory is moved aside during the
+ * rewind.
  */
 public final class Rewinding {
   static final String PROGRAM = "pg_rewind";
@@ -44,7 +45,7 @@ public final class Rewinding {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /** The caller's own deadline is shorter. */
+  /** The timeout for {@code pg_rewind}. The caller's own deadline is shorter. */
   private static final Duration LIMIT = Duration.ofDays(1);
 
   private final MemberId me;
@@ -58,7 +59,8 @@ public final class Rewinding {
   /**
    * Creates the object without starting a rewind.
    *
-   * @param commands runs the program; must not be shared, because cancelling kills all its programs
+   * @param commands runs {@code pg_rewind}. The instance must not be shared, because cancelling the
+   *     rewind kills every program that it runs
    */
   public Rewinding(
       MemberId me,
@@ -90,7 +92,7 @@ public final class Rewinding {
     // The temporary slot keeps the needed WAL as long as its session is open.
     try (Session reservation = open.opened(sessions.replicator(primary, TIMEOUT), wanted);
         Session session = open.opened(sessions.rewind(primary, name, TIMEOUT), wanted)) {
-      // A promotion may be recorded before it is complete.
+      // The cluster state may name the new primary before its promotion is complete.
       if (!Polling.until(CHECKPOINT, POLL_INTERVAL, () -> !session.inRecovery())) {
         throw new PostgresException(primary.member() + " is still being promoted");
       }
@@ -123,9 +125,10 @@ public final class Rewinding {
   }
 
   /**
-   * Moves the directory aside, so that there is no copy that could be started. Without the signal
-   * files, pg_rewind runs a complete crash recovery first. That writes a checkpoint after all WAL
-   * of the copy; otherwise pg_rewind might overlook WAL of a server that was stopped in recovery.
+   * Moves the data directory aside, so that it cannot be started during the rewind, and deletes its
+   * signal files. Without those files, {@code pg_rewind} first runs a complete crash recovery,
+   * which writes a checkpoint at the end of the WAL. Without that checkpoint, {@code pg_rewind}
+   * might overlook WAL of a server that was stopped in recovery.
    */
   private Path takeAway() throws IOException {
     Path side = folder.side.takeAwayToRewind();

@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies over SQL with the low-level backup functions (PostgreSQL's manual, section "Continuous
- * Archiving and Point-in-Time Recovery"). Needs only the rights of the roles replicator and rewind.
- * Parts that an existing copy has are not sent again. Also used if the binaries lack {@code
+ * Takes a base backup over SQL with the low-level backup functions (PostgreSQL's manual, section
+ * "Continuous Archiving and Point-in-Time Recovery"). It needs only the privileges of the roles
+ * {@code replicator} and {@code rewind}. It is used to resume or refresh an existing data
+ * directory, because it transfers only the differences. It is also used if the binaries lack {@code
  * pg_basebackup}.
  */
 public final class SqlBaseBackup implements BaseBackup {
@@ -129,8 +130,8 @@ public final class SqlBaseBackup implements BaseBackup {
     Lsn stop = stop(session, source, side);
     wal.through(stop);
     WalCopy.histories(remote, side.resolve("pg_wal"));
-    // The backup succeeded, but WAL and history files that were copied since may belong to another
-    // timeline.
+    // If the source was promoted after the backup ended, the WAL and history files that were copied
+    // since then may belong to another timeline.
     if (ofStandby && !session.inRecovery()) {
       throw new PostgresException(source.member() + " was promoted while it was copied");
     }

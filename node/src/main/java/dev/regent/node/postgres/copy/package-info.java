@@ -1,4 +1,7 @@
-/** Copies of another member's data directory: base backup and rewind. */
+/**
+ * Creates a standby's data directory from another member, with a base backup or with {@code
+ * pg_rewind}.
+ */
 @NullMarked
 package dev.regent.node.postgres.copy;
 

@@ -28,7 +28,10 @@ final class CollectedLog {
   private final Path data;
   private final Consumer<String> reader;
 
-  /** The size of existing log files, whose content belongs to an earlier server. */
+  /**
+   * The size of each log file before this server started. Content up to that size was written by an
+   * earlier server and is skipped.
+   */
   private final Map<Path, Long> former = new HashMap<>();
 
   private Optional<Path> file = Optional.empty();

@@ -36,7 +36,9 @@ public final class Commands {
     this(() -> binaries);
   }
 
-  /** Resolves the directory of the programs again before each run. */
+  /**
+   * Creates an instance that asks the supplier for the directory of the programs before each run.
+   */
   Commands(Supplier<Path> binaries) {
     this(binaries, Optional.empty());
   }
@@ -47,7 +49,8 @@ public final class Commands {
   }
 
   /**
-   * Returns the same programs with this working directory, because some of them write files there.
+   * Returns an instance that runs the same programs in the given working directory. Some of
+   * PostgreSQL's programs write files to their working directory.
    */
   public Commands in(Path folder) {
     return new Commands(binaries, Optional.of(folder));

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * Opens a connection like a client, and closes it before the login. It fails only if the postmaster
- * cannot start new processes, not because of too many connections, a refused login or a locked
- * catalog.
+ * Checks that the postmaster can still start new processes. It opens a connection like a client and
+ * closes it before authentication. So too many connections, a rejected login or a locked catalog do
+ * not make the check fail.
  */
 public final class ConnectionCheck {
   /** PostgreSQL's SSLRequest, which a server answers with one byte before any authentication. */
   private static final byte[] SSL_REQUEST = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x2F};
 
   /**
-   * The Unix-domain socket is tried first, because it fails immediately and leaves nothing in the
-   * server's log.
+   * The addresses to try. The Unix-domain socket comes first, because a failed attempt there
+   * returns immediately and leaves nothing in the server's log.
    */
   private final List<SocketAddress> addresses;
 

@@ -33,8 +33,9 @@ public final class Initdb {
 
   /**
    * Creates a database cluster that sorts text in byte order, so that indexes do not depend on a
-   * standby's libc, and that classifies characters by Unicode. For that classification, text search
-   * needs the locale C.UTF-8 on every member, and so does everything else before version 17.
+   * standby's libc. Characters are classified by Unicode rules. Before version 17, that
+   * classification needs the locale C.UTF-8 on every member. From version 17 on, only text search
+   * needs that locale.
    */
   public void run(Path directory, int majorVersion) throws IOException, InterruptedException {
     List<String> own =

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends processes inside the server that may write data while clients are blocked (S10):
- * subscriptions, schedulers and other background workers, and statements of disconnected clients.
- * No firewall can block these. They continue when clients are admitted again.
+ * Suspends the server processes that could write data while clients are blocked (S10). These are
+ * subscription workers, schedulers and other background workers, and backends that still run a
+ * statement for a disconnected client. A firewall cannot block them. They are resumed when clients
+ * are admitted again.
  */
 public final class InsideClients {
   private static final Logger LOG = LoggerFactory.getLogger(InsideClients.class);
@@ -35,14 +36,14 @@ public final class InsideClients {
   private boolean watched;
   private volatile boolean suspended;
 
-  /** When suspending begins, by {@link System#nanoTime}. */
+  /** The time at which processes start to be suspended, as a value of {@link System#nanoTime}. */
   private volatile long begin;
 
   /**
-   * Watches the server's child processes.
+   * Creates an instance that watches the server's child processes.
    *
-   * @param own whether a local session may belong to this node, which sometimes has to use an
-   *     administrator's role
+   * @param own tests whether a local session may belong to this node. The role name alone does not
+   *     show that, because the node sometimes has to log in with an administrator's role
    */
   public InsideClients(Supplier<Stream<ProcessHandle>> children, Predicate<ProcessHandle> own) {
     this(children, own, Processes::isStopped);
@@ -58,9 +59,10 @@ public final class InsideClients {
   }
 
   /**
-   * Suspends these processes, and new ones, until {@link #resume}. Does not block.
+   * Suspends all processes that may write, including those that start later, until {@link #resume}
+   * is called. Does not block.
    *
-   * @param delay the delay before it begins
+   * @param delay how long to wait before the first process is suspended
    */
   public synchronized void suspend(Duration delay) {
     long latest = System.nanoTime() + delay.toNanos();

@@ -12,8 +12,8 @@ public final class LastLines {
   private static final int KEPT = 20;
 
   /**
-   * Matches an error, or a mistake in a configuration file or a port in use, which PostgreSQL logs
-   * without marking them as errors.
+   * Matches lines that explain a failure: errors, and also messages about a bad configuration file
+   * or a port in use, which PostgreSQL logs at the level LOG.
    */
   private static final Pattern REASON =
       Pattern.compile(

@@ -37,7 +37,8 @@ record LockFile(List<String> lines) {
   }
 
   /**
-   * The status that the server with this process id has written; empty until the file is complete.
+   * Returns the status that the server with this process id has written to the lock file. Returns
+   * an empty string if the file is incomplete or belongs to another server.
    *
    * @param former the lock file from before this server was started
    */

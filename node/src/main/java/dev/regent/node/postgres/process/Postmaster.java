@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's main process, a child of this process. It survives a crash of this node, while the
- * fence blocks clients. {@link #endOrphans} finds it by its data directory.
+ * Controls the postmaster, PostgreSQL's main process, which runs as a child of this process. If
+ * this node crashes, the postmaster keeps running and the fence blocks clients. After the node
+ * restarts, {@link #endOrphans} finds the old postmaster by its data directory and kills it.
  */
 public final class Postmaster {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
@@ -58,8 +59,8 @@ public final class Postmaster {
   private volatile @Nullable CollectedLog collected;
 
   /**
-   * The process id of the last server that was seen to accept connections. A server that accepts
-   * connections does so until it exits.
+   * The process id of the last server that was seen to accept connections. It is cached, because a
+   * server that accepts connections does so until it exits.
    */
   private volatile long hot;
 
@@ -119,9 +120,9 @@ public final class Postmaster {
   }
 
   /**
-   * Promotes the server like {@code pg_promote}, but without a session. The promote file cannot
-   * affect a later server, because no server can start during this call and PostgreSQL deletes the
-   * file at startup.
+   * Promotes the server like {@code pg_promote}, but without a session: it creates the file {@code
+   * promote} and sends SIGUSR1. That file cannot promote a later server by accident, because no
+   * server can start during this call and PostgreSQL deletes the file at startup.
    */
   public synchronized void promote(BooleanSupplier ordered)
       throws IOException, InterruptedException {
@@ -157,7 +158,8 @@ public final class Postmaster {
       signals = SignalShell.start();
     } catch (IOException e) {
       signals = null;
-      LOG.debug("each signal will be sent by a process of its own", e);
+      LOG.debug(
+          "cannot start the shell that sends signals, so each signal starts a new process", e);
     }
   }
 
@@ -194,8 +196,8 @@ public final class Postmaster {
   /**
    * Starts the server. It does not accept sessions yet when this returns.
    *
-   * @param ordered whether the start is still wanted. It is checked under the lock, so that a later
-   *     stop cannot miss the new server
+   * @param ordered whether the start is still wanted. It is checked under the lock, so a concurrent
+   *     stop either prevents the start or sees the new server
    * @param sockets the directory of this node's socket. It is set on the command line, which
    *     overrides every configuration file
    */
@@ -214,8 +216,8 @@ public final class Postmaster {
                     "-c",
                     "unix_socket_directories=" + socketDirectories(sockets, othersSockets)))
             .redirectErrorStream(true);
-    // The process id in an old lock file may belong to a thread of this process, which PostgreSQL
-    // would take for a running server.
+    // The process id in an old lock file may now belong to a thread of this process, and PostgreSQL
+    // would mistake that thread for a running server. PG_GRANDPARENT_PID makes it ignore the id.
     long stale = Processes.postmaster(data);
     if (stale > 0) {
       builder.environment().put("PG_GRANDPARENT_PID", Long.toString(stale));
@@ -291,7 +293,7 @@ public final class Postmaster {
     Process current = forked();
     Processes.end(data);
     if (current != null) {
-      current.waitFor(1, TimeUnit.SECONDS); // Updates the result of runs().
+      current.waitFor(1, TimeUnit.SECONDS); // After this wait, runs() returns false.
       announce(current);
     }
   }

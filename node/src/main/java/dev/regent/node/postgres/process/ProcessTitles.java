@@ -9,15 +9,18 @@ import java.util.regex.Pattern;
  * Classifies the postmaster's children by their titles, for PostgreSQL 15 to 19.
  *
  * <p>A title is {@code postgres: CLUSTER_NAME: } followed by a process type or, for a session, by
- * {@code ROLE DATABASE ADDRESS ACTIVITY}. Operators choose the cluster name and clients choose
- * roles and databases, and these names may contain spaces or look like a process type. So the
- * prefix is taken from a known process, and a session is recognized by its address, which follows
- * all names.
+ * {@code ROLE DATABASE ADDRESS ACTIVITY}. Operators choose the cluster name, and clients choose the
+ * role and database names. Any of these names may contain spaces or look like a process type. So
+ * this class learns the prefix from the title of the background writer, and recognizes a session by
+ * its address, which follows all the names.
  */
 public final class ProcessTitles {
   private static final String START = "postgres: ";
 
-  /** This process runs whenever sessions are possible, and never shows an activity. */
+  /**
+   * The process from whose title the prefix is learned. It runs whenever sessions are possible, and
+   * its title never shows an activity.
+   */
   private static final String REFERENCE = "background writer";
 
   private static final Pattern REMOTE = Pattern.compile(".* \\S+\\(\\d+\\)( .*)?");

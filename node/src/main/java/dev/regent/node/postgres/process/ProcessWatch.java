@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessWatch {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** After sleeping at this many consecutive checks, a process counts as waiting. */
+  /** A process counts as waiting after it was found asleep in this many consecutive checks. */
   private static final int SAMPLES_UNTIL_WAITING = 5;
 
   private final Supplier<Stream<ProcessHandle>> children;
@@ -39,7 +39,8 @@ public final class ProcessWatch {
    */
   public ProcessWatch(Supplier<Stream<ProcessHandle>> children, String type) {
     this.children = children;
-    // A title with an address belongs to a session, whose role may be named like the type.
+    // Titles with a client address are excluded. They belong to sessions, whose role may have the
+    // same name as the process type.
     this.title =
         Pattern.compile(
             "postgres: (?:.*: )?%s(?: (?!.*(?:\\(\\d+\\)|\\[local]|: ))(.*))?".formatted(type));

@@ -76,11 +76,11 @@ public final class Processes {
   }
 
   /**
-   * Sends SIGKILL to all processes until none is left. The postmaster comes first, so that it
-   * cannot start others.
+   * Sends SIGKILL to all processes until none is left. The postmaster is killed first, so that it
+   * cannot start new processes.
    *
    * @return whether there was any process
-   * @throws PostgresException if some processes survive for long
+   * @throws PostgresException if some processes are still running after ten seconds
    */
   public static boolean kill(Path directory) throws Exception {
     long postmaster = postmaster(directory);
@@ -107,9 +107,10 @@ public final class Processes {
 
   /**
    * Sends SIGSTOP to all processes, first to the postmaster, and waits until each is suspended.
-   * Checks twice, because a new process may be missing in the first list.
+   * Lists the processes twice, because a process that was just started may be missing from the
+   * first list.
    *
-   * @throws PostgresException if a process still runs after a moment
+   * @throws PostgresException if a process is still running after one second
    */
   public static Suspension suspend(Path directory, SignalShell signals) throws Exception {
     boolean still =
@@ -148,7 +149,7 @@ public final class Processes {
       this.processes = processes;
     }
 
-    /** Whether all these processes have ended, so that any running server is another one. */
+    /** Whether all these processes have exited. Any server that runs now was then started later. */
     public boolean isOver() {
       return processes.stream().noneMatch(Processes::lives);
     }
@@ -170,7 +171,8 @@ public final class Processes {
 
   /**
    * Loads all classes that {@link #kill(Path)} and {@link #suspend} need, without affecting any
-   * process. They then keep working after an update has replaced the JAR files on disk.
+   * process. Those two methods then keep working after an update has replaced the JAR files on
+   * disk.
    */
   public static void rehearse(Path directory, SignalShell signals) throws Exception {
     Seen noProcess = new Seen(0, "0");
@@ -274,7 +276,7 @@ public final class Processes {
     }
   }
 
-  /** The name of the process's program, which an upgrade may have replaced meanwhile. */
+  /** The file name of the process's executable, even if an upgrade has since replaced that file. */
   private static String program(Path process) throws IOException {
     Path file = Files.readSymbolicLink(process.resolve("exe")).getFileName();
     // The program's name may be missing while a container is stopping.

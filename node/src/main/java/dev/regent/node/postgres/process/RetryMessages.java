@@ -6,9 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Thins out the log of a standby that cannot stream. It retries ten times a second, and would push
- * everything else out of a log of limited size. Each message appears as often as with PostgreSQL's
- * default retry interval. Not thread-safe.
+ * Suppresses repeated log messages of a standby that cannot stream. Such a standby retries ten
+ * times a second, and its messages would push everything else out of a log of limited size. Each
+ * message is passed on once every five seconds, which is PostgreSQL's default retry interval. Not
+ * thread-safe.
  */
 final class RetryMessages {
   private static final Duration INTERVAL = Duration.ofSeconds(5);

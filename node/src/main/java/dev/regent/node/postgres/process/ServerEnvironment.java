@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Derives the environment of PostgreSQL's programs from the node's. They inherit it, as on a plain
- * server, because {@code archive_command} and extensions often get their credentials that way.
+ * Derives the environment of PostgreSQL's programs from the node's environment. The programs
+ * inherit most variables, as they would without Regent, because {@code archive_command} and
+ * extensions often read their credentials from the environment.
  */
 final class ServerEnvironment {
   private static final Pattern WITHHELD =
@@ -27,7 +28,8 @@ final class ServerEnvironment {
   /** Changes a copy of the node's environment in place. */
   static void adjust(Map<String, String> environment) {
     environment.keySet().removeIf(WITHHELD.asMatchPredicate());
-    // After a switch of user, HOME may still be root's. libpq then fails on every TLS connection.
+    // After a switch from root to another user, HOME may still be root's home directory. libpq
+    // cannot read it, and would fail on every TLS connection.
     environment.computeIfPresent("HOME", (name, home) -> new File(home).canExecute() ? home : null);
     environment.put("LC_ALL", "C");
     // A new database cluster gets the time zone that the operator chose, never the machine's.

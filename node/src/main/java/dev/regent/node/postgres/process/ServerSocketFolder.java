@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The folder of the socket by which this node connects to its server. Other users of this machine
- * have no access.
+ * The directory of the Unix-domain socket through which this node connects to its server. Other
+ * users of this machine have no access to it.
  */
 public final class ServerSocketFolder {
   /**

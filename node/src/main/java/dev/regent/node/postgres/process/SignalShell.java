@@ -14,8 +14,8 @@ import java.util.stream.LongStream;
  */
 public final class SignalShell implements Closeable {
   /**
-   * The shell's script. It echoes an empty line, which shows that all earlier signals have been
-   * sent.
+   * The shell's script. It passes each input line to {@code kill}. It answers an empty line with an
+   * empty line, which tells the caller that all earlier signals have been sent.
    */
   private static final String LOOP =
       "echo; while read -r order; do"

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public final class SingleUser {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** Replaying WAL may take hours. */
+  /** The timeout for recovery. It is long, because replaying WAL may take hours. */
   private static final Duration RECOVERY = Duration.ofDays(7);
 
   /**
@@ -60,8 +60,8 @@ public final class SingleUser {
   }
 
   /**
-   * Recovers a restored backup to the target in its own settings, starts a new timeline and shuts
-   * down.
+   * Recovers a restored backup up to the recovery target in the backup's configuration files.
+   * PostgreSQL then starts a new timeline and shuts down.
    */
   public void recover(Path directory) throws IOException, InterruptedException {
     List<String> command =

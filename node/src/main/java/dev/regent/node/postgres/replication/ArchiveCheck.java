@@ -27,7 +27,8 @@ public final class ArchiveCheck {
   /**
    * Creates the check.
    *
-   * @param command the operator's {@code archive_command}; empty if an adopted database has its own
+   * @param command supplies the operator's {@code archive_command}. If that is empty, the server's
+   *     current setting is checked, which may come from an adopted database
    */
   public ArchiveCheck(PersistentSession session, Supplier<String> command) {
     this.session = session;

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.sql.SQLException;
 
 /**
- * Records when the last base backup ended. PostgreSQL only writes a backup history file on the
- * primary, which a clone deletes and a new primary does not have. So the time is stored in the
- * database, as a setting of Regent's own role.
+ * Records when the last base backup ended. PostgreSQL records that only in a backup history file on
+ * the primary. The file is lost when the member is cloned again, and a new primary does not have
+ * it. So the time is stored in the database, as a setting of the role {@code regent}.
  */
 public final class LastBackup {
   private static final String SETTING = "regent.last_backup";

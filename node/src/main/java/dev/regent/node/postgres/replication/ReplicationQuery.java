@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the state of replication with one query. A standby that does not answer is watched by its
- * processes instead.
+ * Reads the replication state with one query. If a standby does not answer, its state is derived
+ * from its process titles instead.
  */
 public final class ReplicationQuery {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationQuery.class);
@@ -49,10 +49,12 @@ public final class ReplicationQuery {
         then standby.flush_lsn else standby.replay_lsn end""";
 
   /**
-   * Functions that fail in recovery, or outside of it, are in branches that are not evaluated then.
+   * The query for the replication state. Some functions work only in recovery and others only
+   * outside it, so they are guarded by {@code case} expressions.
    *
-   * <p>PostgreSQL recognizes synchronous standbys by their application name alone. So a client that
-   * streams under a member's name is disconnected, and is never reported as that member (S7).
+   * <p>PostgreSQL recognizes synchronous standbys by their application name alone. So the query
+   * disconnects a client that streams under a member's name, and never reports it as that member
+   * (S7).
    */
   private static final String SQL =
       """
@@ -118,14 +120,17 @@ public final class ReplicationQuery {
     this.synchronousCommit = synchronousCommit;
   }
 
-  /** Sets the timeline after a start or after detaching, because SQL reports it late. */
+  /**
+   * Sets the current timeline after a start or after detaching, because the query may still return
+   * an older timeline for a while.
+   */
   public void timeline(int timeline) {
     timelineFloor = timeline;
   }
 
   /**
-   * Reads the state of replication. Takes a little more than the timeout at most. Not for
-   * concurrent calls.
+   * Reads the replication state. Blocks for at most slightly longer than the timeout. Must not be
+   * called concurrently.
    */
   public ReplicationView look() throws IOException, InterruptedException {
     if (!watch.takesSessions()) {
@@ -223,7 +228,8 @@ public final class ReplicationQuery {
           impostors);
     }
     int receiver = rows.getInt("receiver");
-    // A WAL receiver that receives no WAL or cannot write it also reports streaming for a moment.
+    // A WAL receiver that gets no WAL, or cannot write it, also reports streaming for a moment
+    // before it exits. So the same process must be seen in two consecutive queries.
     boolean receiving = receiver != 0 && receiver == lastReceiver;
     lastReceiver = receiver;
     do {

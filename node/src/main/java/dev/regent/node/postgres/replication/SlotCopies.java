@@ -23,7 +23,10 @@ public final class SlotCopies {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** Selects the failover slots. It also works before version 17, which lacks the column. */
+  /**
+   * Selects the names of the failover slots. The query also works before version 17, which has no
+   * {@code failover} column.
+   */
   private static final String SURVIVING =
       "select coalesce(string_agg(slot_name, ','), '') from pg_replication_slots slot"
           + " where to_jsonb(slot)->>'failover' = 'true' and not temporary";
@@ -35,9 +38,9 @@ public final class SlotCopies {
   }
 
   /**
-   * Drops slots that this standby kept from its time as primary if the new primary has slots of the
-   * same name, because such a conflict stops all slot synchronization. Slots that exist only here
-   * are kept. A failure is harmless, because the call is repeated.
+   * Drops each slot that is left from this standby's time as primary if the new primary has a slot
+   * of the same name. Such a name conflict stops all slot synchronization. Slots that exist only on
+   * this standby are kept. A failure is harmless, because the call is repeated.
    */
   public void dropObstructing(Upstream primary) {
     try (Session session = sessions.open(TIMEOUT)) {
@@ -70,8 +73,8 @@ public final class SlotCopies {
   }
 
   /**
-   * Runs a clone or rewind, and logs the clients' logical slots that it destroys: those that this
-   * former primary had and the new primary lacks.
+   * Runs a clone or rewind, and logs a warning about the clients' logical slots that are lost as a
+   * result. A slot is lost if this former primary had it and the new primary does not.
    */
   public <T> T reportingLostSlots(Path data, Upstream primary, Callable<T> change)
       throws Exception {

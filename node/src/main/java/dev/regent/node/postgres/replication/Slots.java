@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains physical replication slots. Every data member has one for each other data member, so
- * that a promoted member still has the WAL that the others need. Slots keep WAL only up to a limit.
+ * Maintains physical replication slots. Every data member has a slot for each other data member, so
+ * that after a promotion it still has the WAL that the others need. A slot keeps WAL only up to
+ * {@code max_slot_wal_keep_size}.
  */
 public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
@@ -37,7 +38,7 @@ public final class Slots {
   private static final String UNREACHABLE = "08001";
 
   /**
-   * Pattern of the application names of streaming copies ({@link
+   * Matches the application name with which a member's standby streams ({@link
    * dev.regent.protocol.values.Copy#applicationName}).
    */
   private static final String COPY = "^[a-z][a-z0-9-]*_[0-9a-f]{16}$";
@@ -55,8 +56,8 @@ public final class Slots {
       """;
 
   /**
-   * Terminates the newest WAL senders of clients that exceed the clients' share of {@code
-   * max_wal_senders}, because they would lock out members.
+   * Terminates the newest WAL senders of clients if clients use more than their share of {@code
+   * max_wal_senders}. Otherwise members could not connect.
    */
   private static final String END_EXCESS_SENDERS =
       """
@@ -71,11 +72,13 @@ public final class Slots {
       "slot_name like 'regent\\_%' and slot_type = 'physical' and not temporary and not active";
 
   /**
-   * Matches the slots of a standby that hold back vacuum. A former primary's slots keep the {@code
-   * xmin} of their last hot standby feedback, and the standby reports it to the new primary
-   * forever. Advancing a slot does not clear it, so the slot is created again. That gives up the
-   * WAL before the last restartpoint, so a slot that still keeps such WAL for a lagging member is
-   * spared until its {@code xmin} is a million transactions old.
+   * Matches the slots on a standby that hold back vacuum. A former primary's slots keep the {@code
+   * xmin} of the last hot standby feedback that they received. As a standby, the server reports
+   * that {@code xmin} to the new primary forever.
+   *
+   * <p>Advancing a slot does not clear its {@code xmin}, so the slot is dropped and created again.
+   * The new slot keeps no WAL from before the last restartpoint. So a slot that still keeps such
+   * WAL for a lagging member is matched only once its {@code xmin} is a million transactions old.
    */
   private static final String HOLDS_BACK_VACUUM =
       """
@@ -108,8 +111,8 @@ public final class Slots {
   }
 
   /**
-   * Creates missing slots, and drops those of former members. Advances the slots of a standby and
-   * the one for the archive, because no stream does that.
+   * Creates missing slots, and drops those of former members. Also advances the slots through which
+   * no standby streams: all slots on a standby, and the archive's slot on the primary.
    *
    * @param upstream the server from which this one streams; empty if it does not
    */
@@ -124,14 +127,15 @@ public final class Slots {
       String names = slots.stream().collect(Collectors.joining("','", "'", "'"));
       endStreamsOfFormerMembers(session, members, names);
       session.run(END_EXCESS_SENDERS);
-      // A slot that exceeded its limit is unusable, and is created again.
+      // A slot that exceeded max_slot_wal_keep_size is unusable, so it is created again.
       recreate(session, slots, "wal_status = 'lost' or slot_name not in (%s)".formatted(names));
       boolean standby = session.inRecovery();
       if (standby && upstream.isPresent()) {
         advance(session, upstream.get(), slots);
         recreate(session, slots, HOLDS_BACK_VACUUM);
       } else if (!standby && archives) {
-        // Read the redo position first, because more segments may become ready.
+        // Read the redo position before the list of unarchived segments, because more segments may
+        // become ready for archiving in between.
         Lsn redo = redo(session);
         advance(session, ARCHIVE, unarchived(session), redo);
       }
@@ -168,9 +172,9 @@ public final class Slots {
   }
 
   /**
-   * Advances slots to the last restartpoint, because an old primary may need WAL from there for a
-   * rewind. Slots for third members and for the archive are not advanced beyond the primary's own
-   * slots.
+   * Advances this standby's slots, but not past its last restartpoint, because an old primary may
+   * need WAL from there for a rewind. The slots for other standbys and for the archive are also not
+   * advanced past the slot of the same name on the primary.
    */
   private void advance(Session session, Upstream primary, List<String> slots)
       throws SQLException, IOException {
@@ -182,8 +186,8 @@ public final class Slots {
   }
 
   /**
-   * Advances one slot. The archive's slot is also advanced to its current position, because
-   * PostgreSQL from 18 on invalidates a slot that was not used for a day.
+   * Advances one slot. The archive's slot is advanced even if its position does not change, because
+   * PostgreSQL 18 and later would invalidate a slot that was idle for a day.
    */
   private static void advance(Session session, String slot, Optional<Lsn> needed, Lsn redo)
       throws SQLException {
@@ -238,8 +242,8 @@ public final class Slots {
   record Terms(boolean reached, boolean slot, boolean fromMemory) {}
 
   /**
-   * Whether the primary uses {@code remote_write}. An older release does not report that, so the
-   * safe answer is yes.
+   * Whether the primary may use {@code remote_write}. A primary with an older Regent release does
+   * not report that; the method then returns true, which is the safe assumption.
    */
   private static boolean reliesOnMemory(Session primary) {
     try {
@@ -250,11 +254,11 @@ public final class Slots {
   }
 
   /**
-   * Creates this member's slot on the primary over the replication protocol, which the role
-   * replicator may use.
+   * Creates this member's slot on the primary. Uses the replication protocol, which the role {@code
+   * replicator} is allowed to use.
    *
-   * @param timelines this member's timelines, in which the numbers that the primary's history skips
-   *     are reserved
+   * @param timelines this member's timeline history files. Timeline numbers that the primary's
+   *     history skips are reserved there
    */
   Terms reserveOn(Upstream primary, Timelines timelines) throws InterruptedException {
     String name = nameOf(me);
@@ -307,8 +311,8 @@ public final class Slots {
   }
 
   /**
-   * Creates this member's slot on the primary again, because the old one may refer to WAL that was
-   * removed. Returns the position from which the primary keeps WAL.
+   * Drops and recreates this member's slot on the primary, because the old slot may refer to WAL
+   * that was removed. Returns the position from which the primary keeps WAL.
    */
   public Lsn renewOn(Upstream primary) throws SQLException, IOException {
     String name = nameOf(me);
@@ -326,8 +330,8 @@ public final class Slots {
   }
 
   /**
-   * Creates this member's slot again for a clone of that server. Returns its name; empty if there
-   * are no free slots.
+   * Drops and recreates this member's slot on the server that is about to be cloned. Returns the
+   * slot's name; empty if that failed, for example because no slot is free.
    */
   public Optional<String> reserveAnewOn(Upstream source) {
     try {

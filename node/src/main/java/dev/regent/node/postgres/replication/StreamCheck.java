@@ -21,14 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out why a standby receives no WAL, by requesting the same WAL from the primary. The
- * standby's own log may be unreadable, depending on the operator's settings.
+ * Finds out why a standby receives no WAL. It requests the same WAL from the primary and reads the
+ * primary's error message. The standby's log is not used for this, because the operator's logging
+ * settings may prevent Regent from reading it.
  */
 public final class StreamCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StreamCheck.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** The delay before the first request and between two requests. Most standbys stream by then. */
+  /**
+   * How long a standby must be without a stream before the primary is asked, and the interval
+   * between further requests. Most standbys start streaming within this time.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
   private final Path data;
@@ -72,7 +76,10 @@ public final class StreamCheck {
     listeners.forEach(each -> each.accept(refusal));
   }
 
-  /** Why the server would not send WAL after this position; empty if it would. */
+  /**
+   * Requests the WAL after this position from the primary. Returns the primary's error if it
+   * refuses; otherwise empty.
+   */
   Optional<ProcessFailure> ask(Upstream primary, Position end) {
     try (Session session = sessions.replicator(primary, TIMEOUT)) {
       int size = ControlFile.of(data).segmentSize();
@@ -83,7 +90,7 @@ public final class StreamCheck {
     } catch (SQLException e) {
       return Optional.of(ProcessFailure.of(Session.reason(e)));
     } catch (IOException | PostgresException e) {
-      LOG.debug("{} cannot be asked", primary.member(), e);
+      LOG.debug("cannot ask {} why this standby receives no WAL", primary.member(), e);
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes subscriptions commit with the same guarantees as clients. PostgreSQL creates them with
- * {@code synchronous_commit = off}, so they would confirm changes to the publisher that only this
- * server has, and a failover would lose those changes permanently (S7).
+ * Makes subscriptions commit with the same guarantees as clients. PostgreSQL creates subscriptions
+ * with {@code synchronous_commit = off}. With that value, a subscription confirms changes to the
+ * publisher before any standby has them, and a failover would lose those changes permanently (S7).
  */
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
@@ -29,8 +29,8 @@ public final class Subscriptions {
   }
 
   /**
-   * Corrects the subscriptions, which use the new value from their next transaction on. Does
-   * nothing on a standby.
+   * Raises {@code synchronous_commit} of each subscription to the cluster's level. A subscription
+   * uses the new value from its next transaction on. Does nothing on a standby.
    */
   public void keep() throws SQLException, IOException, InterruptedException {
     String level = synchronousCommit.get();

@@ -33,7 +33,7 @@ public final class SynchronousStandbys {
   /** The timeout for a checkpointer that makes no progress. */
   private static final Duration IDLE = Duration.ofSeconds(60);
 
-  /** The timeout for setting the flag in advance, which runs in the background. */
+  /** The timeout for a standby's background wait for the checkpointer's flag. */
   private static final Duration AHEAD = Duration.ofHours(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -48,8 +48,8 @@ public final class SynchronousStandbys {
   private final Walsenders walsenders;
 
   /**
-   * Increases whenever the checkpointer's flag may be unset: with each new server, and each empty
-   * list.
+   * A counter that increases whenever the checkpointer's flag may have been cleared: when a new
+   * server starts, and when {@code synchronous_standby_names} is set to an empty list.
    */
   private final AtomicLong unflagged = new AtomicLong(1);
 
@@ -106,7 +106,8 @@ public final class SynchronousStandbys {
     reload.until("synchronous_standby_names", names);
     boolean isPrimary = server.isPrimary();
     if (!isPrimary && !list.isEmpty() && !isFlagged()) {
-      // Done in advance, because clients would wait for it after a promotion.
+      // A standby waits for the flag now, in the background, so that clients need not wait for it
+      // after a promotion.
       var unused = Calls.run("waiting for the checkpointer", AHEAD, this::awaitFlag);
     }
     if (!isPrimary) {
@@ -118,8 +119,8 @@ public final class SynchronousStandbys {
     if (!newest.getAsBoolean()) {
       throw new SupersededException("the change of synchronous_standby_names");
     }
-    // A commit that did not wait for standbys was on disk before this LSN, because PostgreSQL
-    // flushes it before it checks the list.
+    // Any commit that did not wait for standbys lies before this LSN, because PostgreSQL flushes a
+    // commit before it checks synchronous_standby_names.
     return server.end().lsn();
   }
 
@@ -138,8 +139,8 @@ public final class SynchronousStandbys {
   }
 
   /**
-   * Waits until the checkpointer has read the configuration. During a busy checkpoint it does so
-   * only at the end.
+   * Waits until the checkpointer has reloaded the configuration. During a checkpoint that runs at
+   * full speed, it reloads only when the checkpoint ends.
    */
   private void awaitFlag() throws Exception {
     long current = unflagged.get();
@@ -152,9 +153,9 @@ public final class SynchronousStandbys {
   }
 
   /**
-   * Waits until each WAL sender has read the new list, which is proven when it has sent WAL written
-   * after the reload. The wait has a time limit, because a sender whose standby hangs sends
-   * nothing. Such a sender is harmless, because it receives no confirmations either.
+   * Waits until each WAL sender has read the new list. A sender has read it once it has sent WAL
+   * that was written after the reload. The wait has a time limit, because a sender whose standby
+   * hangs sends nothing. Such a sender is harmless, because it receives no confirmations either.
    */
   private void awaitWalsenders(InSyncSet list) throws Exception {
     orders.use(WalWrite::flush);

@@ -45,11 +45,15 @@ public final class WalReceiver {
   private final ServerWatch watch;
   private final PersistentSession orders;
 
-  /** Once true, stays true while this node runs. Guarded by the lock of the run-time settings. */
+  /**
+   * Whether this standby may confirm commits before flushing them. Once true, it stays true until
+   * this node exits. Guarded by the lock of the run-time settings.
+   */
   private volatile boolean confirmsFromMemory;
 
   /**
-   * The name of the cascading upstream member, or the archive; empty if WAL comes from the primary.
+   * The source of the WAL: the member's name with cascading replication, or {@code
+   * PostgresSettings.Remote.ARCHIVE} for the archive. Empty if WAL comes from the primary.
    */
   private volatile String upstream = "";
 
@@ -121,13 +125,13 @@ public final class WalReceiver {
         newest,
         old -> {
           boolean fromMemory = confirmsFromMemory || terms.fromMemory();
-          // Commits now rely on this copy: adoption is final.
+          // Commits may now rely on this standby, so the adoption can no longer be undone.
           new AdoptionMark(folder.data).remove();
           file.follows(copy, fromMemory, CopyFile.boot());
           confirmsFromMemory = fromMemory;
           upstream = source.member().equals(primary.member()) ? "" : source.member().name();
-          // The old delay is lifted, because PostgreSQL opens no new stream until it has replayed
-          // all the WAL that it has.
+          // The replay delay is removed for now, because PostgreSQL opens a new stream only after
+          // it has replayed all the WAL that it already has.
           boolean isDue = terms.reached() || !primary.remote();
           return old.streaming(server, slot).delayed(isDue ? "" : old.replayDelay());
         });
@@ -135,9 +139,9 @@ public final class WalReceiver {
   }
 
   /**
-   * Makes PostgreSQL fetch all WAL with the operator's {@code restore_command}. This is only for a
-   * primary in another site. WAL may then still arrive after a detach, which does not violate S5,
-   * because no election depends on this copy's position.
+   * Makes PostgreSQL fetch all WAL with the operator's {@code restore_command}. This is used only
+   * if the primary is in another site. WAL from the archive may still arrive after a detach. That
+   * does not violate S5, because no election depends on this standby's position.
    */
   private void readArchive(Upstream primary, BooleanSupplier newest) throws Exception {
     String command = configuration.restoreCommand();
@@ -195,8 +199,8 @@ public final class WalReceiver {
   }
 
   /**
-   * Applies the configured replay delay. This is only for a primary in another site, whose commits
-   * never wait for this standby.
+   * Applies the configured replay delay. A delay is used only if the primary is in another site,
+   * because commits then never wait for this standby.
    */
   public void holdBack(Upstream primary, BooleanSupplier newest)
       throws IOException, InterruptedException {
@@ -210,8 +214,9 @@ public final class WalReceiver {
   }
 
   /**
-   * Records that this copy may confirm commits before flushing them, before any commit relies on
-   * that (S4). A copy that is not streaming yet records it when streaming begins.
+   * Records in {@code regent.copy} that this standby may confirm commits before flushing them. The
+   * record must be on disk before any commit relies on such a confirmation (S4). If the standby is
+   * not streaming yet, the record is written when streaming begins.
    */
   public void confirmFromMemory() throws Exception {
     CopyFile file = folder.copyFile();
@@ -236,7 +241,8 @@ public final class WalReceiver {
     configuration.changeRuntime(folder.data, RuntimeSettings::detached);
     reload.until("primary_conninfo", "");
     watch.endSlotCopying();
-    // Resume replay in the background, in case this standby is not promoted.
+    // Resumes a paused WAL replay in the background, so that this standby keeps replaying even if
+    // it is not promoted.
     var unused = Calls.run("resuming a paused replay", TIMEOUT, () -> orders.run(RESUME));
     awaitReceiverEnd();
     return watch.end();

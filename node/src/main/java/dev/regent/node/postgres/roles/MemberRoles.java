@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the roles that the other data members log in with. On the primary it restores their
- * privileges and the passwords from the secrets directory, because a changed password or a missing
- * privilege would disconnect every standby.
+ * Maintains the roles that the other data members log in with. On the primary, it restores the
+ * roles' privileges and resets their passwords to those in the secrets directory. A changed
+ * password or a missing privilege would disconnect every standby.
  */
 public final class MemberRoles {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRoles.class);

@@ -87,7 +87,10 @@ public final class Passwords {
     }
   }
 
-  /** Changes a password. The node may already have done so for the members' roles. */
+  /**
+   * Changes a role's password. An error is ignored if the password is correct afterwards, because
+   * the running node may have changed it at the same time.
+   */
   private void give(Session session, String role) throws IOException, SQLException {
     try {
       session.run(rolesAndDatabases.role(role, true));

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * The database and the privileges that other members need to read this member's data directory.
- * Clients do not use that database. The role replicator is a member of the role rewind.
+ * Clients do not use that database. The role {@code replicator} inherits the privileges from the
+ * role {@code rewind}.
  */
 public final class RewindRights {
   /** The functions that pg_rewind needs. The last two are for a base backup over SQL. */
@@ -34,8 +35,9 @@ public final class RewindRights {
   private static final int WITH_TRANSACTION_TIMEOUT = 17;
 
   /**
-   * Uses template0, because clients may have changed rights in template1. The new database is a
-   * template itself, so that it cannot be dropped by accident.
+   * The statement that creates the members' database. It copies template0, because clients may have
+   * changed privileges in template1. The new database is marked as a template, so that it cannot be
+   * dropped by accident.
    */
   static final String CREATE_DATABASE =
       "create database %s template template0 is_template true".formatted(MEMBERS_DATABASE);
@@ -79,8 +81,8 @@ public final class RewindRights {
   }
 
   /**
-   * Checks the privileges of the session's own role, and fails with the GRANT statements that are
-   * missing.
+   * Checks the privileges of the session's role. If any are missing, throws an exception whose
+   * message lists the GRANT statements to run.
    */
   public static void check(Session session, Upstream primary) throws SQLException {
     if (session.inRecovery()) {

@@ -32,8 +32,8 @@ public final class RolesAndDatabases {
           + "')";
 
   /**
-   * Finds a template with an outdated collation version, from which PostgreSQL does not create
-   * databases.
+   * Selects template1 if its collation version is outdated. PostgreSQL refuses to create a database
+   * from such a template.
    */
   private static final String OUTDATED_COLLATION =
       "select datname from pg_catalog.pg_database where datname = 'template1' and datcollversion"
@@ -64,8 +64,8 @@ public final class RolesAndDatabases {
   }
 
   /**
-   * Completes a new database cluster after initdb, which has created the superuser with its
-   * password.
+   * Creates Regent's roles and databases in a new database cluster. The superuser and its password
+   * already exist, because initdb creates them.
    */
   public void fresh(Path directory, int majorVersion) throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>(SupervisorRole.statements(false, POSTGRES, majorVersion));
@@ -113,8 +113,9 @@ public final class RolesAndDatabases {
   }
 
   /**
-   * Completes an adopted database cluster. Existing objects stay as they are, except for the
-   * passwords of the four roles. The existing superuser may have any name; the role {@code
+   * Creates Regent's roles and databases in an adopted database cluster. Existing objects are kept,
+   * but the roles {@code postgres}, {@code replicator}, {@code rewind} and {@code app} get their
+   * passwords from the secrets directory. The existing superuser may have any name; the role {@code
    * postgres} becomes a superuser as well.
    */
   public void adopted(Path directory, int majorVersion) throws IOException, InterruptedException {

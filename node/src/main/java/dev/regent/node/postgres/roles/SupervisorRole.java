@@ -25,8 +25,8 @@ public final class SupervisorRole {
   private static final String ELSEWHERE = "select current_database() <> 'postgres'";
 
   /**
-   * Checks that the role exists, and owns a schema in the database postgres so that PostgreSQL
-   * refuses to drop it.
+   * Checks that the role is a superuser that can log in, and that it owns a schema in the database
+   * {@code postgres}. PostgreSQL refuses to drop a role that owns a schema.
    */
   private static final String SOUND =
       "select pg_is_in_recovery() or (exists(%s) and ((%s) or exists(select from pg_namespace"
@@ -40,7 +40,10 @@ public final class SupervisorRole {
   private static final String EXISTS =
       "select exists(select from pg_roles where rolname = 'regent')";
 
-  /** The superuser that initdb created. It cannot be dropped, but renamed. */
+  /**
+   * Selects the name of the superuser that initdb created. That role cannot be dropped, but it can
+   * be renamed.
+   */
   private static final String FIRST_SUPERUSER =
       "select quote_ident(rolname) from pg_roles where oid = 10";
 
@@ -57,9 +60,9 @@ public final class SupervisorRole {
       "select from pg_database where datname = 'postgres' and datallowconn";
 
   /**
-   * Terminates this node's idle sessions that use a fallback role or database. They would lose
-   * their privileges if that role were dropped, and they would prevent that database from being
-   * dropped.
+   * Terminates this node's idle sessions that use a fallback role or database, once the usual role
+   * or database is available again. Such a session would lose its privileges if the fallback role
+   * were dropped, and it would prevent the fallback database from being dropped.
    */
   private static final String MOVE =
       "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '%s'"
@@ -84,7 +87,10 @@ public final class SupervisorRole {
     this.session = session;
   }
 
-  /** Checks and repairs the role. On a standby it can only be repaired by the primary. */
+  /**
+   * Checks and repairs the role. A standby cannot repair it, and has to wait for the primary to do
+   * so.
+   */
   public void keep() throws SQLException, IOException, InterruptedException {
     sessions.preferOwnRole();
     if (yes("select exists(%s)".formatted(OPEN))) {
@@ -115,10 +121,10 @@ public final class SupervisorRole {
     session.run(String.join(";", repair));
     if (exists) {
       LOG.warn(
-          "the role regent, as which this node logs in to PostgreSQL, had been changed: it is a "
-              + "superuser with login again");
+          "the role regent, which this node uses to log in to PostgreSQL, had been changed. Regent "
+              + "restored its SUPERUSER and LOGIN attributes");
     } else {
-      LOG.info("created the missing role regent, as which this node logs in to PostgreSQL");
+      LOG.info("created the missing role regent, which this node uses to log in to PostgreSQL");
     }
   }
 

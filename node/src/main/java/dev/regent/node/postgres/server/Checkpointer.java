@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether PostgreSQL's checkpointer has reloaded the configuration. Until it has, commits
- * do not wait for standbys (S7). Uses only an open session and functions, because a lock on a
- * catalog would block logins and views.
+ * do not wait for standbys (S7). The check uses a session that is already open and calls only
+ * functions, because a lock on a catalog would block new logins and queries on views.
  *
  * @param orders the session that queries the checkpointer's wait event
  * @param process the checkpointer's process
@@ -21,8 +21,8 @@ public record Checkpointer(PersistentSession orders, ProcessWatch process) {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
   /**
-   * Selects the checkpointer if it has one of two wait events. It reaches either only after it has
-   * reloaded the configuration.
+   * Selects the checkpointer's process id if it is in one of two wait events. The checkpointer
+   * handles a pending reload before it enters either of them.
    */
   private static final String IDLE_CHECKPOINTER =
       "select pid from pg_stat_get_activity(null) where backend_type = 'checkpointer'"

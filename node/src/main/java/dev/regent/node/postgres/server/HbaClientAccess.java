@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and blocks client access through {@code pg_hba.conf}, for the fence that has no firewall.
- * Handles one request at a time, and none while the server is starting.
+ * Opens and blocks client access through {@code pg_hba.conf}. This is how the fence works when
+ * there is no firewall. Handles one request at a time, and none while the server is starting.
  */
 public final class HbaClientAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HbaClientAccess.class);
@@ -51,8 +51,8 @@ public final class HbaClientAccess {
   private long orders;
 
   /**
-   * Processes that were started while access was blocked. They are PostgreSQL's own, or cannot
-   * become client sessions.
+   * The processes that existed while access was still blocked. None of them can be a client
+   * session, so they are not terminated when access is blocked again.
    */
   private Set<ProcessHandle> serverProcesses = Set.of();
 
@@ -138,8 +138,8 @@ public final class HbaClientAccess {
   }
 
   /**
-   * Rewrites the file after a change of the peers. Client access stays as it is. Does nothing if no
-   * server runs, because each start generates the files.
+   * Rewrites {@code pg_hba.conf} after a change of the peers. Client access stays open or blocked
+   * as before. Does nothing if no server runs, because each start generates the file.
    */
   public void rewrite() throws Exception {
     lock.lockInterruptibly();
@@ -163,7 +163,8 @@ public final class HbaClientAccess {
         apply(admitClients);
         access = before;
       } catch (Exception e) {
-        access = startsOpen ? before : access; // With a firewall PostgreSQL itself stays open.
+        // With a firewall, pg_hba.conf always admits clients, so the state is still known.
+        access = startsOpen ? before : access;
         throw e;
       }
     } finally {
@@ -235,10 +236,11 @@ public final class HbaClientAccess {
   }
 
   /**
-   * Verifies by a login attempt that clients are rejected. The settings alone do not prove it,
-   * because PostgreSQL keeps the old pg_hba.conf if it cannot read the new one. The attempt is
-   * repeated while rejected clients occupy all connections. It also counts as rejected if it waits
-   * for a lock or PostgreSQL has exited, because then no client can log in.
+   * Verifies with a login attempt that clients are rejected. The settings alone do not prove that,
+   * because PostgreSQL keeps the old {@code pg_hba.conf} if it cannot read the new one. The attempt
+   * is repeated if all connection slots are taken by clients that are being rejected. The check
+   * also passes if the attempt waits for a lock or PostgreSQL has exited, because no client can log
+   * in then.
    */
   private void awaitRefusal() throws Exception {
     if (!Polling.until(

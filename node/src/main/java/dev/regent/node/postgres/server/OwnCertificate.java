@@ -25,8 +25,8 @@ public final class OwnCertificate {
   }
 
   /**
-   * Records the version of the files. Must be called before each start, in which the server loads
-   * them.
+   * Records the current version of the certificate files. Must be called before each start, because
+   * the server loads the files when it starts.
    */
   public void noteVersion() {
     loaded = version();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Closes this node's own sessions before a shutdown, so that the shutdown is shorter for waiting
- * clients.
+ * Closes this node's own sessions before a shutdown. That shortens the shutdown, during which
+ * clients are waiting.
  */
 public final class OwnSessions {
   /** If no shutdown follows, sessions may be opened again after this time. */

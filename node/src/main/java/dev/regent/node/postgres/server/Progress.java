@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the progress of a server process and logs it regularly. It replaces a fixed timeout,
- * because the time needed depends on the size of the database.
+ * Watches the progress of a server process and logs it regularly. It is used instead of a fixed
+ * timeout for work whose duration depends on the size of the database.
  */
 public final class Progress {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");

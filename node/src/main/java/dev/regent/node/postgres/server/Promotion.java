@@ -90,27 +90,30 @@ public final class Promotion {
       // More WAL arrived after prepare() had marked the segments.
       renewArchiveStatus(new Position(reached.timeline(), began));
     }
-    new CopyFile(me, data).recordPrimary(); // Must be on disk before the promotion is reported.
+    // This record must be on disk before the promotion is reported.
+    new CopyFile(me, data).recordPrimary();
     return new PromotionRecord(epoch, me, timeline, began);
   }
 
   /**
-   * Marks the directory (S8), and reserves timelines so that the new one gets the epoch's number
-   * (S13).
+   * Writes the promotion mark to the data directory (S8). Also reserves timeline numbers, so that
+   * PostgreSQL chooses the timeline number that belongs to the epoch (S13).
    */
   private void prepare(Epoch epoch, Position reached) throws IOException, InterruptedException {
     int next = timelines.next(reached.timeline());
     int wanted = PromotionRecord.timelineOf(epoch, next - 1);
     timelines.reserve(next, wanted - 1);
     renewArchiveStatus(reached);
-    new AdoptionMark(data).remove(); // Clients may write from now on, so adoption is final.
+    // Clients may write from now on, so the adoption can no longer be undone.
+    new AdoptionMark(data).remove();
     new PromotionMark(data).set(epoch, timelines.next(reached.timeline()));
     pullTrigger(epoch);
   }
 
   /**
-   * Marks WAL for archiving that the old primary may not have archived. This has a time limit,
-   * because a failover must not wait for the archive. It is skipped unless archiving is idempotent.
+   * Marks WAL segments as ready for archiving, because the old primary may not have archived them.
+   * A failure is only logged, because a failover must not depend on the archive. Does nothing
+   * unless archiving is idempotent.
    */
   private void renewArchiveStatus(Position reached) throws InterruptedException {
     if (!configuration.archivesAgain()) {

@@ -42,8 +42,9 @@ public final class Reconfiguration {
             or file.name is null and file.error like format('parameter "%s" %%', name)))""";
 
   /**
-   * Selects settings that need a restart. PostgreSQL also flags a setting that was added and
-   * removed again, although its default is still in effect; the query excludes those.
+   * Selects settings that need a restart. PostgreSQL also sets {@code pending_restart} for a
+   * setting that was added and then removed again, although its default is still in effect. The
+   * query excludes such settings.
    */
   private static final String PENDING =
       """
@@ -117,14 +118,18 @@ public final class Reconfiguration {
     } catch (Exception e) {
       try {
         use(before);
-      } catch (Exception again) { // Harmless, because each start generates the files again.
+        // This failure is harmless, because each start generates the files again.
+      } catch (Exception again) {
         e.addSuppressed(again);
       }
       throw e;
     }
   }
 
-  /** Checks new lines only, so that a line with which the node started does not block a reload. */
+  /**
+   * Rejects {@code hba} lines that cannot take effect. Only new lines are checked, so that a line
+   * that was already there when the node started does not block a reload.
+   */
   private static void rejectIneffectiveLines(PostgresSettings before, PostgresSettings next) {
     for (String line : next.clients().lines()) {
       Optional<String> objection = HostAuthentication.objection(line);
@@ -226,7 +231,9 @@ public final class Reconfiguration {
           while (rows.next()) {
             String name = rows.getString("name");
             String value = rows.getString("value");
-            // The operator's sockets are set on the command line, together with the node's own.
+            // unix_socket_directories is set on the command line, where it also lists the node's
+            // own directory. It needs no restart if that value already contains the operator's
+            // directories.
             String configured = configuration.settings().own().getOrDefault(name, "");
             if (!rows.getBoolean("given") || !value.contains(configured)) {
               pending.add(new PendingSetting(name, value, true));

@@ -20,8 +20,8 @@ public final class Reload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * How long to wait for an open session to show the setting. After that {@code postgres -C} reads
-   * the files, which takes longer.
+   * How long to wait for an open session to show the new value. After that, the value is read with
+   * {@code postgres -C}, which is slower.
    */
   private static final Duration SESSION_WAIT = Duration.ofMillis(50);
 
@@ -45,8 +45,9 @@ public final class Reload {
   }
 
   /**
-   * Makes the server reload its files, which must contain this value. When this returns, the
-   * postmaster and all new processes use the value, and all other processes have been signalled.
+   * Makes the server reload its configuration files, which must already set the given setting to
+   * the given value. When this returns, the postmaster and all new processes use the value, and all
+   * other processes have been signalled.
    *
    * <p>The postmaster reads the files and signals its children before it accepts the next
    * connection, so a new connection proves that it has reloaded. However, it keeps its old settings

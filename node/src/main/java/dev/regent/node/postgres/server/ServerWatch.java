@@ -91,7 +91,8 @@ public final class ServerWatch {
         known = end;
         return end;
       }
-      if (end.equals(before)) { // The WAL did not grow since the last round, so it is missing.
+      // The WAL has not grown since the previous iteration, so the needed WAL is really missing.
+      if (end.equals(before)) {
         throw new PostgresException(
             "its WAL ends at %s, but its data files are as of %s: WAL is missing"
                 .formatted(end, needed));
@@ -110,8 +111,8 @@ public final class ServerWatch {
   }
 
   /**
-   * Ends the process that copies the primary's logical slots. Otherwise a promotion would wait for
-   * it while it waits for the lost primary.
+   * Terminates the slot synchronization worker. That worker may be waiting for the lost primary,
+   * and a promotion would wait for the worker.
    */
   public void endSlotCopying() {
     postmaster
@@ -149,7 +150,8 @@ public final class ServerWatch {
   }
 
   /**
-   * The state of replication according to a standby's processes. Its positions are lower bounds.
+   * Returns a standby's replication state as shown by its process titles. The real WAL positions
+   * may be higher than the returned ones.
    */
   public ReplicationView view() throws InterruptedException {
     if (known.equals(Position.NONE)) {

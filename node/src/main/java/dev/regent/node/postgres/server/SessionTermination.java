@@ -18,7 +18,8 @@ final class SessionTermination {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /**
-   * How long a login may take to complete, so that sessions of members are not ended unnecessarily.
+   * How long a process without a title may take to finish its login before it is terminated. It may
+   * turn out to be a member's session, which should be kept.
    */
   private static final Duration GRACE = Duration.ofMillis(30);
 
@@ -28,8 +29,8 @@ final class SessionTermination {
   /**
    * Prepares the termination; {@link #run} performs it.
    *
-   * @param processes the processes from before the reload, which may be client sessions. Newer
-   *     processes reject clients by themselves
+   * @param processes the processes that existed before the reload and may be client sessions. Newer
+   *     processes use the new {@code pg_hba.conf}, which rejects clients
    */
   SessionTermination(List<ProcessHandle> processes, ProcessTitles titles) {
     this.titles = titles;
@@ -67,7 +68,8 @@ final class SessionTermination {
       String title = Processes.title(process).orElse("");
       Kind kind = titles.kindOf(title);
       boolean isNameless = !title.isEmpty() && kind == Kind.UNTITLED;
-      // WAL senders of clients count, because they could read WAL that is not confirmed yet (S9).
+      // A client's WAL sender is terminated too, because it could send WAL that no standby has
+      // confirmed yet (S9).
       boolean isClient = kind == Kind.CLIENT || kind == Kind.CLIENT_WAL_SENDER;
       if (isClient || (isNameless && !graceful)) {
         process.destroy();

@@ -22,8 +22,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tests settings with PostgreSQL itself, which prepares a start in a temporary folder and exits.
- * Later steps of a start, such as opening ports, are not tested.
+ * Tests whether PostgreSQL would start with given settings. PostgreSQL runs the first steps of a
+ * start in a temporary directory and then exits. Later steps, such as opening ports, are not
+ * tested.
  */
 public final class SettingsTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -108,7 +109,10 @@ public final class SettingsTrial {
         : reason;
   }
 
-  /** Copies the folders without their content. */
+  /**
+   * Creates an empty directory in the scratch directory for each subdirectory of the data
+   * directory.
+   */
   private void copyFolders(Path scratch) throws IOException {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(data, Files::isDirectory)) {
       for (Path each : all) {
@@ -118,8 +122,8 @@ public final class SettingsTrial {
   }
 
   /**
-   * Runs the test. Memory of the running server counts as free, because the next server will
-   * replace it.
+   * Runs the test. The shared memory of the running server counts as available, because it is freed
+   * before the next server starts.
    */
   private void prepare(Path scratch) throws IOException, InterruptedException {
     OfflineSettings prepared = new OfflineSettings(commands, scratch);

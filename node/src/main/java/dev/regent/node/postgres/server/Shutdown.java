@@ -21,8 +21,8 @@ public final class Shutdown {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /**
-   * The polling interval after the end of the WAL has been reported, when clients no longer wait
-   * for this shutdown.
+   * The polling interval once the end of the WAL has been reported. It can be longer, because
+   * clients no longer wait for this shutdown.
    */
   private static final Duration BACKGROUND_POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -58,9 +58,10 @@ public final class Shutdown {
   }
 
   /**
-   * Shuts the server down. The successor has all WAL when its WAL sender exits after the database
-   * was shut down. If the sender exits before, it has lost its standby, and nothing is reported
-   * early.
+   * Shuts the server down. If the successor's WAL sender exits after the shutdown checkpoint, the
+   * successor has all WAL, and {@code shutDown} is called without waiting for the other processes.
+   * If the WAL sender exits before that checkpoint, it has lost its connection, and {@code
+   * shutDown} is not called.
    */
   private Optional<Position> stop(
       Limits limits, Optional<ProcessHandle> sender, Consumer<Position> shutDown) throws Exception {
@@ -101,8 +102,8 @@ public final class Shutdown {
   }
 
   /**
-   * The end of the WAL after a clean shutdown; empty otherwise. Processes that still run do not
-   * write WAL any more.
+   * Returns the end of the WAL if {@code pg_control} shows a clean shutdown; empty otherwise. The
+   * position is final, because any processes that are still running write no more WAL.
    */
   private Optional<Position> end(ControlFile control) throws IOException {
     return switch (control.state()) {

@@ -126,7 +126,8 @@ public final class Startup {
           failure.getMessage());
       return position;
     } catch (PostgresException e) {
-      configuration.use(wanted); // The new settings are not the cause of the failure.
+      // The old settings fail too, so the new settings are not the cause.
+      configuration.use(wanted);
       failure.addSuppressed(e);
       throw failure;
     }
@@ -179,8 +180,8 @@ public final class Startup {
   }
 
   /**
-   * Inspects the data directory. A stop also kills the programs used here, so their failure is then
-   * reported as a cancelled start.
+   * Inspects the data directory. A request to stop kills the programs that the inspection runs, so
+   * a failure after such a request is reported as a cancelled start.
    */
   private DataDirectory.Present inspect(BooleanSupplier ordered) throws Exception {
     try {
@@ -194,8 +195,9 @@ public final class Startup {
   }
 
   /**
-   * Waits without a deadline until all WAL is replayed. A session shows that sooner than the
-   * process titles, but may not be possible.
+   * Waits until all WAL is replayed, for as long as replay makes progress. A query detects the end
+   * of replay sooner than watching the startup process does. Both are used, because a login may not
+   * be possible.
    */
   private Position recover() throws Exception {
     Progress progress = new Progress("WAL replay", server.replay(), TIMEOUT);
@@ -233,9 +235,9 @@ public final class Startup {
   }
 
   /**
-   * The folders of additional sockets for administrators. Excludes folders with a socket of another
-   * server, because PostgreSQL would not start. Deletes an old lock file after a crash, because its
-   * process id may have been reused.
+   * Returns the directories for the administrators' additional sockets. A directory in which
+   * another server has a socket for the same port is left out, because PostgreSQL would not start.
+   * A socket lock file left by a crash is deleted, because its process id may have been reused.
    */
   private List<Path> socketFolders() throws IOException {
     List<Path> free = new ArrayList<>();

@@ -13,15 +13,17 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The WAL senders, for which a shutdown may have to wait. They are identified by process titles and
- * the last known replication state, because a new query would take too long while clients wait.
+ * Finds and terminates WAL senders, which can delay a shutdown. They are identified by process
+ * titles and the last known replication state, because a new query would take too long while
+ * clients wait.
  */
 public final class Walsenders {
   private static final Pattern ANY = Pattern.compile("postgres: (.*: )?walsender .*");
 
   /**
-   * Matches WAL senders of clients that decode or archive WAL over the network. A shutdown waits
-   * until they have confirmed everything, which they cannot while the fence blocks them.
+   * Matches the WAL senders of clients that decode or archive WAL over the network. A shutdown
+   * waits until these clients have confirmed all WAL, which they cannot do while the fence blocks
+   * them.
    */
   private static final Pattern OF_A_CLIENT =
       Pattern.compile(

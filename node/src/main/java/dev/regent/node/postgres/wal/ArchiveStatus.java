@@ -35,11 +35,12 @@ public final class ArchiveStatus {
   }
 
   /**
-   * Marks all WAL to be archived after a promotion. A standby marks received WAL as archived,
-   * although the old primary may have failed before it could archive it.
+   * Marks all complete WAL segments as ready for archiving, for a promotion. A standby marks the
+   * WAL that it receives as archived, but the old primary may have failed before archiving that
+   * WAL.
    *
-   * @param end the end of the standby's WAL. The segments in which it or an older timeline ends are
-   *     incomplete here, even if they are marked as archived
+   * @param end the end of the standby's WAL. The segment that contains this position is skipped,
+   *     because it is incomplete. So is the last segment of each older timeline
    */
   public void renew(Position end, int segmentSize) throws IOException {
     List<String> names = names(wal);
@@ -62,8 +63,8 @@ public final class ArchiveStatus {
   }
 
   /**
-   * Marks history files to be archived, except for those that were archived before the oldest WAL
-   * here.
+   * Marks history files as ready for archiving. Skips the files of timelines that ended before the
+   * oldest local segment, because those files are already archived.
    */
   private void renewHistories(List<String> names, @Nullable Integer archived) throws IOException {
     String last = archived == null ? "" : Timelines.nameOf(archived);
@@ -75,9 +76,9 @@ public final class ArchiveStatus {
   }
 
   /**
-   * Marks a file as ready that the archive may already have. The marker is not empty, so that
-   * {@code archive_command} can recognize such files. PostgreSQL itself reads only the names of the
-   * markers.
+   * Marks a file as ready for archiving, although the archive may already have it. The marker file
+   * is not empty, which lets Regent's {@code archive_command} wrapper recognize this case.
+   * PostgreSQL itself reads only the names of marker files.
    */
   public void archiveAgain(String name) throws IOException {
     Files.writeString(status.resolve(name + READY), "again\n");

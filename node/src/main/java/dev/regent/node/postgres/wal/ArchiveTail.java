@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the archived WAL that continues a standby's own, before a forced promotion. PostgreSQL
- * replays everything in {@code pg_wal} before it promotes. It is not given the {@code
- * restore_command} itself, because it would ask the archive for each reserved timeline number.
+ * Before a forced promotion, fetches the archived WAL that follows the end of the standby's WAL.
+ * PostgreSQL replays everything in {@code pg_wal} before it promotes. Regent runs {@code
+ * restore_command} itself, because PostgreSQL would query the archive for every reserved timeline
+ * number.
  */
 public final class ArchiveTail {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveTail.class);
@@ -48,7 +49,8 @@ public final class ArchiveTail {
 
   /**
    * Fetches segments of this timeline until the archive has no more. A failure ends the search and
-   * is only logged, because the operator has accepted the loss.
+   * is only logged, because an operator who forces a promotion has accepted that commits may be
+   * lost.
    *
    * @param wanted returns false once the promotion is cancelled
    */

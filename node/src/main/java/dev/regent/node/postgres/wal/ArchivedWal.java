@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches WAL from the archive that the primary has already removed, for a standby that was away
- * for too long. This happens before PostgreSQL starts, so that the standby reports its position
- * with all of that WAL (S5).
+ * Fetches WAL from the archive for a standby that was down for so long that the primary has removed
+ * the WAL it needs. The fetch runs before PostgreSQL starts, so that the position that the standby
+ * reports includes all of that WAL (S5).
  */
 public final class ArchivedWal {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivedWal.class);
@@ -58,7 +58,9 @@ public final class ArchivedWal {
   private final Sessions sessions;
   private final Reservation reservation;
 
-  /** Makes a primary keep WAL for this member. Returns the position from which it does. */
+  /**
+   * Makes a primary keep WAL for this member, and returns the position from which the WAL is kept.
+   */
   @FunctionalInterface
   public interface Reservation {
     Lsn on(Upstream primary) throws SQLException, IOException;
@@ -78,10 +80,10 @@ public final class ArchivedWal {
   }
 
   /**
-   * The WAL that a copy lacks.
+   * The WAL that this standby lacks.
    *
-   * @param missing the missing segments, beginning with the one in which its WAL ends
-   * @param kept the next segment, which is the first that the primary still has
+   * @param missing the missing segments, beginning with the segment in which the standby's WAL ends
+   * @param kept the segment after the missing ones, which is the first that the primary still has
    */
   private record Gap(List<WalSegment> missing, WalSegment kept) {}
 
@@ -91,8 +93,8 @@ public final class ArchivedWal {
   }
 
   /**
-   * Fetches the missing WAL. The copy is changed only when all of it was fetched and verified
-   * (S13), so a failure is harmless.
+   * Fetches the missing WAL. The standby's WAL is changed only after all missing segments were
+   * fetched and verified (S13), so a failure is harmless.
    *
    * @param remover the primary that has removed the WAL; empty if nothing is missing
    * @param wanted returns false once the start is cancelled
@@ -110,7 +112,8 @@ public final class ArchivedWal {
       throws IOException, InterruptedException {
     try (Session session =
         sessions.rewind(primary, Sessions.APPLICATION_NAME + "_archive", TIMEOUT)) {
-      new Timelines(data).release(); // The start of PostgreSQL does the same.
+      // Deletes unused timeline reservations, as every start of PostgreSQL does.
+      new Timelines(data).release();
       ControlFile control = ControlFile.of(data);
       RemoteFiles remote = new RemoteFiles(session);
       Position end = new WalTail(data, control).end();
@@ -175,8 +178,8 @@ public final class ArchivedWal {
       if (!wanted.getAsBoolean()) {
         throw new SupersededException("the start");
       }
-      // Also checks that the primary still answers. If not, this member may be needed for a
-      // failover.
+      // This query also fails if the primary no longer answers. The fetch must then stop, because
+      // this member may be needed for a failover.
       if (!primary.has(WAL + "/" + gap.kept().name())) {
         throw new PostgresException("the primary has removed more WAL meanwhile");
       }
@@ -188,7 +191,7 @@ public final class ArchivedWal {
       if (now - reported > REPORT_INTERVAL.toNanos()) {
         reported = now;
         LOG.info(
-            "fetching WAL from the archive: now {}, the last is {}",
+            "fetching WAL from the archive: at segment {}, the last segment needed is {}",
             segment.name(),
             gap.missing().getLast().name());
       }
@@ -201,8 +204,8 @@ public final class ArchivedWal {
   }
 
   /**
-   * Verifies that recovery can read the copy's own WAL and the fetched WAL, without changing the
-   * copy.
+   * Verifies that recovery can read through the standby's own WAL and on through the fetched WAL.
+   * Changes none of the standby's own files.
    */
   private void check(Path side, ControlFile control, Position end, List<WalSegment> missing)
       throws IOException {
@@ -215,14 +218,14 @@ public final class ArchivedWal {
     }
     Lsn reached = new WalTail(side, control).end().lsn();
     if (end.lsn().isAfter(reached) || missing.getLast().start().isAfter(reached)) {
-      throw new PostgresException("its WAL ends at %s".formatted(reached));
+      throw new PostgresException("the fetched WAL can be read only up to %s".formatted(reached));
     }
   }
 
   /**
-   * Moves the fetched WAL into the copy, in the order of its positions, so that an interruption
-   * does not damage the copy. History files are moved in order too, because recovery uses the last
-   * one before a gap.
+   * Moves the fetched segments into {@code pg_wal} in LSN order, so that an interruption leaves no
+   * gap in the WAL. History files are moved in order too, because recovery looks for the newest
+   * timeline only up to the first missing history file.
    */
   private void moveIntoPlace(Path fetched, List<WalSegment> missing) throws IOException {
     Durable.syncTree(fetched);

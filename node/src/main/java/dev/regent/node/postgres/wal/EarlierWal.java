@@ -11,9 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Fetches WAL from before the point at which a copy and the primary diverged. {@code pg_rewind}
- * needs it to find the last common checkpoint. The copy's own server may have removed it; the new
- * primary keeps it.
+ * Fetches old WAL segments from the primary for {@code pg_rewind}. To find the last common
+ * checkpoint, {@code pg_rewind} reads the local WAL backwards from the point where the timelines
+ * diverged. The local server may already have removed those segments, but the new primary keeps
+ * them.
  */
 public final class EarlierWal {
   private static final Pattern MISSING =
@@ -23,8 +24,8 @@ public final class EarlierWal {
   private final Path copy;
 
   /**
-   * How many segments to fetch. Doubled each time, because every missing segment costs another run
-   * of {@code pg_rewind}.
+   * How many segments the next call fetches. The number doubles with each call, because {@code
+   * pg_rewind} reports only one missing segment per run.
    */
   private int segments = 1;
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The timelines of a running primary, with the position at which each began.
  *
- * @param began the beginnings by timeline; the last timeline is the current one
+ * @param began the start LSN of each timeline; the highest timeline is the current one
  */
 public record PrimaryTimelines(NavigableMap<Integer, Lsn> began) {
 
@@ -32,7 +32,10 @@ public record PrimaryTimelines(NavigableMap<Integer, Lsn> began) {
     return new PrimaryTimelines(Timelines.past(current, text));
   }
 
-  /** Why a copy does not match the primary's history; empty if it does. */
+  /**
+   * Explains why a standby's WAL does not match the primary's timeline history; empty if it
+   * matches.
+   */
   public Optional<String> mismatch(Position end, Map<Integer, Lsn> past) {
     if (!began.containsKey(end.timeline())) {
       return Optional.of("it is on timeline " + end.timeline() + ", which the primary never had");
@@ -60,8 +63,9 @@ public record PrimaryTimelines(NavigableMap<Integer, Lsn> began) {
   }
 
   /**
-   * The files that contain the WAL between two positions. A segment in which a timeline began
-   * exists completely under the new timeline's number.
+   * Returns the ranges of segments that contain the WAL between two positions, one range per
+   * timeline. A segment in which a new timeline began is taken from the new timeline, because that
+   * file also contains the WAL before the switch.
    */
   List<TimelineSpan> stretches(Position from, Lsn to, int segmentSize) {
     List<TimelineSpan> stretches = new ArrayList<>();

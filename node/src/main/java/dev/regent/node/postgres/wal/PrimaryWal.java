@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Replaces a directory's WAL by the primary's, so that it replays only the primary's history.
+ * Replaces a data directory's WAL with the primary's WAL, so that recovery replays only the
+ * primary's history.
  *
- * @param wal the directory's folder of WAL
- * @param control pg_control, which contains the sizes
+ * @param wal the data directory's {@code pg_wal}
+ * @param control the content of {@code pg_control}, which gives the block size and the segment size
  */
 public record PrimaryWal(
     Session session, PrimaryTimelines primaryTimelines, Path wal, ControlFile control) {
@@ -93,7 +94,7 @@ public record PrimaryWal(
         && record.getLong(REDO) == label.start().lsn().value();
   }
 
-  /** Reads a byte from the existing segment, whatever its timeline is. */
+  /** Reads the byte at this LSN from the segment file that contains it, on any timeline. */
   private static byte byteAt(Lsn place, Path wal, int segmentSize) throws IOException {
     WalSegment segment = WalSegment.at(0, place, segmentSize);
     ByteBuffer one = ByteBuffer.allocate(1);

@@ -33,7 +33,10 @@ public final class Replay {
       lc_messages = 'C'
       """;
 
-  /** The message of PostgreSQL 15 to 19. */
+  /**
+   * The error that PostgreSQL 15 to 19 reports if the recovery target lies before the end of the
+   * backup.
+   */
   private static final String INCONSISTENT =
       "requested recovery stop point is before consistent recovery point";
 

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Completes the WAL of a rewound directory. {@code pg_rewind} leaves the last part to be streamed,
- * but the server starts without an upstream (S5), and would wait for it for ever.
+ * Completes the WAL of a rewound data directory. {@code pg_rewind} expects the server to stream the
+ * last part of the WAL. But Regent starts the server without an upstream (S5), so it would wait for
+ * that WAL forever.
  */
 public final class RewoundWal {
   private static final int TIMELINE_DIGITS = 8;
@@ -46,9 +47,9 @@ public final class RewoundWal {
   }
 
   /**
-   * Makes the primary flush its WAL beyond this position, and returns the flushed LSN. Recovery has
-   * to reach the primary's insert position, which may be slightly after the last record. So another
-   * record is written and flushed.
+   * Makes the primary flush its WAL beyond this position, and returns the flushed LSN. Recovery of
+   * the rewound directory has to reach the primary's insert position, which may lie slightly after
+   * the end of the last record. So this method writes and flushes one more record.
    */
   public static Lsn flushed(Session session, Lsn end) throws SQLException {
     WalWrite.flush(session);

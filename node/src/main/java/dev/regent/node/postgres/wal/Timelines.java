@@ -13,8 +13,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Manages the numbers of a data directory's timelines with its history files. A promotion uses the
- * first number above the current one that has no history file.
+ * Manages the timeline history files of a data directory. When it promotes, PostgreSQL uses the
+ * first timeline number above the current one that has no history file. So Regent can
+ * <em>reserve</em> a number, and make PostgreSQL skip it, by creating an empty history file.
  */
 public final class Timelines {
   private final Path wal;
@@ -51,8 +52,9 @@ public final class Timelines {
   }
 
   /**
-   * Deletes reservations of a promotion that never happened. Otherwise the next start would follow
-   * the newest reserved number, and wait for WAL that does not exist.
+   * Deletes the reservations that were made for a promotion that never happened. Otherwise
+   * PostgreSQL would try to follow the highest reserved timeline at its next start, and wait for
+   * WAL that does not exist.
    */
   public void release() throws IOException {
     for (Path history : histories().descendingMap().values()) {
@@ -86,16 +88,16 @@ public final class Timelines {
     }
   }
 
-  /** Whether numbers below this one have no history file here. */
+  /** Whether any timeline below the given one has no history file in this data directory. */
   public boolean lacksBefore(int timeline) throws IOException {
     // Timeline 1 has no history file.
     return histories().headMap(timeline, false).size() < timeline - 2;
   }
 
   /**
-   * Reserves the numbers that a primary's history skips. Otherwise a standby would request each of
-   * their history files before it streams, which takes more than a thousand requests after a forced
-   * promotion.
+   * Reserves the timeline numbers that a primary's history skips. Otherwise the standby would
+   * request the history file of each skipped number before it streams. After a forced promotion,
+   * that takes more than a thousand requests.
    *
    * @param timeline the primary's timeline
    */
@@ -121,7 +123,10 @@ public final class Timelines {
     return "";
   }
 
-  /** Where the timelines began, up to the newest one that recovery can reach from this one. */
+  /**
+   * Returns the start LSN of each timeline, up to the newest timeline that recovery can reach from
+   * the given one.
+   */
   NavigableMap<Integer, Lsn> newest(int reached) throws IOException {
     int newest = reached;
     while (Files.exists(wal.resolve(nameOf(newest + 1)))) {
@@ -131,14 +136,17 @@ public final class Timelines {
     return past(newest, Files.exists(file) ? Files.readString(file) : "");
   }
 
-  /** Where the timelines up to this one began; empty if its history file is missing. */
+  /**
+   * Returns the start LSN of each timeline up to the given one; empty if that timeline's history
+   * file is missing.
+   */
   public Map<Integer, Lsn> past(int timeline) throws IOException {
     Path file = wal.resolve(nameOf(timeline));
     return Files.isRegularFile(file) ? beginnings(timeline, Files.readString(file)) : Map.of();
   }
 
   /**
-   * Where the timelines began, according to the newest history file that is not only a reservation.
+   * Returns the start LSN of each timeline, according to the newest history file that is not empty.
    *
    * @param reached the server's current timeline, which is the only one if there is no history
    */
@@ -151,7 +159,10 @@ public final class Timelines {
     return past(reached, "");
   }
 
-  /** Parses a history file, and adds the first timeline, which it does not contain. */
+  /**
+   * Parses a history file like {@code beginnings}, and adds the first timeline with LSN 0 as its
+   * start.
+   */
   static NavigableMap<Integer, Lsn> past(int timeline, String history) {
     List<String[]> lines = lines(history);
     NavigableMap<Integer, Lsn> began = new TreeMap<>(beginnings(timeline, history));
@@ -160,8 +171,8 @@ public final class Timelines {
   }
 
   /**
-   * Parses a history file. Each line has a timeline and its end, where the timeline of the next
-   * line began.
+   * Parses a history file and returns the start LSN of each timeline except the first. Each line
+   * gives a timeline and the LSN at which it ended, which is where the next timeline began.
    */
   static Map<Integer, Lsn> beginnings(int timeline, String history) {
     List<String[]> lines = lines(history);

@@ -8,14 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Checks that a copy still has the WAL with which its recovery begins. */
+/** Checks that a data directory still has the WAL segment at which its recovery begins. */
 public final class WalBeginning {
   private WalBeginning() {}
 
   /**
-   * Reports a missing checkpoint segment in PostgreSQL's words; empty if the segment exists.
-   * PostgreSQL itself would wait for the segment for ever, because it starts without an upstream
-   * (S5).
+   * Returns an error message, worded like PostgreSQL's, if the segment with the checkpoint record
+   * is missing; otherwise empty. PostgreSQL itself would wait for that segment forever, because it
+   * starts without an upstream (S5).
    */
   public static Optional<String> missing(Path data) throws IOException, InterruptedException {
     ControlFile control = ControlFile.of(data);

@@ -15,8 +15,9 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * Copies a server's WAL, each segment as soon as it is complete. A slot keeps WAL only up to a
- * limit, which a large database may exceed while it is copied.
+ * Copies each WAL segment of a server as soon as the segment is complete. Copying the WAL only at
+ * the end of a base backup could fail: a slot keeps WAL only up to a limit, which may be exceeded
+ * while a large database is copied.
  */
 public final class WalCopy {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -133,7 +134,10 @@ public final class WalCopy {
     next = next.next();
   }
 
-  /** Copies a segment and marks it as archived, because the source archives it. */
+  /**
+   * Copies a WAL file and marks it as archived, because the source server is responsible for
+   * archiving it.
+   */
   private static long copy(RemoteFiles remote, String name, long size, Path to)
       throws SQLException, IOException {
     Path done = to.resolve("archive_status");

@@ -62,9 +62,9 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final byte[] OWN_MESSAGE = {'r', 'e', 'g', 'e', 'n', 't', 0};
 
   /**
-   * Whether the record is certainly of a kind that vacuum, {@code analyze}, checkpoints or the node
-   * itself write. Returns false in doubt, and for the first record of any change to data, schema,
-   * sequences or roles.
+   * Whether the record is of a kind that vacuum, {@code analyze}, checkpoints or the node itself
+   * write. Returns false if that is uncertain. Any change to data, schema, sequences or roles
+   * begins with a record for which this returns false.
    */
   public boolean isMaintenance() {
     return switch (manager) {

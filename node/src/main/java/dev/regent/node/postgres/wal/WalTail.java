@@ -18,10 +18,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the end of the WAL in a data directory, where recovery would end as well. Reads from the
- * latest checkpoint up to the first record with a wrong checksum or predecessor. The rules and the
- * layout are those of PostgreSQL's {@code xlogreader.c} and {@code xlog_internal.h}, REL_15_STABLE
- * to REL_18_STABLE.
+ * Finds the end of the WAL in a data directory, which is the position at which recovery would stop.
+ * Reads from the latest checkpoint up to the first record that has a wrong checksum or a wrong link
+ * to the previous record. The rules and the layout are those of PostgreSQL's {@code xlogreader.c}
+ * and {@code xlog_internal.h}, REL_15_STABLE to REL_18_STABLE.
  */
 public final class WalTail {
   private static final int HEADER = 24;
@@ -136,8 +136,9 @@ public final class WalTail {
   }
 
   /**
-   * The first record of the last page before this position that has one. Its header must be
-   * complete, because it may be followed by older WAL of a recycled segment.
+   * Finds a record shortly before the given position at which reading can start. Searches backwards
+   * for a page on which a record begins. The record's header must end at or before the given
+   * position, because later bytes may be old WAL in a recycled segment.
    */
   private long startBefore(long known) throws IOException {
     for (long at = known - 1 - (known - 1) % blockSize; at > checkpoint; at -= blockSize) {
@@ -241,8 +242,8 @@ public final class WalTail {
   }
 
   /**
-   * The segment of the newest timeline, which also contains the older timelines' WAL of that
-   * segment.
+   * Returns the segment file with the newest timeline that contains this address. That file also
+   * contains the WAL that older timelines wrote to the segment.
    */
   private @Nullable WalSegment segment(long address) {
     for (Map.Entry<Integer, Lsn> timeline : began.descendingMap().entrySet()) {
