@@ -126,7 +126,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The page in a real browser: its driver has 200 MB, which nobody else should have to load. -->
+      <!-- Tests the web UI in a browser. The driver is 200 MB, so only this profile downloads it. -->
       <id>browser</id>
       <dependencies>
         <dependency>

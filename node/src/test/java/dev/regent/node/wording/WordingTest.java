@@ -1,0 +1,174 @@
+package dev.regent.node.wording;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Documentation, messages and comments use the terms that a DBA would search for. */
+class WordingTest {
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  /** The directories that are checked recursively. */
+  private static final List<String> TREES =
+      List.of(
+          "docs",
+          "protocol/src/main",
+          "node/src/main",
+          "writer/src/main",
+          "playground/src/main",
+          "machines/src",
+          "docker/observe",
+          "docker/packages",
+          "bench");
+
+  /** The directories whose own files are checked, but not their subdirectories. */
+  private static final List<String> DIRECTORIES = List.of(".", "docker");
+
+  /** Hidden files, images, and the output of the writer, which runs in the project's root. */
+  private static final Pattern SKIPPED = Pattern.compile("\\..*|LICENSE|.*\\.(png|log)");
+
+  /**
+   * Text that must not be reworded because programs or released members match it, by file name. Do
+   * not add an entry for any other reason.
+   */
+  private static final Map<String, List<String>> COMPATIBILITY =
+      Map.of(
+          // The doctor compares these keys between members of different versions.
+          "InstalledSoftware.java",
+              List.of("sorting rules of ICU", "sorting rules of the C library"),
+          // This is the value of the key "order" in the history's JSON and in hooks.
+          "OrderRecord.java", List.of("clone %s anew"));
+
+  @Test
+  void noFileUsesAParaphraseForAStandardTerm() throws IOException {
+    List<Path> files = files();
+    List<String> findings = files.parallelStream().flatMap(WordingTest::findings).toList();
+
+    assertThat(files).contains(ROOT.resolve("README.md"), ROOT.resolve("docs/design.md"));
+    assertThat(findings)
+        .withFailMessage("Use the standard terms:%n%s", String.join("\n", findings))
+        .isEmpty();
+  }
+
+  @Test
+  void everyCompatibilityExceptionIsStillNeeded() throws IOException {
+    List<Path> files = files();
+    COMPATIBILITY.forEach(
+        (name, texts) ->
+            assertThat(files.stream().filter(file -> file.endsWith(name)).map(WordingTest::read))
+                .singleElement()
+                .asString()
+                .contains(texts));
+  }
+
+  @Test
+  void eachPatternMatchesOnlyItsOwnMeaning() {
+    assertThat(Paraphrase.ALL)
+        .allSatisfy(
+            phrase -> {
+              assertThat(phrase.rejected()).containsPattern(phrase.pattern());
+              assertThat(findings("page.md", phrase.accepted())).isEmpty();
+            });
+  }
+
+  @Test
+  void findsPhrasesThatSpanLinesOfCommentsAndMessages() {
+    String source =
+        """
+        /** Whether the node stands
+         * still. */
+        String message = "it was stopped in "
+            + "order";
+        // The sorting
+        // rules differ.
+        """;
+
+    assertThat(findings("A.java", source))
+        .containsExactlyInAnyOrder(
+            "A.java:1: \"stands still\" -> hangs; is paused",
+            "A.java:3: \"stopped in order\" -> gracefully",
+            "A.java:5: \"sorting rules\" -> collation");
+  }
+
+  @Test
+  void ignoresIdentifiers() {
+    String source =
+        """
+        /** Returns {@link Declined}. @param room the free space */
+        char quote = '"'; Declined check(long room) { return decline("full"); }
+        """;
+
+    assertThat(findings("A.java", source)).isEmpty();
+    assertThat(findings("page.md", "`Declined` is [a reply](room.md).")).isEmpty();
+  }
+
+  private static Stream<String> findings(Path file) {
+    String content = read(file);
+    for (String text : COMPATIBILITY.getOrDefault(file.getFileName().toString(), List.of())) {
+      content = content.replace(text, "");
+    }
+    return findings(ROOT.relativize(file).toString(), content).stream();
+  }
+
+  private static List<String> findings(String name, String content) {
+    String prose = Prose.of(name, content);
+    if (!Paraphrase.ANY.matcher(prose).find()) {
+      return List.of();
+    }
+    return Paraphrase.ALL.stream()
+        .flatMap(
+            phrase ->
+                phrase
+                    .pattern()
+                    .matcher(prose)
+                    .results()
+                    .map(
+                        match ->
+                            "%s:%d: \"%s\" -> %s"
+                                .formatted(
+                                    name,
+                                    content.substring(0, match.start() + 1).lines().count(),
+                                    match.group().replaceAll("\\s+", " "),
+                                    phrase.replacement())))
+        .toList();
+  }
+
+  private static List<Path> files() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (String tree : TREES) {
+      files.addAll(files(tree, Integer.MAX_VALUE));
+    }
+    for (String directory : DIRECTORIES) {
+      files.addAll(files(directory, 1));
+    }
+    return files;
+  }
+
+  private static List<Path> files(String directory, int depth) throws IOException {
+    try (Stream<Path> entries = Files.walk(ROOT.resolve(directory).normalize(), depth)) {
+      return entries
+          .filter(Files::isRegularFile)
+          .filter(file -> !SKIPPED.matcher(file.getFileName().toString()).matches())
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return new String(Files.readAllBytes(file), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
