@@ -95,8 +95,8 @@ final class AdoptCommand extends ResultCommand {
   }
 
   /**
-   * Checks the cluster and member name too, because a member of another cluster may be using the
-   * same port.
+   * Whether this member's node is running. The cluster name and the member name in the response are
+   * compared too, because a member of another cluster may be using the same port.
    */
   private static boolean isRunning(NodeSettings settings) {
     return new OwnNode(settings)
@@ -204,7 +204,8 @@ final class AdoptCommand extends ResultCommand {
     String sentence =
         "UNLOGGED tables will be empty, and again after each start and each failover: " + unlogged;
     if (dryRun || emptyUnlogged) {
-      say("  %s [%s]".formatted(sentence, ProblemCode.UNLOGGED_TABLES)); // setup matches the code.
+      // The script behind regent setup searches the output for this problem code.
+      say("  %s [%s]".formatted(sentence, ProblemCode.UNLOGGED_TABLES));
       return true;
     }
     return Confirmation.ask(spec, sentence + ". Type yes if you do not need their rows:")

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "arbiter",
     description = {
-      "Runs a shared arbiter: one process that serves a cluster for each file"
-          + " NAME.conf in FOLDER.",
+      "Runs a shared arbiter: one process that is the arbiter of many clusters. Each file"
+          + " NAME.conf in FOLDER configures one cluster.",
       "Each file is an ordinary application.conf; you can use the cluster's own."
           + " You can add and remove files while the arbiter is running."
     },
@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
       "A cluster's certificates are in FOLDER/NAME/tls and its witness record is"
           + " in FOLDER/NAME/witness, unless its file names other directories. Each"
           + " cluster needs its own ports on the arbiter.",
-      "Exit status: 0 stopped, 1 the directory cannot be used, or another" + " arbiter is using it."
+      "Exit status: 0 stopped, 1 FOLDER is unusable or is in use by another arbiter."
     })
 final class ArbiterCommand implements Callable<Integer> {
   /** The default directory of the clusters' configuration files. */
@@ -88,8 +88,8 @@ final class ArbiterCommand implements Callable<Integer> {
     if (Ownership.ofProcess() == Ownership.ROOT && Ownership.of(folder) != Ownership.ROOT) {
       return ExitStatus.notDone(
           spec,
-          ("%s belongs to %s, who could not read the files that root would create:"
-                  + " run this command as that user")
+          ("%s belongs to %s, so run this command as that user."
+                  + " Files created by root would be unreadable for that user")
               .formatted(folder, Files.getOwner(folder).getName()));
     }
     try {

@@ -126,7 +126,8 @@ final class ArbiterMoveCommand implements Callable<Integer> {
         throw new ParameterException(
             spec.commandLine(), "--to %s: expected root@HOST or /FOLDER".formatted(to));
       }
-      // Opening a named pipe blocks, so this order must match the order in the script.
+      // Opening a named pipe blocks until its other end is opened. The pipes must therefore be
+      // opened in the same order as in the regent script.
       try (Writer out = Files.newBufferedWriter(pipes.resolve("out"));
           BufferedReader in = Files.newBufferedReader(pipes.resolve("in"))) {
         String address = host == null ? machine.group(1) : host;

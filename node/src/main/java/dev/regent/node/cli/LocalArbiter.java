@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The shared arbiter that serves a cluster directory on this host.
+ * The shared arbiter on this host, as the destination of {@code regent arbiter move}.
  *
- * @param portsAreFree whether a new cluster's ports must be free before the move. That is not the
- *     case in a move within one host, where the source still uses them
+ * @param folder the directory with the configuration files of the arbiter's clusters
+ * @param portsAreFree whether to reject a cluster whose ports are already in use. Pass false for a
+ *     move between two arbiters on one host, because the source arbiter still listens on those
+ *     ports
  */
 record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements Arrivals.Arbiter {
   private static final Duration REACHABLE_TIMEOUT = Duration.ofSeconds(30);

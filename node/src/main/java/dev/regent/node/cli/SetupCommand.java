@@ -32,9 +32,10 @@ final class SetupCommand implements Callable<Integer> {
             "Without --join, run it on the first machine: it creates a bundle for each"
                 + " member and changes nothing else. Without any options it prompts for the"
                 + " members.",
-            "With --join it checks this machine and the connections to and from the"
-                + " running members, and then starts the bundle's member. Join the first"
-                + " machine last, because that creates the cluster.")
+            "Then run it with --join on every machine. It checks the machine and its"
+                + " connections to and from the running members, and starts the member that"
+                + " the bundle describes. Do this last on the machine that created the"
+                + " bundles, because the cluster starts when that machine joins.")
         .footer("", "Exit status: 0 done, 1 failed, 2 wrong usage.");
     return setup
         .addOption(
@@ -62,8 +63,9 @@ final class SetupCommand implements Callable<Integer> {
             option(
                 "--join",
                 "BUNDLE",
-                "Set up this machine as the bundle's member. With pooler.bundle, set up"
-                    + " PgBouncer for this machine's applications instead."))
+                "Set up this machine as the member that BUNDLE describes. If BUNDLE is"
+                    + " pooler.bundle, set up PgBouncer for the applications on this machine"
+                    + " instead."))
         .addOption(
             flag(
                 "--empty-unlogged",

@@ -32,8 +32,8 @@ public final class ShortCommands implements CommandRoutes.Commands {
   private static final Set<String> ORDERS = Set.of("pause", "resume", "reload");
 
   /**
-   * Commands that retry until they take effect. If they do not succeed quickly here, the script
-   * runs them in their own process, which the user can interrupt.
+   * Commands that retry until they take effect. If such a command does not succeed quickly inside
+   * the node, the script runs it again in a separate process, which the user can interrupt.
    */
   private static final Set<String> REPEATED = Set.of("pause", "resume");
 
@@ -102,8 +102,9 @@ public final class ShortCommands implements CommandRoutes.Commands {
   }
 
   /**
-   * Adds the options that running inside the node requires: the caller's color support, and a short
-   * timeout. For an unknown command only the first word is kept, for the error message.
+   * Adds the options that a command needs when it runs inside the node: {@code --colours} according
+   * to the caller's terminal, or a short {@code --timeout}. If the command is unknown, only its
+   * name is kept, because the error message needs nothing else.
    */
   private static List<String> complete(List<String> words, boolean terminal) {
     return switch (words.getFirst()) {

@@ -17,8 +17,8 @@ public final class Examination {
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
   /**
-   * Platform threads: a hung disk or DNS lookup would pin the virtual threads' carriers and delay
-   * the probes of PostgreSQL.
+   * Runs each check on a platform thread. On virtual threads, a hung disk or DNS lookup would pin
+   * the carrier threads, and so delay the health probes of PostgreSQL.
    */
   private static final Executor THREADS =
       work -> Thread.ofPlatform().daemon().name("doctor").start(work);

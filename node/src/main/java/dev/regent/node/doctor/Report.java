@@ -7,10 +7,12 @@ import java.util.Map;
 /**
  * One member's answer to {@code regent doctor}.
  *
- * @param clockMillis its wall-clock time when it answered
- * @param postgres the version of its PostgreSQL; empty for an arbiter
- * @param settings see {@link SharedSettings}
- * @param installed the versions of the extensions and libraries that its databases need, by name
+ * @param clockMillis the member's wall-clock time when it answered
+ * @param postgres the member's PostgreSQL version; empty for an arbiter
+ * @param settings the hashes of the settings that should be the same on all members; see {@link
+ *     SharedSettings}
+ * @param installed the versions of the extensions and libraries that the member's databases need,
+ *     by name
  */
 public record Report(
     String member,

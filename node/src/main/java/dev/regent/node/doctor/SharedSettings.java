@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Hashes the settings that should be the same on all members. A value may contain a secret, so the
- * hash is long enough to show a difference but too short to reveal the value.
+ * Hashes the settings that should be the same on all members. A value may contain a secret, so each
+ * hash has only 16 bits: enough to show a difference, but too few to reveal the value.
  */
 public final class SharedSettings {
   private static final int SIXTEEN_BITS = 0xffff;

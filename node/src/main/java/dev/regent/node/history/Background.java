@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks in order, on a pooled thread that it holds only while tasks are queued. Starting a
- * thread would take longer than maxQueued tasks.
+ * Runs tasks one after another on a pooled thread, which it holds only while tasks are queued. The
+ * thread comes from a pool because starting a new one would take longer than most of the tasks.
  */
 public final class Background implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(Background.class);

@@ -21,7 +21,10 @@ import java.util.Optional;
 public record Entry(long number, String kind, String json) {
   private static final ObjectMapper JSON = PlainJson.mapper();
 
-  /** The longest sentence in characters. It may contain a message of PostgreSQL. */
+  /**
+   * The maximum length of the description in characters. A description may quote a long PostgreSQL
+   * message.
+   */
   private static final int MAX_SENTENCE_LENGTH = 4000;
 
   static Entry of(long number, Instant at, MemberId member, Change change) {

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's recent changes, in memory and on disk. Adding a change never blocks, and followers
- * do not wait for the disk. If the disk hangs for a long time, the file misses some changes.
+ * This member's recent changes, in memory and on disk. Adding a change never blocks, and
+ * subscribers (called followers here) receive it without waiting for the disk. If the disk hangs
+ * for a long time, some changes are missing from the file.
  */
 public final class History {
   /** The name of the history file in the witness directory. */
@@ -24,7 +25,7 @@ public final class History {
 
   private static final Logger LOG = LoggerFactory.getLogger(History.class);
 
-  /** An entry has a few hundred bytes. */
+  /** How many entries are kept. Each takes a few hundred bytes. */
   private static final int MAX_ENTRIES = 500;
 
   private static final int MAX_QUEUED = 1000;
@@ -34,7 +35,8 @@ public final class History {
   private final Executor writer = new Background(MAX_QUEUED, () -> {});
 
   /**
-   * A separate thread, so that a disk that hangs can itself be recorded and reported as a change.
+   * Writes the file on a separate thread. If the disk hangs, the entry that reports the hang can
+   * then still be added and passed to the followers.
    */
   private final Executor disk = new Background(MAX_QUEUED, () -> {});
 
@@ -42,7 +44,7 @@ public final class History {
   private final List<Predicate<Entry>> followers = new ArrayList<>();
   private volatile List<Entry> entries = List.of();
 
-  /** Continues the history in this folder. */
+  /** Opens the history in this directory, and loads its existing entries in the background. */
   public History(MemberId member, Path folder) {
     this.member = member;
     this.file = new HistoryFile(folder.resolve(FILE), MAX_ENTRIES);
@@ -55,9 +57,9 @@ public final class History {
   }
 
   /**
-   * Adds an earlier change.
+   * Adds a change that happened earlier.
    *
-   * @param at in monotonic nanoseconds
+   * @param at the time of the change, as a value of {@code System.nanoTime()}
    */
   public void add(Change change, long at) {
     Instant time = Instant.now().minusNanos(System.nanoTime() - at);
@@ -93,7 +95,10 @@ public final class History {
     writer.execute(() -> followers.remove(follower));
   }
 
-  /** Waits until all entries so far are on the disk. Returns whether that succeeded. */
+  /**
+   * Waits until all entries so far have been written to the file. Returns false if the wait times
+   * out or is interrupted.
+   */
   public boolean awaitSaved(Duration atMost) {
     CountDownLatch saved = new CountDownLatch(1);
     writer.execute(() -> disk.execute(saved::countDown));

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores entries in a file, one per line. The file is rewritten when it has twice as many entries
- * as are kept. It is not forced to disk, because that would delay PostgreSQL's own writes during a
- * failover.
+ * Stores entries in a file, one per line. When the file reaches twice {@code maxEntries} lines, it
+ * is rewritten with only the newest entries. The file is never fsynced, because that would delay
+ * PostgreSQL's own writes during a failover.
  */
 final class HistoryFile {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFile.class);

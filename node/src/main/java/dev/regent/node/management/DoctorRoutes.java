@@ -22,9 +22,9 @@ public final class DoctorRoutes {
   private final Examination examination;
 
   /**
-   * Serves the findings of this examination.
+   * Creates the route, which runs the examination's checks on request.
    *
-   * @param blank supplies the report to which the findings are added
+   * @param blank supplies this member's report without findings; the route adds them
    */
   public DoctorRoutes(Supplier<Report> blank, Examination examination) {
     this.blank = blank;

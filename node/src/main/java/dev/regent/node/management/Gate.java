@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class Gate {
   private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
 
-  /** {@code OPTIONS} is a browser's CORS preflight request, which carries no token. */
+  /**
+   * The methods that count as read-only. Browsers send {@code OPTIONS} as a CORS preflight request,
+   * which carries no token.
+   */
   private static final Set<HttpMethod> READING =
       Set.of(HttpMethods.GET, HttpMethods.HEAD, HttpMethods.OPTIONS);
 
@@ -43,9 +46,9 @@ public final class Gate {
   private final OncePerMinute<InetAddress> refused = new OncePerMinute<>();
 
   /**
-   * Creates a gate that accepts this token.
+   * Creates a gate that accepts this token or a trusted client certificate.
    *
-   * @param trusted which certificates from the cluster's certificate authority it also accepts
+   * @param trusted decides which certificates from the cluster's certificate authority are accepted
    */
   public Gate(OperatorToken token, Reading reading, Predicate<CertificateName> trusted) {
     this.token = token;
@@ -82,7 +85,8 @@ public final class Gate {
         .certificate()
         .map(CertificateName::of)
         .filter(trusted)
-        .filter(shown -> !Sites.isForeign(request)) // A browser sends it for any site's requests.
+        // A browser also presents the certificate for requests that other web sites make.
+        .filter(shown -> !Sites.isForeign(request))
         .map(shown -> "certificate of " + shown)
         .or(() -> hasToken(request) ? Optional.of("operator's token") : Optional.empty());
   }

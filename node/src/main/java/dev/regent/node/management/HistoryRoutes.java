@@ -36,7 +36,10 @@ public final class HistoryRoutes {
   private static final int MAX_QUEUED = 1000;
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
-  /** These streams may be open to everyone, so their number is limited. */
+  /**
+   * The maximum number of event streams. A limit is needed because reading may require no
+   * authentication.
+   */
   private static final int MAX_STREAMS = 16;
 
   private final History history;
@@ -68,7 +71,10 @@ public final class HistoryRoutes {
             "too many clients are following the events; try again later\n");
   }
 
-  /** A client that reconnects sends the ID of its last event, and so misses none. */
+  /**
+   * Streams the events after the given ID. A client that reconnects sends the ID of its last event,
+   * and so misses none.
+   */
   private Source<ServerSentEvent, NotUsed> events(Optional<String> last) {
     long after =
         last.filter(number -> number.matches("[0-9]{1,18}"))
@@ -84,7 +90,8 @@ public final class HistoryRoutes {
 
   private NotUsed follow(long after, BoundedSourceQueue<Entry> queue, CompletionStage<Done> end) {
     Predicate<Entry> follower = entry -> queue.offer(entry) == QueueOfferResult.enqueued();
-    if (streams.incrementAndGet() > MAX_STREAMS) { // Concurrent requests passed the first check.
+    // Concurrent requests can all pass the check in stream(), so check again.
+    if (streams.incrementAndGet() > MAX_STREAMS) {
       queue.complete();
     } else {
       history.follow(after, follower);

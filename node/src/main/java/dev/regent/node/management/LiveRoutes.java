@@ -38,7 +38,10 @@ public final class LiveRoutes {
   /** The interval while there is a problem, so that the web UI is less than a second behind. */
   private static final Duration FAST_INTERVAL = Duration.ofMillis(250);
 
-  /** These streams may be open to everyone, so their number is limited. */
+  /**
+   * The maximum number of status streams. A limit is needed because reading may require no
+   * authentication.
+   */
   private static final int MAX_VIEWERS = 64;
 
   static final int MOST_OF_ONE = 32;
@@ -87,7 +90,7 @@ public final class LiveRoutes {
   }
 
   private synchronized void join(BoundedSourceQueue<ServerSentEvent> viewer, InetAddress from) {
-    if (isFull(from)) { // Concurrent requests passed the first check.
+    if (isFull(from)) { // Concurrent requests can all pass the check in routes(), so check again.
       viewer.complete();
       return;
     }
@@ -114,7 +117,8 @@ public final class LiveRoutes {
   }
 
   private synchronized void publish(long poll, ClusterStatus document) {
-    if (poll < lastPublished) { // A newer status overtook this one while it waited for a member.
+    // This poll waited for a slow member, and a later poll has already been published.
+    if (poll < lastPublished) {
       return;
     }
     lastPublished = poll;

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the member's HTTP port. The port belongs to the control actor system, which lives as long
- * as the node, so that load balancers still see a healthy primary while gossip restarts.
+ * Opens the member's HTTP port. The port belongs to the control actor system, which runs as long as
+ * the node, and not to the actor system for gossip. Load balancers therefore still see a healthy
+ * primary while gossip restarts.
  */
 public final class ManagementServer {
   private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
@@ -24,10 +25,12 @@ public final class ManagementServer {
   private ManagementServer() {}
 
   /**
-   * Serves until the actor system terminates. Retries until the port can be bound.
+   * Opens the port and serves requests until the actor system terminates. Retries until the port
+   * can be bound.
    *
-   * @param bind creates the routes, which costs CPU time, and opens the port
-   * @param after a delay that leaves the CPU to the witness and PostgreSQL while the node starts
+   * @param bind creates the routes and binds the port
+   * @param after how long to wait before calling {@code bind}. Creating the routes takes CPU time,
+   *     which the witness and PostgreSQL need more urgently while the node starts
    */
   public static CompletionStage<Tcp.ServerBinding> open(
       ClassicActorSystemProvider system,

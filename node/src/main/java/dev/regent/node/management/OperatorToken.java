@@ -46,7 +46,8 @@ public record OperatorToken(String word) {
    */
   public static OperatorToken read(Path file) throws IOException {
     Path real = file.toRealPath();
-    // The node's user could otherwise plant a link and make root read and send any file.
+    // Reject a symbolic link to another user's file. Otherwise the node's user could create such a
+    // link, and a command run by root would read that file and send its contents as the token.
     if (!Files.getOwner(real).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))) {
       throw new IOException(file + " is a link to another user's file");
     }

@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Writes each command to the history before it runs, with its sender's credentials and address. The
- * CLI retries a command until it is accepted, so retries get no entry of their own.
+ * Writes each command to the history before it runs, with the sender's address and the kind of
+ * credentials used. The CLI retries a command until it is accepted, so a repeated command gets no
+ * further entry.
  */
 public final class OrderRecord {
   private static final long REPEATED = Duration.ofSeconds(10).toNanos();

@@ -71,7 +71,8 @@ public final class PageRoutes {
 
   /** Adds headers that restrict the web UI to its own scripts and to connections to members. */
   private Route secured(Route inner) {
-    String all = // Includes this member, which the browser may know by another name.
+    // The list includes this member, because the browser may have reached it under another name.
+    String all =
         members.memberList().members().stream()
             .map(management::page)
             .collect(Collectors.joining(" "));

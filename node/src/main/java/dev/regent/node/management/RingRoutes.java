@@ -21,12 +21,15 @@ public final class RingRoutes {
 
   private volatile Route current = NONE;
 
-  /** Forwards requests to the routes of a running ring system. */
+  /**
+   * Starts forwarding requests to these routes, which belong to the gossip ring's current actor
+   * system.
+   */
   public void mount(Route ring) {
     current = ring;
   }
 
-  /** Responds with 503 until the next ring system is mounted. */
+  /** Responds with 503 until {@link #mount} is called again. */
   public void unmount() {
     current = NONE;
   }

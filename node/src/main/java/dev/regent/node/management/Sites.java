@@ -20,8 +20,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * Protects against cross-site requests. A browser connects to this member, and presents an
- * operator's certificate, on behalf of any web site, so only the members' own web UIs are trusted.
+ * Protects against cross-site requests. Any web site can make an operator's browser connect to this
+ * member and present the operator's certificate. Only requests from the members' own web UIs are
+ * therefore trusted.
  */
 public final class Sites {
   private static final Pattern LOOPBACK =
@@ -35,7 +36,10 @@ public final class Sites {
   /** The {@code Sec-Fetch-Site} values of the UI's own scripts and of typed or bookmarked URLs. */
   private static final Set<String> OWN = Set.of("same-origin", "none");
 
-  /** The second header covers embedding as an object or a frame. */
+  /**
+   * Headers that keep other web sites from loading a response. {@code frame-ancestors} also
+   * prevents embedding it as an object or a frame.
+   */
   private static final List<HttpHeader> ISOLATION_HEADERS =
       List.of(
           RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
@@ -54,8 +58,8 @@ public final class Sites {
   }
 
   /**
-   * Hides the responses from other sites. Otherwise a site could learn which member is the primary
-   * from whether a health check loads, or read everything through DNS rebinding.
+   * Hides the responses from other web sites. Otherwise a site could find the primary by testing
+   * which member's health check loads, or could read every response through DNS rebinding.
    */
   public Route hidden(Route routes) {
     return respondWithHeaders(
@@ -101,8 +105,9 @@ public final class Sites {
   }
 
   /**
-   * Detects DNS rebinding: a browser that reaches this member under an unknown Internet name. Over
-   * TLS, the browser has already verified the name.
+   * Detects DNS rebinding, in which a browser reaches this member under an Internet name that
+   * belongs to no member. Requests over TLS are not checked, because the browser has already
+   * verified the name.
    */
   boolean isMistaken(HttpRequest request) {
     boolean browser = header(request, "Accept-Language").isPresent();

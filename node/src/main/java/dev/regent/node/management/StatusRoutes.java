@@ -19,11 +19,14 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code GET /regent/status}: {@link StatusDocument}. */
+/** {@code GET /regent/status}: returns the cluster's status, as built by {@link StatusDocument}. */
 public final class StatusRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(StatusRoutes.class);
 
-  /** A safety net only, because the source has its own deadline. */
+  /**
+   * This timeout should never expire, because the {@link StatusSource} has its own, shorter
+   * deadline.
+   */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final NodeSettings settings;

@@ -55,7 +55,10 @@ public final class TimeLineRoutes {
                                             "cannot read the members' histories; try again")))));
   }
 
-  /** Concurrent requests share one read, because this route may be open to everyone. */
+  /**
+   * Reads the histories. Concurrent requests share one read, so that unauthenticated clients cannot
+   * overload the members.
+   */
   private synchronized CompletableFuture<ObjectNode> read() {
     if (reading.isDone()) {
       reading =

@@ -86,8 +86,9 @@ public final class Metrics {
    * Adds the replication lag of the other sites.
    *
    * @param siteOf returns a member's site; empty if the member has been removed
-   * @param lastSeen each member's lag in bytes in the latest status, which also covers standbys
-   *     that receive WAL from another standby or from the archive
+   * @param lastSeen each member's lag in bytes, from the latest cluster status. Unlike the
+   *     primary's own figures, it includes standbys that receive WAL from another standby or from
+   *     the archive
    */
   public Metrics withSites(
       Function<String, Optional<String>> siteOf, Supplier<Map<String, Long>> lastSeen) {
@@ -172,7 +173,10 @@ public final class Metrics {
             Thread::startVirtualThread); // Formatting takes too long for the actors' thread.
   }
 
-  /** Runs at most one query at a time, however often the metrics are scraped. */
+  /**
+   * Returns the result of the current query, or starts a new query if the last result is too old.
+   * At most one query runs at a time, however often the metrics are scraped.
+   */
   private synchronized CompletableFuture<WalUsage> ask() {
     long now = System.nanoTime();
     if (asked.isDone() && now - askedAt >= CACHE_NANOS) {
@@ -284,8 +288,8 @@ public final class Metrics {
         "slot");
     gauge(
         "regent_replication_slot_state",
-        "1 for the state of each logical slot: failover, local, unsupported or lost, on a"
-            + " standby copy or former.",
+        "1 for the state of each logical slot: failover, local, unsupported or lost on a"
+            + " primary; copy or former on a standby.",
         gauge ->
             usage.slots().stream()
                 .flatMap(slot -> slot.logical().stream())
@@ -319,7 +323,10 @@ public final class Metrics {
         archive -> (double) archive.backupSeconds());
   }
 
-  /** Registers a timestamp that is absent until the event has happened once. */
+  /**
+   * Registers a gauge for the time of an event. The gauge has no value until the event has happened
+   * once.
+   */
   private void lastTime(String name, String help, Function<WalUsage.Archive, Double> seconds) {
     gauge(
         name,

@@ -40,10 +40,15 @@ import java.util.stream.Collectors;
  * thread-safe.
  */
 public final class ChangeRecorder {
-  /** Begins the entry for a cancelled switchover. Commands of 0.3.0 and earlier match on it. */
+  /**
+   * The prefix of the entry for a cancelled switchover. The CLI of Regent 0.3.0 and earlier matches
+   * on it.
+   */
   private static final String CANCELLED = "switchover cancelled: ";
 
-  /** Begins the entry for a cancelled major upgrade. Commands of 0.3.0 match on it. */
+  /**
+   * The prefix of the entry for a cancelled major upgrade. The CLI of Regent 0.3.0 matches on it.
+   */
   private static final String UPGRADE_CANCELLED = "PostgreSQL is not upgraded: ";
 
   private final Rules rules;
@@ -81,7 +86,7 @@ public final class ChangeRecorder {
 
   private void record(State before, Event event, State after, long now) {
     if (before.phase() instanceof Primary was && !(after.phase() instanceof Primary)) {
-      addTakeover(was, after); // It stepped down before its first write.
+      addTakeover(was, after); // The member stepped down before its first write.
     }
     takeover = follow(before, event, after, now);
     if (after.phase() instanceof Primary primary
@@ -132,7 +137,8 @@ public final class ChangeRecorder {
       Takeover begun =
           Takeover.noticed(
               after.facts(), rules.me(), back, standby.candidacyRequest().isPresent(), now);
-      // A candidate that lost an election runs again, but the outage is the same one.
+      // If the candidate lost an election and runs again during the same outage, keep the earlier
+      // timings.
       way = way.filter(same -> same.since() == begun.since()).or(() -> Optional.of(begun));
     }
     if (before.phase() instanceof Candidate candidate
@@ -199,7 +205,9 @@ public final class ChangeRecorder {
         || (open != null && now - open > Pace.FIRST_WRITE_NANOS);
   }
 
-  /** Reports the changes that this primary has had a majority record. */
+  /**
+   * Reports the differences between two cluster states that a majority has stored for this primary.
+   */
   private void compare(ClusterState before, ClusterState after) {
     if (!before.inSync().equals(after.inSync())) {
       List<String> members =
@@ -326,7 +334,10 @@ public final class ChangeRecorder {
     }
   }
 
-  /** PostgreSQL is not expected to respond while it is starting or being cloned. */
+  /**
+   * Whether PostgreSQL should respond but does not. It is not expected to respond while it is
+   * starting or being cloned.
+   */
   private static boolean isUnresponsive(State state) {
     return Observation.isUp(state.phase()) && state.facts().health().since().isPresent();
   }

@@ -28,7 +28,10 @@ public final class MemberFindings {
         "enlarge the disk, or delete files that do not belong to PostgreSQL; the member then resumes by itself");
   }
 
-  /** The message already states the consequence and the remedy. */
+  /**
+   * Reports that the primary's data is missing. The finding has no separate consequence, because
+   * the message already states it.
+   */
   static Finding primaryDataMissing(String message) {
     return warning(
         ProblemCode.PRIMARY_DATA_MISSING,

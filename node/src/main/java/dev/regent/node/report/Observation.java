@@ -18,13 +18,14 @@ import java.util.Set;
 /**
  * A snapshot of a member for health checks and metrics. No failover decision depends on it.
  *
- * @param running whether its PostgreSQL is running and responding
+ * @param running whether the member's PostgreSQL is running and responding
  * @param readable whether a standby accepts read-only clients
- * @param receiving whether it is receiving WAL
- * @param inSync whether its copy is in the recorded in-sync set
+ * @param receiving whether the member is receiving WAL
+ * @param inSync whether the cluster state lists the member's data directory in the in-sync set
  * @param lag a standby's replication lag; empty while it receives no WAL
  * @param answering the witnesses that acknowledge this primary's heartbeats
- * @param lateSeconds how long each standby of this primary has left WAL unconfirmed
+ * @param lateSeconds for each standby of this primary, how long WAL has been waiting for its
+ *     confirmation
  */
 public record Observation(
     MemberStatus status,
@@ -40,7 +41,8 @@ public record Observation(
    * Replication lag in bytes of WAL.
    *
    * @param unreceived WAL that this standby has not received
-   * @param unreplayed WAL that it has not replayed, and that its queries therefore do not see
+   * @param unreplayed WAL that this standby has not replayed, so its queries do not see those
+   *     changes yet
    */
   public record Lag(long unreceived, long unreplayed) {}
 
@@ -81,7 +83,7 @@ public record Observation(
     return late;
   }
 
-  /** Whether its PostgreSQL is expected to answer. */
+  /** Whether PostgreSQL is expected to answer in this phase. */
   static boolean isUp(Phase phase) {
     return switch (phase) {
       case Phase.InRecovery standby -> standby.isRunning();

@@ -30,7 +30,10 @@ import java.util.stream.Collectors;
 final class Outage {
   private static final long REPORT_AFTER_NANOS = 5_000_000_000L;
 
-  /** A candidate polls the members more often than this, so an older answer is stale. */
+  /**
+   * The age at which a member's answer is considered stale. A candidate polls the members more
+   * often than this.
+   */
   private static final long FRESH_NANOS = 3_000_000_000L;
 
   private final Rules rules;
@@ -124,7 +127,10 @@ final class Outage {
     };
   }
 
-  /** Returns the reason while a standby is between vote rounds, or is not running for election. */
+  /**
+   * Returns the reason for the outage on a standby that is between two rounds of voting, or is not
+   * a candidate at all.
+   */
   private Reason idle(Phase.Standby standby, ClusterState known, Facts facts, long now) {
     if (StandbyPolicy.mayBeCandidate(standby, known, new DecisionContext(rules, facts, now))) {
       return isFresh(candidateAt, now) ? unelected(known, facts, now) : Reason.WAITS;

@@ -40,8 +40,8 @@ public final class StatusBuilder {
   private static final long HOUR = 60 * MINUTE;
 
   /**
-   * Returns the status. The caller adds what only the actuators know, such as the fence kind and
-   * versions.
+   * Returns the member's status. The caller adds the values that the coordinator does not know,
+   * such as the kind of fence and the software versions.
    */
   public static MemberStatus of(Rules rules, State state, long now) {
     Facts facts = state.facts();
@@ -116,7 +116,10 @@ public final class StatusBuilder {
         .or(() -> notStreaming(state));
   }
 
-  /** A cluster without a system identifier has no database to clone yet. */
+  /**
+   * Reports a failure to create the data directory. If the cluster has no system identifier yet,
+   * there is no database to clone, so the failed step was initdb.
+   */
   private static Finding withoutData(Facts facts, String reason) {
     return facts.clusterState().filter(known -> known.systemId().isEmpty()).isPresent()
         ? MemberFindings.initdbFailed(reason)
@@ -136,8 +139,9 @@ public final class StatusBuilder {
   }
 
   /**
-   * Whether clients can connect. After a pause of the process, the lease has expired before the
-   * fence reports that the kernel has blocked them.
+   * Whether clients can connect. The lease is checked as well as the fence's report: if this
+   * process was paused, the lease may have expired and the kernel may be blocking clients while the
+   * last report still says open.
    */
   private static boolean admitsClients(State state, long now) {
     boolean lapsed = access(state.phase()).filter(it -> it.ordered() - now <= 0).isPresent();
@@ -162,7 +166,10 @@ public final class StatusBuilder {
     };
   }
 
-  /** A phase's code and its text. Earlier versions match on the first words of the text. */
+  /**
+   * A phase's code and its text. Earlier versions of Regent match on the first words of the text,
+   * so do not change them.
+   */
   private record Description(PhaseCode code, String text) {}
 
   private static Description phase(Rules rules, State state, long now) {
@@ -243,8 +250,8 @@ public final class StatusBuilder {
   }
 
   /**
-   * The other members ignore a node that has not been added yet, so to that node they all appear to
-   * be down.
+   * Describes the starting phase. If no other member answers, the text suggests {@code regent add},
+   * because members ignore a node that has not been added yet.
    */
   private static String starting(Rules rules, Phase.Starting phase) {
     boolean alone = phase.known().keySet().stream().allMatch(rules.me()::equals);

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param since when the old primary was last heard from
  * @param stages when each stage was completed
- * @param missing how many bytes of the old primary's WAL this copy is known to lack
+ * @param missing how many bytes of the old primary's WAL this member is known to lack
  */
 record Takeover(
     Cause cause,
@@ -87,7 +87,7 @@ record Takeover(
   /**
    * Starts tracking when a standby becomes a candidate.
    *
-   * @param back whether it has just restored its data from before an upgrade
+   * @param back whether the standby has just restored its data from before an upgrade
    */
   static Takeover noticed(Facts facts, MemberId me, boolean back, boolean requested, long now) {
     ClusterState known = facts.clusterState().orElseThrow();
@@ -120,7 +120,10 @@ record Takeover(
         .at(Stage.NOTICED, now);
   }
 
-  /** Starts tracking a promotion without a vote: a new cluster's first, or a forced one. */
+  /**
+   * Starts tracking a promotion that needs no vote: the first promotion in a new cluster, or a
+   * forced promotion.
+   */
   static Takeover alone(Facts facts, long now) {
     return new Takeover(
         facts.clusterState().isPresent() ? Cause.FORCED : Cause.FOUNDING,
@@ -131,7 +134,9 @@ record Takeover(
         0);
   }
 
-  /** Starts tracking the promotion of a copy that the primary has just upgraded. */
+  /**
+   * Starts tracking the promotion that follows when the primary has upgraded its data directory.
+   */
   static Takeover upgraded(Facts facts, long now) {
     return new Takeover(
         Cause.UPGRADED,

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  */
 public final class Diagnosis {
   /**
-   * This spans several WAL segments, because a standby that restores from the archive is always one
-   * behind.
+   * The lag at which a remote standby is reported. It spans several WAL segments, because a standby
+   * that restores from the archive is always one segment behind.
    */
   private static final long LAG_WARNING_MEGABYTES = 100;
 
@@ -154,7 +154,10 @@ public final class Diagnosis {
                     Optional.empty()));
   }
 
-  /** Only an operator can decide that a rollback of the upgrade is no longer needed. */
+  /**
+   * Reports that data from before an upgrade is still kept. Only an operator can decide that a
+   * rollback is no longer needed.
+   */
   private Optional<Finding> formerData() {
     List<String> keepers =
         status.clusterState().map(ClusterStatus.RecordedState::formerData).orElse(List.of());
@@ -220,7 +223,8 @@ public final class Diagnosis {
         && primary.isPresent()
         && !member.inSync()
         && !status.isRemote(member)
-        && member.findings().isEmpty() // Its own problem is the more useful explanation.
+        // If the member reports a problem itself, that problem is the more useful explanation.
+        && member.findings().isEmpty()
         && !member.nosync()
         && !member.leaving()) {
       found.add(

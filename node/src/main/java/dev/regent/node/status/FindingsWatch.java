@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * Reports lasting problems and their resolution to the log, the history and the hooks. Every member
- * checks, but only the first reachable one reports, so that each problem is reported once.
+ * tracks the problems, but only the first reachable member in the member list reports them, so that
+ * each problem is reported once.
  */
 public final class FindingsWatch {
   /** The interval between checks. A problem that appears in only one check is not reported. */
@@ -64,7 +65,10 @@ public final class FindingsWatch {
     return List.copyOf(before.values());
   }
 
-  /** Hooks that were written for 0.3.0 recognize a resolved problem by the prefix. */
+  /**
+   * Builds the history entry for a finding. A resolved problem keeps the prefix "over: ", because
+   * hooks that were written for Regent 0.3.0 match on it.
+   */
   private static Change change(String sentence, Finding finding, boolean resolved) {
     return new Change(
         Change.Kind.FINDING,

@@ -20,8 +20,8 @@ public final class LastAnswers {
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(3);
 
   /**
-   * Status requests time out sooner, so an answer that arrives later was requested after the
-   * command.
+   * An upper bound for the duration of a status request. An answer that arrives more than this long
+   * after a command must have been requested after the command, so it may be cached.
    */
   private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
 
@@ -40,8 +40,8 @@ public final class LastAnswers {
   }
 
   /**
-   * Clears the cache because a command was accepted. A client that waits for the command would
-   * mistake an older status for its cancellation.
+   * Clears the cache because a command was accepted. Otherwise a client that waits for the command
+   * could see a status from before the command, and conclude that the command was cancelled.
    */
   public synchronized void ordered() {
     last.clear();
@@ -55,7 +55,10 @@ public final class LastAnswers {
     lost = Set.copyOf(now);
   }
 
-  /** Stores the fresh answers, and completes them from the cache for the other members. */
+  /**
+   * Stores the fresh answers and returns them, together with the cached status of each member that
+   * did not answer this time.
+   */
   public synchronized Answers with(List<MemberStatus> fresh, Set<MemberId> all) {
     long now = clock.getAsLong();
     Set<MemberId> missing = new HashSet<>(all);

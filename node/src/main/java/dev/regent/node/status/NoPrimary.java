@@ -44,7 +44,10 @@ record NoPrimary(ClusterStatus status) {
         silent.isEmpty() ? "" : "start " + silent);
   }
 
-  /** If a standby still receives the primary's WAL, only this member may be cut off from it. */
+  /**
+   * Reports a primary that does not answer this member, although a standby still receives its WAL.
+   * The primary is then running, and perhaps only this member is cut off from it.
+   */
   private Optional<Finding> unreachableFromHere(RecordedState state) {
     Optional<MemberRow> primary = status.member(state.primary()).filter(row -> !row.reachable());
     Optional<MemberRow> follower =
@@ -152,8 +155,10 @@ record NoPrimary(ClusterStatus status) {
   }
 
   /**
-   * S4: a standby is promoted only if so many in-sync standbys answer that one of them has the last
-   * commit. The recorded primary needs none of them.
+   * Reports that too few in-sync standbys are reachable for a failover. Under rule S4, a standby is
+   * promoted only if enough in-sync standbys answer that at least one of them must have the last
+   * commit. The rule does not apply if the last primary is reachable, because it has every commit
+   * itself.
    */
   private Optional<Finding> withoutCandidate(RecordedState state) {
     if (status.member(state.primary()).filter(MemberRow::reachable).isPresent()
@@ -175,8 +180,8 @@ record NoPrimary(ClusterStatus status) {
   }
 
   /**
-   * No election can succeed while every member with all commits has a problem that prevents its
-   * promotion.
+   * Reports that no election can succeed, because every member that has all commits also has a
+   * problem that prevents its promotion.
    */
   private Optional<Finding> withoutHealthyCandidate(RecordedState state) {
     List<MemberRow> eligible =

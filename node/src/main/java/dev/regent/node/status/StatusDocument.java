@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Combines the members' answers into the cluster's status. An unreachable member appears with only
- * its configured and recorded values.
+ * Combines the members' answers into the cluster's status. The row of an unreachable member
+ * contains only what the configuration and the cluster state say about that member.
  */
 public final class StatusDocument {
   private static final ObjectMapper JSON = PlainJson.mapper();
@@ -76,7 +76,10 @@ public final class StatusDocument {
     return document;
   }
 
-  /** Returns all members, plus this node if it is not a member, so that it can report why. */
+  /**
+   * Returns all members. If this node is not a member, it is listed too, so that its row can show
+   * the reason.
+   */
   private static Stream<Member> shown(CurrentMembers currentMembers) {
     return Stream.concat(
         currentMembers.memberList().members().stream(),
@@ -180,7 +183,10 @@ public final class StatusDocument {
     return new MemberRow.Slot(slot.name(), some(slot.reader()), slot.retainedBytes(), state(slot));
   }
 
-  /** A failover slot survives only once an in-sync standby reports a copy of it. */
+  /**
+   * Returns the slot's state for the status. A failover slot counts as surviving a failover only
+   * once an in-sync standby reports a synchronized copy of the slot.
+   */
   private String state(MemberStatus.Slot slot) {
     boolean copied =
         clusterState.stream()
@@ -198,7 +204,10 @@ public final class StatusDocument {
     };
   }
 
-  /** If a member has two replication connections, uses the more advanced one. */
+  /**
+   * Returns a figure that the primary reports for this standby. If the standby has two replication
+   * connections, the one that has confirmed more WAL is used.
+   */
   private Optional<Long> asSeenByPrimary(MemberId member, Function<Standby, Long> what) {
     return clusterState.flatMap(known -> answerOf(known.primary())).stream()
         .flatMap(primary -> primary.standbys().stream())
@@ -218,7 +227,10 @@ public final class StatusDocument {
                     .map(primary -> Math.max(0, primary.lsn().bytesAfter(standby.lsn()))));
   }
 
-  /** The id of that member's copy in the in-sync set. */
+  /**
+   * Returns the copy id under which the member is in the in-sync set; empty if it is not in the
+   * set.
+   */
   private Optional<String> recorded(MemberId member) {
     return clusterState.flatMap(known -> known.inSync().copyOf(member)).map(Copy::id);
   }

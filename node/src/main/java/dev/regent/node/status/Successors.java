@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Predicts which standby takes over if this primary fails. With several standbys the status cannot
- * tell, because WAL positions are compared only in an election.
+ * Predicts which standby takes over if this primary fails. If several standbys are in sync, all of
+ * them are named, because their WAL positions are compared only during the election.
  */
 record Successors(ClusterStatus status, MemberRow primary) {
   /** The time from the expiry of the lease, when an election can begin, to the first write. */
@@ -56,7 +56,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
               "no standby is in sync" + standbys(),
               Silence.start(status)));
     }
-    // S4: a missing one may have the last commit.
+    // Enough in-sync standbys must be ready that one of them is certain to have the last commit
+    // (S4).
     if (able().size() < inSync.size() - status.acks() + 1) {
       return Optional.of(
           found(

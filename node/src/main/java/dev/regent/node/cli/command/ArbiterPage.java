@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 /** The address of a shared arbiter's web UI, and a client for its status. */
 public final class ArbiterPage {
   /**
-   * The default is the loopback interface, because the web UI lists every cluster without
-   * authentication.
+   * The default listen address. It is on the loopback interface, because the web UI lists every
+   * cluster without authentication.
    */
   public static final String DEFAULT = "127.0.0.1:7625";
 

@@ -17,16 +17,17 @@ public final class MemberAddresses {
   private MemberAddresses() {}
 
   /**
-   * Returns the addresses of all recorded and configured members, by name. A recorded address takes
-   * precedence.
+   * Returns the members' addresses by name, both from the configuration file and from the local
+   * node's status. If the two disagree about a member, the address in the status is used.
    */
   public static Map<String, String> known(NodeSettings settings) {
     return with(reportedMembers(settings), settings);
   }
 
   /**
-   * Like {@link #known}, but omits members that are only in the configuration if the local node
-   * reports a member list.
+   * Like {@link #known}, but leaves out members that are in the configuration file and not in the
+   * cluster's current member list. If the local node does not answer, all configured members are
+   * returned.
    */
   public static Map<String, String> ofMembers(NodeSettings settings) {
     List<MemberRow> told = reportedMembers(settings);

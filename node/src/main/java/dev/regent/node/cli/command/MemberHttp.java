@@ -20,9 +20,11 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
 /**
- * Opens HTTP connections to members. If authentication is required, the local node gets the
- * operator token over plain HTTP, which does not leave the host, and other members get this
- * member's client certificate.
+ * Opens HTTP connections to members.
+ *
+ * <p>If authentication is required, requests to the local node carry the operator token over plain
+ * HTTP, which is safe because they do not leave the host. Requests to other members use HTTPS with
+ * this member's client certificate.
  *
  * @param own the management address of the local node
  */
@@ -32,8 +34,9 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
   private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
   /**
-   * Creates a client for reading. Credentials that this user cannot read are left out, and members
-   * that require them reject the request.
+   * Creates a client for read-only requests. If the current user cannot read the token or the
+   * certificate, requests are sent without it, and a member that requires authentication rejects
+   * them.
    */
   public static MemberHttp of(NodeSettings settings) {
     boolean authenticates = settings.management().reading() == Reading.TOKEN;
@@ -99,7 +102,10 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
     return URI.create("%s://%s/regent/%s".formatted(scheme, address, page));
   }
 
-  /** The token is sent only to the local node. Other members check the client certificate. */
+  /**
+   * Returns the token's header only for the local node. Other members check the client certificate
+   * instead.
+   */
   private Optional<String> tokenFor(String address) {
     return token.filter(some -> address.equals(own)).map(OperatorToken::header);
   }

@@ -8,9 +8,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A client for the status of the local node, which it reaches even when the network is down. */
+/**
+ * A client that fetches the status from the local node, which works even when the network is down.
+ */
 public final class OwnNode {
-  /** The timeout is longer than the node's own wait for members that do not answer. */
+  /**
+   * The timeout of a request. It is longer than the time that the node itself waits for members
+   * that do not answer.
+   */
   public static final Duration DEADLINE = Duration.ofSeconds(3);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

@@ -11,8 +11,8 @@ import java.time.ZonedDateTime;
 /** Parses and waits for a command's start time, using the local clock. */
 public final class StartTime {
   /**
-   * The wait polls the clock, because the clock may be adjusted or the host suspended in the
-   * meantime.
+   * How often the clock is read while waiting. A single long sleep would end at the wrong time if
+   * the clock were adjusted or the host suspended.
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

@@ -91,7 +91,10 @@ record Section(String code, String page, String markdown) {
         .replace("**", "");
   }
 
-  /** A link to another code becomes that code, which the reader can pass to this command. */
+  /**
+   * Returns the plain text for a link. A link to another problem code is shown as just that code,
+   * which the reader can pass to {@code regent explain}.
+   */
   private String linkText(String label, String target) {
     if (label.matches("[A-Z_]+")) {
       return label;
@@ -102,7 +105,7 @@ record Section(String code, String page, String markdown) {
             target.contains("://") ? target : Path.of(page).resolveSibling(target).normalize());
   }
 
-  /** Never breaks a line between backticks, so that a command can be copied in one piece. */
+  /** Wraps a line, but never between backticks, so that a command can be copied in one piece. */
   private static String wrap(String line) {
     String indent = line.startsWith("- ") ? "  " : "";
     StringBuilder text = new StringBuilder();

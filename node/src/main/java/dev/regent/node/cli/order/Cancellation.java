@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Looks up in the members' history why an accepted command was cancelled. Some risks of data loss
- * become visible only after the command has been accepted.
+ * Searches the members' history for the reason why an accepted command was cancelled. A command can
+ * be cancelled after it was accepted, because some risks of data loss become visible only while it
+ * runs.
  */
 final class Cancellation {
   private static final int ATTEMPTS = 4;

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Asks a cluster to record its arbiter's new address. The request goes through another member,
- * because the members stop answering the old address once the change is recorded.
+ * Asks a cluster to store its arbiter's new address in the cluster state. With TLS, the request is
+ * sent to a member other than the arbiter, because the members stop answering the arbiter's old
+ * address as soon as the change is stored.
  */
 public final class MoveOrder {
   private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);

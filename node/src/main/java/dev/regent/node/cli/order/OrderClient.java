@@ -48,7 +48,7 @@ final class OrderClient {
   }
 
   /**
-   * Creates a client for the node at this address, which authenticates with this member's
+   * Creates a client for the node at this address. The client authenticates with this member's
    * certificate.
    */
   static OrderClient to(String address, MemberHttp members, NodeSettings settings) {

@@ -54,8 +54,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class PromoteCommand extends ResultCommand {
   /**
-   * The generation of a forced promotion is the number of minutes since this instant, so it
-   * increases no matter which member receives the command.
+   * A forced promotion requests a generation (the high part of the new epoch) equal to the number
+   * of minutes since this instant. A later forced promotion therefore gets a higher generation, no
+   * matter which member receives the command.
    */
   private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -83,7 +84,7 @@ public final class PromoteCommand extends ResultCommand {
       paramLabel = "NAME",
       split = ",",
       description =
-          "A comma-separated list of all members that do not answer, by which you"
+          "A comma-separated list of all members that do not answer. By listing them, you"
               + " confirm that they are powered off. Without this option you are prompted.")
   private @Nullable List<String> off;
 
@@ -154,7 +155,7 @@ public final class PromoteCommand extends ResultCommand {
 
   /**
    * Returns the members that the operator confirms as powered off, by {@code --off} or at a prompt.
-   * Regent cannot determine that itself.
+   * Regent cannot tell by itself whether an unreachable member is powered off.
    */
   private Optional<Set<String>> confirmed(Set<String> silent, String loss) {
     if (off != null) {

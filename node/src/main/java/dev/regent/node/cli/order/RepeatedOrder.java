@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Repeats a command until the cluster has recorded it. The member that accepted the command may
- * lose its election or crash before then.
+ * Repeats a command until its effect appears in the cluster state. Sending it once is not enough:
+ * the member that accepted the command may crash or lose an election before a majority has stored
+ * the change.
  */
 final class RepeatedOrder {
   private static final Duration RESEND_INTERVAL = Duration.ofSeconds(2);
@@ -24,8 +25,9 @@ final class RepeatedOrder {
 
   /**
    * Repeats the command until the node's status meets the condition, and then sends it once more.
-   * The primary accepts no command while a revision is being recorded, so the last acceptance
-   * proves that the revision is in force.
+   *
+   * <p>The last request proves that a majority has stored the change, because the primary accepts
+   * no command while it is still writing a revision of the cluster state.
    *
    * @return the error, or empty on success
    */

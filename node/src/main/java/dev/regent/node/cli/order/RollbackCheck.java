@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Asks the members that should have the data from before an upgrade whether they still do. The
- * cluster state alone does not prove it, and a rollback without that data leaves no primary.
+ * Checks before a rollback that the members still have their data from before the upgrade. The
+ * cluster state only says which members should have that data, so each of them is asked. A rollback
+ * without the data would leave the cluster without a primary.
  */
 final class RollbackCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

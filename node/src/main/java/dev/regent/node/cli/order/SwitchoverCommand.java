@@ -141,8 +141,10 @@ public final class SwitchoverCommand extends ResultCommand {
   }
 
   /**
-   * Switches over to a standby that first has to replay its backlog. The primary is asked first, so
-   * that the standby keeps its delay if the switchover is not possible anyway.
+   * Switches over to a standby that first has to replay its backlog of WAL.
+   *
+   * <p>The switchover is requested from the primary before the standby is told to catch up. If the
+   * primary rejects the switchover permanently, the standby therefore keeps its apply delay.
    */
   private OrderClient.Outcome orderWithCatchUp(
       OrderClient client, PrimaryTerm before, String standby) throws InterruptedException {
@@ -235,8 +237,8 @@ public final class SwitchoverCommand extends ResultCommand {
   }
 
   /**
-   * Returns the time from when the old primary blocked clients until the new one admitted them.
-   * Both report elapsed times, so their clocks need not agree.
+   * Returns the time from when the old primary blocked clients until the new primary admitted them.
+   * Each member reports how long ago its event happened, so their clocks need not agree.
    */
   private static Optional<Long> outage(ClusterStatus status, String from, String to) {
     Optional<Fence> blocked = fence(status, from).filter(fence -> !fence.open());

@@ -179,8 +179,8 @@ final class UpgradeClient {
   }
 
   /**
-   * Checks that all members have the same minor version of the new PostgreSQL, because any of them
-   * may be upgraded or be cloned from the upgraded one.
+   * Checks that all members have the same minor version of the new PostgreSQL. Any member may be
+   * the one that runs the upgrade, and the others then clone its data.
    */
   private void compare() {
     List<UpgradeReport> installed =

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 
 /** Starts the upgrade on the primary and follows its progress until a standby is in sync again. */
 final class UpgradeRun {
-  /** This is long enough for a standby that has just restarted to rejoin the gossip ring. */
+  /**
+   * How long a temporary rejection is retried. A standby that has just restarted needs some of this
+   * time to rejoin the gossip ring.
+   */
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);

@@ -5,11 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Connection URLs that list all data members, so that the client's driver finds the primary. No
- * timeout in them may end a healthy connection, even if it is slow or blocked by a lock.
+ * Connection URLs that list all data members, so that the client's driver finds the primary. The
+ * timeouts in these URLs must never end a healthy connection, even one that is slow or waits for a
+ * lock.
  *
- * @param hosts each as {@code host:port}
- * @param database the database name, not URL-encoded, like the user name
+ * @param hosts the servers' addresses, each as {@code host:port}
+ * @param user the user name, not URL-encoded
+ * @param database the database name, not URL-encoded
  * @param encrypted whether the cluster uses TLS
  * @param authority the client's path to {@code authority.crt}, for verifying the server; empty to
  *     encrypt without verification
@@ -30,8 +32,10 @@ record ConnectionUrls(
   }
 
   /**
-   * The driver does not cache the hosts' roles, and tries the next host after one second without an
-   * answer. There is no {@code socketTimeout}, which would abort long statements. {@code
+   * Returns the JDBC URL. It tells the driver not to cache the hosts' roles, and to try the next
+   * host after one second without an answer.
+   *
+   * <p>The URL sets no {@code socketTimeout}, which would abort long statements. {@code
    * loginTimeout} is generous, because it includes the JVM's own work for TLS and SCRAM, which
    * takes seconds in a container with little CPU.
    */
@@ -49,9 +53,9 @@ record ConnectionUrls(
   }
 
   /**
-   * Keepalives detect a dead machine within seconds. There is no {@code tcp_user_timeout}, because
-   * Linux also applies it to a healthy server that stops reading, such as a COPY that waits for a
-   * lock.
+   * Returns the libpq URL. Its keepalives detect a dead machine within seconds. The URL sets no
+   * {@code tcp_user_timeout}, because Linux also applies that timeout to a healthy server that
+   * stops reading, for example while a COPY waits for a lock.
    */
   String libpq() {
     return "postgresql://%s@%s/%s?%s"
@@ -64,7 +68,10 @@ record ConnectionUrls(
         + encryption();
   }
 
-  /** For drivers that parse libpq's host lists but send unknown parameters to the server. */
+  /**
+   * Returns a libpq URL without keepalive parameters. Some drivers understand libpq's host lists,
+   * but would pass those parameters on to the server as settings.
+   */
   String plain() {
     return "postgresql://%s@%s/%s?target_session_attrs=read-write&connect_timeout=2"
             .formatted(escaped(user), String.join(",", hosts), escaped(database))

@@ -60,8 +60,9 @@ final class DoctorClient {
   }
 
   /**
-   * Adds the findings of the status, except those that the doctor checks itself, those of
-   * unreachable members, which it also reports itself, and those that need no action.
+   * Adds the findings that {@code regent status} shows. Three kinds are left out: problems that the
+   * doctor checks itself, problems of unreachable members (the doctor already reports those
+   * members), and findings that need no action.
    */
   private void ofTheCluster(Map<String, String> addresses) {
     if (MemberAddresses.first(statusClient, addresses)

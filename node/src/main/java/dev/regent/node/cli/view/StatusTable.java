@@ -59,7 +59,8 @@ final class StatusTable {
             line -> text.append(line(line.title(), line.text() + FindingText.tag(line.code()))));
     members.stream()
         .flatMap(member -> member.lastBackup().stream())
-        .max(Comparator.naturalOrder()) // Just after a switchover the old primary has one, too.
+        // Just after a switchover, both the old and the new primary report a last backup.
+        .max(Comparator.naturalOrder())
         .ifPresent(last -> text.append(line("Last backup", last)));
     text.append('\n');
     for (int i = 0; i < rows.size(); i++) {
@@ -70,7 +71,8 @@ final class StatusTable {
     sites.lags().forEach(lag -> text.append(lag).append('\n'));
     fences().forEach(fence -> text.append(fence).append('\n'));
     status.findings().stream()
-        .filter(finding -> !finding.members().isEmpty()) // The summary shows the others.
+        // The summary already shows the findings about the whole cluster.
+        .filter(finding -> !finding.members().isEmpty())
         .forEach(finding -> text.append('\n').append(FindingText.of(finding)));
     if (!status.findings().isEmpty()) {
       text.append("Run regent explain CODE for details on a problem.\n");
@@ -140,7 +142,8 @@ final class StatusTable {
     boolean data = primary || member.copy().isPresent() || member.inSync();
     return List.of(
         member.member(),
-        member.reachable() ? member.role() : NONE, // An unreachable member may be the primary.
+        // The role of an unreachable member is unknown: it may be the primary.
+        member.reachable() ? member.role() : NONE,
         state(member),
         shown(member.epoch()),
         shown(member.timeline()),

@@ -71,7 +71,10 @@ public final class UrlCommand extends ConfiguredCommand {
           "Prints the settings of an application that uses this library: ${COMPLETION-CANDIDATES}")
   private @Nullable Library library;
 
-  /** The client's location. The constants are lower case because they are the option's values. */
+  /**
+   * Which addresses the URLs contain. The constants are lower case because they are the option's
+   * values.
+   */
   private enum Hosts {
     inside,
     published,

@@ -45,7 +45,7 @@ public final class WatchCommand extends ConfiguredCommand {
     return watch(settingsIgnoringErrors(), spec.commandLine().getOut());
   }
 
-  /** Never returns. */
+  /** Shows the status until the process is interrupted. Never returns. */
   int watch(NodeSettings settings, PrintWriter out) throws InterruptedException {
     MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(OwnNode.DEADLINE);
     Map<String, String> addresses = MemberAddresses.known(settings);

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  */
 public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdue)
     implements Check {
-  /** This is 512 MB of WAL. Standbys keep up to 2 GB for the archive. */
+  /**
+   * The archive backlog that is reported, 512 MB of WAL. That is well below the 2 GB of unarchived
+   * WAL that standbys retain by default.
+   */
   private static final int MAX_WAITING_SEGMENTS = 32;
 
   @Override
@@ -29,7 +32,7 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
     return of(wal.get().toCompletableFuture().join(), overdue);
   }
 
-  /** Evaluates the server's answer. */
+  /** Returns the problems that the server's archiving statistics show. */
   public static List<Finding> of(WalUsage usage, Duration overdue) {
     return usage.archive().stream()
         .flatMap(archive -> Stream.of(progress(archive), gaps(archive), backup(archive, overdue)))

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Checks that a standby has disk space for its next clone, which is made next to the old copy.
+ * Checks that a standby has enough disk space to be cloned again. The old data directory is kept
+ * until the new clone is complete, so both must fit.
  *
  * @param beside the directory in which the clone is made
  */

@@ -22,7 +22,9 @@ public record Confirmations(IntSupplier setting, CurrentMembers members) impleme
         members.inMySite().members().stream().filter(member -> member.role() == Role.DATA).toList();
     // One of these members is the primary.
     long standbys = here.stream().filter(Member::promotable).count() - 1;
-    boolean isCopy = here.size() == 1; // A lone remote standby; the setting is for the main site.
+    // A site with one data member holds only a remote standby. The setting is meant for the
+    // primary's site.
+    boolean isCopy = here.size() == 1;
     return wanted <= standbys || isCopy
         ? List.of()
         : List.of(

@@ -24,7 +24,10 @@ public record DiskSpeed(Disk disk, List<Path> folders) implements Check {
   private static final int PAGE = 8192;
   private static final int TRIES = 5;
 
-  /** Applies to the fastest write, because the others may have queued behind other programs. */
+  /**
+   * The latency above which a disk is reported as slow. Only the fastest write is compared with it,
+   * because the other writes may have queued behind other programs.
+   */
   private static final Duration SLOW = Duration.ofMillis(50);
 
   @Override

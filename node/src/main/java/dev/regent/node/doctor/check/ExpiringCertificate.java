@@ -13,7 +13,8 @@ import java.util.List;
 /**
  * Finds a certificate that expires soon, or certificate files that cannot be used.
  *
- * @param folder their directory, which is read again because the files may have changed
+ * @param folder the directory of the certificate files. Each check reads it again, because the
+ *     files may have changed
  */
 public record ExpiringCertificate(Path folder) implements Check {
   @Override

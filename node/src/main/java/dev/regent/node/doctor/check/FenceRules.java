@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Reports that another program has removed the fence's firewall rules, which briefly lets clients
  * bypass the fence.
  *
- * @param lastBroken how long ago that last happened, if ever
+ * @param lastBroken how long ago the rules were last removed or changed; empty if they never were
  */
 public record FenceRules(Supplier<Optional<Duration>> lastBroken) implements Check {
   private static final Duration RECENT = Duration.ofHours(1);

@@ -89,8 +89,9 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
   }
 
   /**
-   * Only the primary's PostgreSQL port must accept connections. A new primary's fence rejects its
-   * own connections to the former primary (S5).
+   * Whether the other member is the primary, whose PostgreSQL port must accept connections. On
+   * other members a refused connection is no problem. For example, a new primary's firewall rules
+   * reject its own connections to the former primary (S5).
    */
   private boolean isPrimary(Member other) {
     return member
@@ -101,7 +102,10 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
         .isPresent();
   }
 
-  /** {@code regent setup} reads the details. In 0.3.0 it matches the message, so keep the words. */
+  /**
+   * Builds the finding. {@code regent setup} reads its details, but the script of Regent 0.3.0
+   * matches the message instead, so do not change the wording.
+   */
   private static Finding finding(Member to, List<Integer> ports) {
     String all = ports.stream().map(String::valueOf).collect(Collectors.joining(", "));
     return Finding.warning(

@@ -13,7 +13,10 @@ import java.util.function.Function;
  */
 public record TakenByClients(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
-  /** A member needs one extra slot for a rewind, and three WAL senders for a clone. */
+  /**
+   * Selects the limits that leave too little capacity for a member. A member needs one extra slot
+   * for a rewind, and three WAL senders for a clone.
+   */
   private static final String SCARCE =
       """
       select setting, taken, whole from (values

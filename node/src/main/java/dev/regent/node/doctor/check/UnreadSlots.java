@@ -9,14 +9,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds a primary's logical replication slots that have been inactive for an hour. {@link
- * IdleSlots} reports those that retain a lot of WAL.
+ * Finds a primary's logical replication slots that have been inactive for an hour. Slots that
+ * retain more than 100 MB of WAL are left out, because {@link IdleSlots} reports them.
  */
 public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Before version 17 PostgreSQL has no {@code inactive_since}, so one unread WAL segment counts
-   * instead.
+   * Selects the inactive slots. PostgreSQL before version 17 has no {@code inactive_since}, so
+   * there a slot is reported once its consumer is more than one WAL segment behind.
    */
   private static final String UNREAD =
       """

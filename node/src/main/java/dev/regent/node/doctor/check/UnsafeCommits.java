@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Reports the problems that the member also checks periodically for its status, such as unlogged
- * tables.
+ * Reports data that Regent's guarantees do not cover, such as unlogged tables. The member also runs
+ * the same check periodically for its status.
  */
 public record UnsafeCommits(Supplier<CompletionStage<List<Finding>>> caveats) implements Check {
   @Override

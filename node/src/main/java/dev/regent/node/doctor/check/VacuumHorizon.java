@@ -9,14 +9,26 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Names whatever keeps vacuum from removing dead rows, and databases that approach wraparound. */
+/**
+ * Finds the sessions, prepared transactions and slots that keep vacuum from removing dead rows, and
+ * databases that approach transaction ID wraparound.
+ */
 public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Selects the holders of an xmin that is a million transactions old, or a thousand transactions
-   * and an hour. A standby matters only if it sends feedback. Synchronized slots are reported on
-   * the primary, and vacuum ignores other vacuum processes. A recent transaction only inherits the
-   * xmin of an older one.
+   * Selects the sessions, prepared transactions and slots that hold an old xmin. An xmin is old if
+   * its age exceeds a million transactions, or if it exceeds a thousand transactions and the holder
+   * is more than an hour old.
+   *
+   * <p>The query leaves out:
+   *
+   * <ul>
+   *   <li>everything on a standby without {@code hot_standby_feedback}, which does not affect the
+   *       primary;
+   *   <li>synchronized slots, because the primary reports the originals;
+   *   <li>vacuum processes, because vacuum ignores their xmin;
+   *   <li>transactions younger than a minute, which only inherit their xmin from an older one.
+   * </ul>
    */
   private static final String HOLDERS =
       """
@@ -38,7 +50,10 @@ public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>
           and (not pg_is_in_recovery() or current_setting('hot_standby_feedback')::bool)
         order by transactions desc, holder""";
 
-  /** PostgreSQL stops accepting writes at an age of about two billion. */
+  /**
+   * Selects the databases whose age exceeds one billion transactions. PostgreSQL stops accepting
+   * writes at about two billion.
+   */
   private static final String OLD_DATABASES =
       """
       select datname from pg_database

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Wraps a check that queries PostgreSQL. If Regent cannot log in, reports that instead.
+ * Wraps a check that queries PostgreSQL. If Regent cannot log in, the login problem is reported and
+ * the check is skipped.
  *
  * @param trouble why this node cannot log in, if it cannot
  */

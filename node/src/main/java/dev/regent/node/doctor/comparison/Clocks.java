@@ -27,7 +27,10 @@ public final class Clocks implements Comparison {
         .toList();
   }
 
-  /** Returns a lower bound: the member read its clock at some time between request and response. */
+  /**
+   * Returns a lower bound for the clock skew. The exact skew is unknown, because the member read
+   * its clock at some time between the request and the response.
+   */
   private static Duration difference(Answer answer) {
     long clock = answer.report().clockMillis();
     return Duration.ofMillis(

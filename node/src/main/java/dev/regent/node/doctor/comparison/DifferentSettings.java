@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Finds settings that differ between members, any of which may become the primary. */
+/**
+ * Finds settings that differ between members. They should match, because any data member may become
+ * the primary.
+ */
 public final class DifferentSettings implements Comparison {
   @Override
   public List<Finding> findings(List<Answer> answers) {
@@ -28,8 +31,9 @@ public final class DifferentSettings implements Comparison {
   }
 
   /**
-   * Groups the members by their value for this key. Arbiters have no PostgreSQL settings and are
-   * left out of those; a data member without the key uses the default.
+   * Groups the members by their value for this key. An arbiter that lacks the key is left out,
+   * because arbiters have no PostgreSQL settings. Data members that lack the key use the default,
+   * and form their own group.
    */
   private static List<List<String>> alike(String key, List<Report> reports) {
     Map<String, List<String>> members =

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Finds extensions, libraries and collations whose versions differ, so that queries may fail or
- * miss rows after a failover.
+ * Finds extensions, libraries and collations whose versions differ between members. After a
+ * failover, such a difference can make queries fail or miss rows.
  */
 public final class DifferentSoftware implements Comparison {
   @Override
@@ -36,7 +36,10 @@ public final class DifferentSoftware implements Comparison {
                 .on(reports.stream().map(Report::member).toList()));
   }
 
-  /** Ignores members that lack the software, because they report that themselves. */
+  /**
+   * Counts the different versions of this software. Members that lack it are ignored, because their
+   * own checks report that it is missing.
+   */
   private static long versions(String name, List<Report> reports) {
     return reports.stream()
         .filter(report -> report.installed().containsKey(name))

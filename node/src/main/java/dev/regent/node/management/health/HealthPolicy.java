@@ -65,7 +65,7 @@ public record HealthPolicy(long maximumLag) {
     return member.servesReaders()
         && !lags
         && (wanted.isEmpty() || (wanted.equals("streaming") && member.receiving()))
-        && !tagged; // Members have no tags.
+        && !tagged; // Regent has no member tags, so a check that asks for a tag always fails.
   }
 
   /** Returns the kind of lag that {@code /readiness} compares with the limit. */

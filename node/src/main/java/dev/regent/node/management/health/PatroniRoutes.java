@@ -23,7 +23,10 @@ import org.apache.pekko.http.javadsl.server.Route;
  * @see <a href="https://patroni.readthedocs.io/en/latest/rest_api.html">Patroni's REST API</a>
  */
 public final class PatroniRoutes {
-  /** Tools such as check-patroni choose how to interpret the states by Patroni's version. */
+  /**
+   * The Patroni version that Regent reports. Tools such as check-patroni use it to decide how to
+   * interpret the member states.
+   */
   private static final String API_VERSION = "4.0.0";
 
   private PatroniRoutes() {}
@@ -104,7 +107,10 @@ public final class PatroniRoutes {
     return entry;
   }
 
-  /** A primary that blocks clients is not "running", which tools would report as healthy. */
+  /**
+   * Returns Patroni's name for the member's state. A primary that blocks clients is reported as
+   * "starting", because monitoring tools would treat "running" as healthy.
+   */
   private static String state(MemberRow row) {
     return switch (row.phaseCode()) {
       case ACCEPTING_CLIENTS, DEGRADED, HANDING_OVER, WAITING_FOR_PRIMARY, CANDIDATE, UNKNOWN ->

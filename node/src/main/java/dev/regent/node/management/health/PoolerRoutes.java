@@ -23,8 +23,9 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /**
  * {@code /pooler}: poolers poll this several times a second to learn whether they may send
- * transactions here. A primary that is about to switch over says no before clients are affected.
- * Each response lists the members, which is how poolers learn of new ones.
+ * transactions to this member. A primary that is about to switch over responds with 503 before
+ * clients are affected. Each response also lists the data members, so that poolers learn of new
+ * members.
  */
 public final class PoolerRoutes {
   /** The header with this member's own address, as {@code HOST:PORT:STATUS-PORT}. */
@@ -59,7 +60,7 @@ public final class PoolerRoutes {
   /**
    * Creates the route of one member.
    *
-   * @param admits whether it serves clients and is not about to stop doing so
+   * @param admits whether this member serves clients and is not about to stop doing so
    * @param upgrades whether a major upgrade is running on any member
    */
   public PoolerRoutes(

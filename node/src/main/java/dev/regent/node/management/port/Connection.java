@@ -55,7 +55,10 @@ public record Connection(InetAddress from, boolean local, Optional<SSLEngine> tl
     return address;
   }
 
-  /** Whether the network can neither read nor change what is sent. */
+  /**
+   * Whether the connection is local or encrypted, so that it cannot be read or changed on the
+   * network.
+   */
   public boolean isPrivate() {
     return local || tls.isPresent();
   }

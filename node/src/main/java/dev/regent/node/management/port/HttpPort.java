@@ -72,7 +72,8 @@ public final class HttpPort {
   /**
    * Binds the port until the actor system terminates.
    *
-   * @param sockets owns the port and its connections; may be the system that answers the requests
+   * @param sockets the actor system that owns the listening socket and its connections. It may be
+   *     the same system that answers the requests
    */
   public CompletionStage<Tcp.ServerBinding> bind(
       ClassicActorSystemProvider sockets, String host, int port) {
@@ -90,8 +91,8 @@ public final class HttpPort {
   }
 
   /**
-   * While this member's thread is busy, new connections wait in the kernel and use no file
-   * descriptor.
+   * Accepts one connection on this member's management thread. While that thread is busy, further
+   * connections wait in the kernel's backlog and use no file descriptor.
    */
   private CompletionStage<Void> acceptInTurn(Tcp.IncomingConnection incoming) {
     return CompletableFuture.runAsync(

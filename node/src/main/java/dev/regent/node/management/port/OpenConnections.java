@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits open connections per address and in total. The total excludes local connections, so that
- * remote clients cannot lock out an operator on this machine.
+ * Limits open connections per address and in total. Loopback connections do not count towards the
+ * total, so that remote clients cannot lock out an operator on this machine.
  */
 final class OpenConnections {
   static final int MOST_OF_ONE = 64;
