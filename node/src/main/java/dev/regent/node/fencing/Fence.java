@@ -17,7 +17,7 @@ public interface Fence {
   CompletionStage<Void> install();
 
   /**
-   * Opens client access until this time, or keeps it open.
+   * Opens client access until the given time. If access is already open, extends it to that time.
    *
    * @param untilNanos the end of the lease, by {@link System#nanoTime}
    * @return whether client access is open now
@@ -25,12 +25,15 @@ public interface Fence {
   CompletionStage<Boolean> open(long untilNanos);
 
   /**
-   * Announces a renewed lease, possibly while an earlier call is still running. A call of {@link
-   * #open} follows. Only a fence that kills PostgreSQL needs this.
+   * Informs the fence of a renewed lease immediately, even while an earlier call is still running.
+   * The caller then calls {@link #open} as usual. Only a fence that kills PostgreSQL needs this
+   * early notice.
    */
   default void renewed(long untilNanos) {}
 
-  /** Blocks client access at once, and resets client sessions. Peers still have access. */
+  /**
+   * Blocks client access at once, and resets client sessions. The other members still have access.
+   */
   CompletionStage<Void> close();
 
   /** Opens or blocks the access of a standby's read-only clients (S9). */
@@ -38,9 +41,9 @@ public interface Fence {
 
   /**
    * Blocks this member's outgoing connections to the old primary's PostgreSQL, so that this member
-   * can no longer confirm its commits (S5). Replaces an earlier block.
+   * can no longer confirm the old primary's commits (S5). Replaces an earlier block.
    *
-   * @param oldPrimaryAddress its address or host name; empty to block nothing
+   * @param oldPrimaryAddress the old primary's IP address or host name; empty to block nothing
    */
   CompletionStage<Void> block(Optional<String> oldPrimaryAddress);
 
@@ -51,17 +54,18 @@ public interface Fence {
   CompletionStage<Void> peers(List<Peer> others);
 
   /**
-   * Another member with a PostgreSQL.
+   * Another data member.
    *
-   * @param host address or name
-   * @param reservedPorts whether it connects from reserved ports, so that all other connections
-   *     from its machine count as client connections
+   * @param host the member's IP address or host name
+   * @param reservedPorts whether the member connects from reserved source ports (below 1024). If
+   *     so, all other connections from its machine count as client connections
    */
   record Peer(String host, boolean reservedPorts) {}
 
   /**
-   * The port to use for a connection to another member's PostgreSQL, so that the connection comes
-   * from a reserved port. It is the same port if this fence does not support that.
+   * Returns the destination port for a connection to another member's PostgreSQL. The firewall
+   * translates a connection to that port so that it comes from a reserved source port. If this
+   * fence does not support the translation, returns {@code port} unchanged.
    *
    * @param port the port of the other member's PostgreSQL
    */
@@ -70,8 +74,8 @@ public interface Fence {
   }
 
   /**
-   * Checks that the fence is still in force. If it was removed, it is installed again with client
-   * access blocked, and the result is false.
+   * Checks that the fence is still in force. If the fence was removed, this method installs it
+   * again with client access blocked, and the result is false.
    */
   CompletionStage<Boolean> verify();
 
@@ -88,7 +92,7 @@ public interface Fence {
 
   /**
    * Runs the listener whenever client access was interrupted although it should have stayed open.
-   * {@link #open} may have opened it again since.
+   * By the time the listener runs, {@link #open} may already have reopened access.
    */
   default void onCut(Runnable listener) {}
 

@@ -2,7 +2,7 @@ package dev.regent.node.fencing;
 
 import java.util.concurrent.CompletionStage;
 
-/** The operations on PostgreSQL that the fence without a firewall needs. */
+/** The operations on PostgreSQL that {@link ProcessFence} needs, because it has no firewall. */
 public interface FencedServer {
 
   /**

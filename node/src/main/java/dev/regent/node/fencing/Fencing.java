@@ -20,9 +20,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Executes commands to the fence one at a time, and reports whether client access is open. A newer
- * lease command replaces one that is still queued. A failed command is retried until a newer one
- * replaces it; meanwhile the lease expires by itself.
+ * The actor that sends commands to the fence one at a time, and reports whether client access is
+ * open. A command to open or block access replaces an older such command that is still queued. A
+ * failed command is retried until a newer command replaces it, except that a command to open access
+ * is not retried. If blocking fails, the lease still expires by itself.
  */
 public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
@@ -88,8 +89,9 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /**
    * Creates the actor for an installed fence.
    *
-   * @param insideClients is told whether writers inside the server, such as background workers, may
-   *     run, because no fence can block them; must not block
+   * @param insideClients receives whether background workers and other writers inside the server
+   *     may run. They are controlled separately, because no fence can block them. This callback
+   *     must not block
    */
   public static Behavior<Command> create(
       Fence fence,
@@ -153,8 +155,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
           getContext()
               .getLog()
               .error(
-                  "the fence was missing or had been changed: restored, and clients are blocked until the "
-                      + "next heartbeat renews the lease");
+                  "the fence was missing or had been changed, and Regent has restored it. Clients are"
+                      + " blocked until the next heartbeat renews the lease");
           changed(false);
         }
       }

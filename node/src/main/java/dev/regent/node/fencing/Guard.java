@@ -3,10 +3,10 @@ package dev.regent.node.fencing;
 import java.io.IOException;
 
 /**
- * A second process that suspends PostgreSQL when the lease expires, and soon kills it, even if this
- * process is suspended, hangs or is dead.
+ * The guard is a second process that suspends PostgreSQL when the lease expires, and kills it
+ * shortly afterwards. It does so even if the node's process is suspended, hangs or has died.
  *
- * <p>All methods block until the guard has answered, and fail if it does not.
+ * <p>All methods block until the guard has answered, and fail if it does not answer.
  */
 public interface Guard {
 

@@ -19,11 +19,11 @@ record GuardLine(Command command, long number, long value) {
   enum Command {
     /** Request to suspend PostgreSQL at this time. The reply confirms it. */
     LEASE,
-    /** Reply to a lease that has already expired. */
+    /** Reply to {@link #LEASE} if the requested lease has already expired. */
     OVER,
     /** Request to end the lease and leave PostgreSQL running. */
     RELEASE,
-    /** Request for the time of the guard's clock. */
+    /** Request for the current time on the guard's clock. */
     LOOK,
     /** Reply to {@link #LOOK} while PostgreSQL is suspended. */
     SUSPENDED,

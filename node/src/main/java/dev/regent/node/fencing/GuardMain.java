@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The program of the guard process. It suspends all PostgreSQL processes of a data directory when
- * the lease ends, and kills them unless the lease is renewed at once. It also kills them when its
- * standard input closes, because the node is dead then. It uses only the JDK, so that it starts
- * fast and has few ways to fail.
+ * The main program of the guard process. When the lease ends, the guard suspends all PostgreSQL
+ * processes of a data directory, and kills them unless the lease is renewed at once. The guard also
+ * kills them when its standard input closes, which means that the node has died. This class uses
+ * only the JDK, so that it starts fast and has few ways to fail.
  */
 public final class GuardMain {
   /** The system property with the member's name, for the guard's log. */
@@ -54,7 +54,7 @@ public final class GuardMain {
   /** Guards the data directory given as the only argument. */
   public static void main(String... arguments) throws Exception {
     Path data = Path.of(arguments[0]);
-    // The lock waits until the guard of a previous, dead node has killed its PostgreSQL.
+    // If an earlier node has died, its guard holds this lock until it has killed PostgreSQL.
     Path lock = data.resolveSibling(data.getFileName() + ".guard");
     Files.createDirectories(lock.resolveSibling(""));
     try (FileChannel channel =
@@ -178,8 +178,8 @@ public final class GuardMain {
   }
 
   /**
-   * Logs to the node's output in the format of logback.xml. The guard does that itself, because the
-   * node may be suspended.
+   * Writes a log line to the node's standard error, in the format of logback.xml. The guard does
+   * not log through the node, because the node may be suspended.
    */
   private static void log(String level, String sentence) {
     System.err.printf(

@@ -37,10 +37,10 @@ public final class GuardProcess implements Guard {
   private static final Duration END = Duration.ofSeconds(10);
 
   /**
-   * Makes the guard ignore the signals that a terminal sends to its whole process group, such as
-   * Ctrl-C. The shell ignores them, {@code exec} preserves that, and {@code -Xrs} keeps Java from
-   * installing handlers. Otherwise Ctrl-C would stop the guard, which would kill PostgreSQL during
-   * a graceful switchover.
+   * A shell script that makes the guard ignore the signals that a terminal sends to its whole
+   * process group, such as Ctrl-C. The shell ignores the signals, {@code exec} passes that setting
+   * on, and {@code -Xrs} keeps Java from installing its own handlers. Otherwise Ctrl-C would
+   * terminate the guard, and PostgreSQL would be killed in the middle of a graceful switchover.
    */
   private static final String IGNORING_TERMINAL_SIGNALS =
       "trap '' HUP INT QUIT TERM TSTP; exec \"$@\"";
@@ -158,8 +158,8 @@ public final class GuardProcess implements Guard {
   }
 
   /**
-   * Checks that the guard has the same clock, because leases are sent as times of this process's
-   * clock.
+   * Checks that {@link System#nanoTime} is the same clock in both processes, because the end of a
+   * lease is sent as a value of that clock.
    */
   private void checkClock(Duration limit) throws IOException, InterruptedException {
     long before = System.nanoTime();
@@ -192,8 +192,9 @@ public final class GuardProcess implements Guard {
   }
 
   /**
-   * Waits for an answer. If both processes were suspended for longer than the limit, the answer
-   * arrives soon after they resume, so it gets a little more time.
+   * Waits for the guard's answer, and waits a little longer after a timeout. If both processes were
+   * suspended for longer than the limit, the timeout fires as soon as they resume, and the answer
+   * arrives just afterwards.
    */
   private static GuardLine within(Duration limit, CompletableFuture<GuardLine> answer)
       throws InterruptedException, ExecutionException, TimeoutException {

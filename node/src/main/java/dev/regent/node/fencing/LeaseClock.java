@@ -10,7 +10,7 @@ interface LeaseClock {
 
   void at(long nanos, Runnable alarm);
 
-  /** {@link System#nanoTime}. */
+  /** The real clock, which uses {@link System#nanoTime}. */
   final class OfTheSystem implements LeaseClock {
     @Override
     public long nanos() {

@@ -5,18 +5,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the guard knows about the lease, and what it has to do. Immutable; the time is an argument.
+ * The guard's view of the lease, which determines its next action. This is an immutable value, and
+ * its methods take the current time as an argument.
  *
- * @param end when the lease ends or, once PostgreSQL is suspended, when it is killed; empty while
- *     client access is blocked and there is nothing to do
- * @param suspended whether the lease has ended, and PostgreSQL is suspended until it is renewed
+ * @param end when the lease ends or, if PostgreSQL is already suspended, when PostgreSQL will be
+ *     killed. Empty while client access is blocked, because the guard has nothing to do then
+ * @param suspended whether the lease has ended, and PostgreSQL is suspended until the lease is
+ *     renewed
  */
 record LeaseWatch(Optional<Long> end, boolean suspended) {
   static final LeaseWatch RELEASED = new LeaseWatch(Optional.empty(), false);
 
   /**
-   * How long PostgreSQL stays suspended before it is killed. A machine that was only suspended for
-   * a moment renews its lease in less time.
+   * How long PostgreSQL stays suspended before it is killed. If the whole machine was only paused
+   * for a moment, the node renews the lease within this time.
    */
   static final Duration PATIENCE = Duration.ofMillis(500);
 
@@ -46,8 +48,8 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
   }
 
   /**
-   * Handles a request. A new lease may be shorter than the current one. A lease that has already
-   * expired changes nothing.
+   * Handles a request from the node. A new lease may be shorter than the current lease. A request
+   * for a lease that has already expired changes nothing.
    */
   Heard handle(GuardLine order, long now) {
     return switch (order.command()) {

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A permanently running {@code nft} process. The lease is renewed several times a second, and
- * starting a process for each renewal would use more processor time than the rest of the node. The
- * process also owns the fence's table. The kernel applies each batch completely or not at all. Not
- * thread-safe.
+ * A long-running {@code nft} process. The lease is renewed several times a second, and starting a
+ * process for each renewal would use more CPU time than the rest of the node. The process is also
+ * the owner of the fence's nftables table. The kernel applies each batch of commands completely or
+ * not at all. This class is not thread-safe.
  */
 final class Nft {
   private static final Duration LIMIT = Duration.ofSeconds(2);
@@ -31,8 +31,8 @@ final class Nft {
   private static final int MAX_LINES = 1000;
 
   /**
-   * A command that nft answers without the kernel. Its answer shows that the previous command is
-   * complete.
+   * A command that nft answers without asking the kernel. It is sent after each batch, and its
+   * output marks the end of the batch's output.
    */
   private static final String MARK = "describe tcp dport";
 
@@ -131,8 +131,9 @@ final class Nft {
   }
 
   /**
-   * Whether the replacement process responds. The old process is kept until then, because a package
-   * update may be replacing the program, and without a process the lease would expire.
+   * Starts a replacement process if necessary, and returns whether it responds yet. The old process
+   * is kept until then, because the start can fail while a package update is replacing {@code nft}.
+   * Without a working process, the lease would expire.
    */
   private boolean successorAnswers() {
     Running next = successor;

@@ -25,14 +25,18 @@ public final class NftablesFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFence.class);
 
   /**
-   * How much slower than the previous call a call may be before the timeout has to be corrected.
+   * How much longer an nft call may take than the previous call. If it takes longer still, the
+   * timeout that it set must be corrected.
    */
   private static final Duration SLACK = Duration.ofMillis(50);
 
   /** How many calls may be spent on correcting a timeout that would expire too early. */
   private static final int ATTEMPTS = 3;
 
-  /** Applies a batch, which is built as late as possible. */
+  /**
+   * Applies a batch of nft commands. The batch is built as late as possible, because it may contain
+   * a relative timeout.
+   */
   interface Firewall {
     Nft.Outcome apply(Supplier<String> batch) throws IOException, InterruptedException;
   }
@@ -51,7 +55,10 @@ public final class NftablesFence implements Fence {
   /** Whether client access is known to be blocked, so that there is no lease to extend. */
   private boolean blocked;
 
-  /** The time reserved for a call before the end of the lease, in nanoseconds. */
+  /**
+   * The expected duration of the next nft call, in nanoseconds. It is subtracted from the timeout,
+   * so that the set element does not outlive the lease.
+   */
   private long margin = SLACK.toNanos();
 
   private volatile Runnable onCut = () -> {};
@@ -60,9 +67,9 @@ public final class NftablesFence implements Fence {
   /**
    * Creates the fence. The firewall does not change until {@link #install}.
    *
-   * @param nft the program, by path or name
+   * @param nft the path or name of the {@code nft} program
    * @param port the port of PostgreSQL on every member
-   * @param primaryPort see {@link Ruleset}
+   * @param primaryPort an additional port that is open on the primary only; 0 for none
    * @param peers the other members; their names are resolved by {@link #install}
    * @param lease the length of the lease, for {@link #describe}
    */
@@ -122,8 +129,8 @@ public final class NftablesFence implements Fence {
   }
 
   /**
-   * Resolves the names before it changes the rules, because a slow DNS server must not delay the
-   * lease.
+   * Resolves the host names on a separate thread before changing the rules, because a slow DNS
+   * server must not delay lease renewals.
    */
   @Override
   public CompletionStage<Void> peers(List<Peer> others) {
@@ -134,7 +141,10 @@ public final class NftablesFence implements Fence {
         .thenCompose(found -> calls.run("admitting the other members", () -> admitPeers(found)));
   }
 
-  /** Admits the peers. If the rules were removed, they are installed again with these peers. */
+  /**
+   * Admits the other members. If the rules were removed, nothing is changed here, because the next
+   * installation of the rules includes these members.
+   */
   private void admitPeers(Ruleset.Peers found) throws IOException, InterruptedException {
     if (isIntact()) {
       apply(rules.peers(found));
@@ -198,17 +208,21 @@ public final class NftablesFence implements Fence {
       onCut.run(); // Reported even if clients are admitted again at once.
     }
     blocked = false;
-    // Client access is blocked here. The first batch adds an element that expires with the lease,
-    // and the second batch opens access only while that element exists.
+    // Client access is blocked at this point, and opening it takes two batches. The first adds an
+    // element to the set may_open, which expires with the lease. The second opens access, and
+    // succeeds only while that element exists.
     return setUntil(untilNanos, rules::prepare, rules::prepare)
         && setUntil(untilNanos, rules::open, rules::extend);
   }
 
   /**
-   * Sets an element that expires with the lease. The kernel takes a relative timeout, so the expiry
-   * depends on how long the call takes. After an unexpectedly slow call the element would outlive
-   * the lease, and after a very fast one it would expire too early; both are corrected immediately.
-   * Calls that are consistently slow, as on a busy machine, must not disconnect clients.
+   * Adds a set element that expires when the lease ends.
+   *
+   * <p>The kernel accepts only a relative timeout, so the actual expiry depends on how long the nft
+   * call takes. After an unexpectedly slow call, the element would outlive the lease. After an
+   * unexpectedly fast call, it would expire too early. In both cases another call corrects the
+   * timeout immediately. The expected duration is taken from the previous call, so that
+   * consistently slow calls on a busy machine do not disconnect clients.
    *
    * @param again builds the batch that replaces an existing element
    */
@@ -233,7 +247,8 @@ public final class NftablesFence implements Fence {
         return false;
       }
       boolean close = foreseen - took <= 2 * SLACK.toNanos();
-      boolean lasts = left.get() >= lease.toMillis() / 2; // The next renewal follows in time.
+      // An early expiry is harmless if the element lasts until the next renewal.
+      boolean lasts = left.get() >= lease.toMillis() / 2;
       if (took <= foreseen && (close || lasts || attempt >= ATTEMPTS)) {
         return true;
       }
@@ -303,8 +318,8 @@ public final class NftablesFence implements Fence {
   }
 
   /**
-   * Resolves a name; empty if that fails. Its member then has no access until the rules are
-   * installed again.
+   * Resolves a host name; empty if that fails. The member with that name then has no access until
+   * the name is resolved in a later attempt.
    */
   private static Stream<String> knownAddress(String host) {
     try {

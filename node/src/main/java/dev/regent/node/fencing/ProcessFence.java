@@ -12,19 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A fence that needs no privileges. Clients are blocked by PostgreSQL's pg_hba.conf. A second
- * process, the guard, watches the lease: if it ends before this process has blocked clients, the
- * guard suspends PostgreSQL and soon kills it.
+ * A fence that needs no privileges. It blocks clients through PostgreSQL's pg_hba.conf. A second
+ * process, the guard, watches the lease. If the lease ends before the node has blocked clients, the
+ * guard suspends PostgreSQL and kills it shortly afterwards.
  *
- * <p>Client access is open while there is a lease or read-only clients are admitted. The guard
- * always knows the lease, and is released only after access was blocked.
+ * <p>Client access is open while there is a lease, or while read-only clients are admitted. The
+ * guard always knows when the lease ends, and is told to stop watching only after access has been
+ * blocked.
  */
 public final class ProcessFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessFence.class);
 
   /**
-   * At most this long before the lease expires, this process blocks clients itself, so that the
-   * guard does not have to kill PostgreSQL.
+   * How long before the end of the lease the node blocks clients itself, so that the guard does not
+   * have to kill PostgreSQL. A short lease uses a smaller margin.
    */
   private static final Duration MARGIN = Duration.ofMillis(400);
 
@@ -166,8 +167,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * The time at which the guard acts: a quarter of the margin before the lease expires, so that
-   * PostgreSQL has stopped serving clients by the expiry.
+   * Returns the time at which the guard suspends PostgreSQL. This is a quarter of the margin before
+   * the end of the lease, so that PostgreSQL has stopped serving clients when the lease ends.
    */
   private long guardActsAt(long until) {
     return until - margin.toNanos() / 4;
@@ -245,8 +246,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Whether the guard has suspended PostgreSQL. The guard is asked only once its deadline has
-   * passed, because it may itself be hanging.
+   * Whether the guard has suspended PostgreSQL. The guard is not asked before the time at which it
+   * would act, because a hung guard would delay this call.
    */
   private boolean isSuspended() throws InterruptedException {
     boolean due = leased.filter(until -> time.nanos() - guardActsAt(until) >= 0).isPresent();
@@ -281,8 +282,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Replaces a guard that does not answer. The old one stays until clients are blocked or
-   * PostgreSQL is dead, because no client may be served without a guard.
+   * Replaces a guard that does not answer. The old guard keeps running until clients are blocked or
+   * PostgreSQL has been killed, because no client may be served without a guard.
    */
   private void replaceGuard() throws IOException, InterruptedException {
     try {
@@ -299,7 +300,7 @@ public final class ProcessFence implements Fence {
     startGuard();
   }
 
-  /** Kills PostgreSQL, first from this process and, if that fails, by the guard. */
+  /** Kills PostgreSQL. If the node cannot do that itself, it asks the guard to do it. */
   private void kill() throws IOException, InterruptedException {
     try {
       server.kill().toCompletableFuture().join();

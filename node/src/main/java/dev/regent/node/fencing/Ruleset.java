@@ -5,15 +5,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The fence's nftables table, and the batches that change it, as text for {@code nft}.
+ * Generates the {@code nft} commands that create and change the fence's nftables table.
  *
  * <p>The rules ignore the state of a connection, so that established sessions are blocked too. They
  * also apply to the loopback interface, because a connection pooler may connect from there. Each
  * cluster on a machine has its own table.
  *
- * <p>Applications may run on the members' machines too. So members are recognized by reserved
- * source ports, which ordinary applications cannot use: PostgreSQL connects to {@link #entrance},
- * and the local kernel translates that to the server's port and to a reserved source port.
+ * <p>Applications may run on the members' machines too, so the source address does not identify a
+ * member. Members are recognized by reserved source ports (below 1024), which ordinary applications
+ * cannot use. To get such a port, PostgreSQL connects to the port {@link #entrance}. The local
+ * kernel then changes the destination port to the other server's real port, and the source port to
+ * a reserved port.
  */
 final class Ruleset {
   private static final String OWNED =
@@ -77,8 +79,9 @@ final class Ruleset {
   }
 
   /**
-   * Makes the calling process the owner of a table whose previous owner has exited, so that no
-   * other process can change the table. Needs Linux 6.9 or later.
+   * Returns the command that makes the {@code nft} process the owner of the table after the
+   * previous owner has exited. No other process can change a table that has an owner. Needs Linux
+   * 6.9 or later.
    */
   String adopt() {
     return "add table inet regent_%d { flags owner, persist; }".formatted(port);
@@ -89,24 +92,25 @@ final class Ruleset {
   }
 
   /**
-   * The port to which PostgreSQL connects to reach another member's server from a reserved port.
+   * Returns the destination port that PostgreSQL uses for another member's server, so that the
+   * kernel gives the connection a reserved source port.
    */
   int entrance() {
     return port ^ 0x8000;
   }
 
   /**
-   * The addresses of the other data members, IPv4 and IPv6.
+   * The IPv4 and IPv6 addresses of the other data members.
    *
-   * @param older members that do not connect from reserved ports
+   * @param older the addresses of those members that do not connect from reserved ports
    */
   record Peers(List<String> all, List<String> older) {}
 
   /**
-   * Replaces the whole table. Clients are blocked afterwards.
+   * Returns the batch that replaces the whole table. Clients are blocked afterwards.
    *
-   * @param owned see {@link #adopt}
-   * @param reserving whether {@link #entrance} is supported
+   * @param owned whether the {@code nft} process becomes the table's owner; see {@link #adopt}
+   * @param reserving whether to include the NAT rules for {@link #entrance}
    */
   String table(Peers peers, Optional<String> detached, boolean owned, boolean reserving) {
     List<String> upstream = detached.stream().toList();
@@ -159,7 +163,8 @@ final class Ruleset {
   }
 
   /**
-   * Adds an element to a set that no rule uses. It limits how long {@link #open} can open access.
+   * Returns the batch that adds an element with this timeout to the set {@code may_open}. No rule
+   * uses that set. The batch from {@link #open} succeeds only until the element expires.
    */
   String prepare(long millis) {
     return """
@@ -170,9 +175,10 @@ final class Ruleset {
   }
 
   /**
-   * Opens access. If the element that {@link #prepare} added has expired, its deletion fails and
-   * with it the whole batch. So a batch that was delayed, for example because the machine was
-   * suspended, opens nothing.
+   * Returns the batch that opens client access. The batch first deletes the element that {@link
+   * #prepare} added. If that element has expired, the deletion fails and the kernel rejects the
+   * whole batch. A delayed batch, for example on a machine that was suspended, therefore cannot
+   * open access.
    */
   String open(long millis) {
     return "delete element inet regent_%1$d may_open { %1$d }\n".formatted(port) + lease(millis);
@@ -188,8 +194,9 @@ final class Ruleset {
   }
 
   /**
-   * Extends the lease while access is open. If the lease has expired, the deletion fails and with
-   * it the whole batch. So a delayed batch opens nothing.
+   * Returns the batch that extends the lease while access is open. The batch first deletes the
+   * current lease element. If that element has expired, the deletion fails and the kernel rejects
+   * the whole batch. A delayed batch therefore cannot reopen access.
    */
   String extend(long millis) {
     return "delete element inet regent_%d lease { %s }\n".formatted(port, ports(""))
@@ -232,8 +239,8 @@ final class Ruleset {
   }
 
   /**
-   * Removes set elements, which change regularly, and the owner's name from a listing, so that
-   * equal texts mean equal rules.
+   * Removes the parts of a table listing that change in normal operation: the set elements and the
+   * owner's name. Two results are then equal if the rules are equal.
    */
   static String withoutElements(String listing) {
     return CHANGING_SET

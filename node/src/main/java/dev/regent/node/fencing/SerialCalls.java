@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Runs the calls of a fence one after the other, on other threads. Unlike calls to PostgreSQL they
- * have no deadline: an interrupted call could leave incomplete rules, and overlapping calls could
- * open access that was just blocked.
+ * Runs the calls of a fence one at a time, on background threads. Unlike calls to PostgreSQL, these
+ * calls have no deadline. Interrupting a call could leave incomplete rules, and starting the next
+ * call early could reopen access that was just blocked.
  */
 final class SerialCalls {
   private final ReentrantLock lock = new ReentrantLock();

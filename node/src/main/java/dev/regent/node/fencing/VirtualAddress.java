@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A virtual IPv4 address for the primary. This machine holds it only while client access is being
- * renewed: the kernel removes it one second after the last renewal, even if this process hangs or
- * dies. The address only routes clients; the fence decides whether they are admitted.
+ * A virtual IPv4 address for the primary. This machine holds the address only while its lease is
+ * being renewed: the kernel removes the address one second after the last renewal, even if this
+ * process hangs or dies. The address only routes clients; the fence decides whether they are
+ * admitted.
  */
 public final class VirtualAddress {
   private static final Logger LOG = LoggerFactory.getLogger(VirtualAddress.class);
@@ -31,8 +32,9 @@ public final class VirtualAddress {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * The number of renewals that also announce the address by ARP. One is not enough, because a
-   * neighbour ignores an update within a second of its previous one.
+   * The number of initial renewals that also announce the address by ARP. One announcement is not
+   * enough, because a neighbour ignores an ARP update that arrives within a second of the previous
+   * update.
    */
   private static final int ANNOUNCEMENTS = 10;
 
@@ -52,10 +54,11 @@ public final class VirtualAddress {
   private String lastError = "";
 
   /**
-   * Creates the helper without changing any address.
+   * Creates the object without assigning the virtual IP.
    *
-   * @param own an address or name of this machine in the same network
-   * @param neighbours addresses or names of other machines in that network, at least one
+   * @param own an IP address or host name of this machine in the virtual IP's network
+   * @param neighbours the IP addresses or host names of other machines in that network; at least
+   *     one
    */
   public VirtualAddress(String address, String own, List<String> neighbours) {
     this.address = address;

@@ -158,7 +158,8 @@ final class Console implements Closeable {
         case 'R' -> {
           if (content.getInt() != 0) {
             throw new IOException(
-                "a PgBouncer of another system user has this port: stop it, or choose another --port");
+                "this port is in use by a PgBouncer that runs as a different operating system user:"
+                    + " stop that PgBouncer, or choose another --port");
           }
         }
         default -> {
@@ -169,7 +170,8 @@ final class Console implements Closeable {
   }
 
   private static List<String> columns(ByteBuffer message) {
-    // The size of the other fields: table, column, type, length, modifier and format.
+    // In a RowDescription message, each column name is followed by 18 bytes that are not needed
+    // here: table OID, column number, type OID, type size, type modifier and format code.
     int described = 18;
     List<String> names = new ArrayList<>();
     for (int left = message.getShort(); left > 0; left--) {

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Keeps PgBouncer running, pointed at the primary, and in step with the operator's files. */
+/**
+ * Keeps PgBouncer running and connected to the current primary, and applies changes in the
+ * operator's configuration files.
+ */
 public final class Follower {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -77,7 +80,8 @@ public final class Follower {
       Route route = Route.begin(loggedMembers.getFirst(), System.nanoTime());
       while (watch.admitting(POLL_INTERVAL).isEmpty()
           && System.nanoTime() - route.admittedAt() < FIRST_ANSWERS.toNanos()) {
-        // Acting before the first answers would disturb the clients of a running PgBouncer.
+        // Wait for the first health checks. Without their results, this process would pause the
+        // clients of a PgBouncer that is already running.
       }
       while (true) {
         route = route.next(watch.admitting(POLL_INTERVAL), watch.isUpgrading(), System.nanoTime());
@@ -108,7 +112,10 @@ public final class Follower {
     }
   }
 
-  /** An error in one of the operator's files does not keep the others from being applied. */
+  /**
+   * Applies changes in the operator's files. An error in one file does not keep the other files
+   * from being applied.
+   */
   private void applyFileChanges() throws InterruptedException {
     StringBuilder problems = new StringBuilder();
     try {
@@ -136,7 +143,10 @@ public final class Follower {
     bouncer.checkAlive();
   }
 
-  /** The primary may have reported other members than the operator has listed. */
+  /**
+   * Logs the list of watched members when it changes. The list that the primary reports may differ
+   * from the operator's list.
+   */
   private void logMembers() {
     List<Endpoint> current = watch.watched();
     if (!current.equals(loggedMembers)) {

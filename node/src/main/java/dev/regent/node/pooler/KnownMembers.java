@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The members to watch: those that the operator has listed, corrected by the member list that the
- * primary reports. An immutable value.
+ * The members to watch: the operator's list, corrected by the member list that the primary reports.
+ * This is an immutable value.
  *
- * @param named the members that the operator has listed, possibly under other addresses than their
- *     own
- * @param own the address that each responding member has reported for itself
- * @param current all data members, as last reported by the primary; empty until it has reported
+ * @param named the members that the operator has listed. The operator may use a different address
+ *     for a member than the member itself reports
+ * @param own maps the address at which a member was reached to the address that the member reports
+ *     for itself
+ * @param current all data members, as last reported by the primary; empty before the first report
  */
 record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endpoint> current) {
   KnownMembers {
@@ -43,7 +44,10 @@ record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endp
         : new KnownMembers(named, own, members);
   }
 
-  /** Returns each member once, under the operator's address for it if there is one. */
+  /**
+   * Returns each member once. If the operator has listed a member, the operator's address for that
+   * member is used.
+   */
   List<Endpoint> watched() {
     if (current.isEmpty()) {
       return named;

@@ -28,7 +28,7 @@ final class MemberWatch implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration STANDBY_POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** The interval while the pooler is paused, when every millisecond delays clients. */
+  /** The poll interval while the pooler is paused. It is short, because clients are waiting. */
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(20);
 
   /** A member that does not answer within this time counts as not accepting clients. */
@@ -74,7 +74,10 @@ final class MemberWatch implements AutoCloseable {
     this.interval = interval;
   }
 
-  /** Finds the primary, and registers as a pooler for which a switchover waits. */
+  /**
+   * Creates a watch that finds the primary. It also registers this pooler with the members, so that
+   * a switchover waits until the pooler has paused.
+   */
   static MemberWatch forPooler() {
     String name = UUID.randomUUID().toString();
     return new MemberWatch(
@@ -105,7 +108,10 @@ final class MemberWatch implements AutoCloseable {
     pollers.values().forEach(LockSupport::unpark);
   }
 
-  /** Watches these members, and later those that the primary reports instead. */
+  /**
+   * Starts watching these members. Once the primary reports its member list, that list is used
+   * instead.
+   */
   void watch(List<Endpoint> named) {
     if (!named.equals(known.named())) {
       known = KnownMembers.of(named);

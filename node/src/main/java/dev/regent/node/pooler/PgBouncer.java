@@ -7,15 +7,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls a running PgBouncer. PgBouncer survives a crash of this process, and the next follower
- * takes it over with its clients. Only {@link #stop} may be called from another thread.
+ * Controls a running PgBouncer. PgBouncer survives a crash of this process, and the next {@code
+ * regent pooler} process takes it over without disconnecting clients. Only {@link #stop} may be
+ * called from another thread.
  */
 final class PgBouncer {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  /** Limits the wait for server logins. PgBouncer treats a login that PAUSE aborts as failed. */
+  /**
+   * Limits how long to wait for server logins to finish before sending PAUSE. PAUSE aborts a login
+   * that is in progress, and PgBouncer treats that login as failed.
+   */
   private static final int MAX_LOGIN_POLLS = 20;
 
   private final PgBouncerProgram program;
@@ -38,7 +42,10 @@ final class PgBouncer {
   /** The console session that runs PAUSE, which blocks until all open transactions have ended. */
   private @Nullable Console pauseSession;
 
-  /** Learns whether PgBouncer is paused with no transaction left open. Must not block. */
+  /**
+   * Is notified when a pause takes full effect, with no transaction left open, and when the pause
+   * ends. Must not block.
+   */
   @FunctionalInterface
   interface PauseListener {
     void changed(boolean paused);
@@ -63,7 +70,8 @@ final class PgBouncer {
       boolean isNewPrimary = hasMoved && files.pointsElsewhereThan(route.server());
       if (hasMoved) {
         files.writeServer(route.server());
-        open.execute("RELOAD", TIMEOUT); // This precedes RESUME: the first login must succeed.
+        // Reload before RESUME, so that the first login goes to the new server and succeeds.
+        open.execute("RELOAD", TIMEOUT);
         server = route.server();
       }
       if (paused == null || paused != route.paused()) {
@@ -88,7 +96,10 @@ final class PgBouncer {
     }
   }
 
-  /** Makes PgBouncer read its files again. Without a console, the next {@link #follow} does. */
+  /**
+   * Makes PgBouncer read its files again. If there is no console session, the next {@link #follow}
+   * reloads them.
+   */
   void reload() {
     executeOrDisconnect("RELOAD");
   }
@@ -195,9 +206,10 @@ final class PgBouncer {
   }
 
   /**
-   * PgBouncer greets clients with the parameters of the first server that it logged in to, and
-   * pg_dump trusts that {@code server_version}. RECONNECT clears them. It also aborts server
-   * logins, so it is sent only during a pause, when there are none.
+   * Makes PgBouncer forget the server version. PgBouncer sends new clients the parameters of the
+   * first server that it logged in to, and pg_dump relies on the {@code server_version} among them.
+   * RECONNECT clears these parameters. It also aborts server logins, so it is sent only during a
+   * pause, when no login is in progress.
    */
   private static void forgetServerVersion(Console open) throws IOException {
     open.execute("RECONNECT", TIMEOUT);

@@ -38,7 +38,8 @@ record PgBouncerProgram(Path path, PgBouncerVersion version) {
 
   /**
    * Returns PgBouncer's errors if it rejects this configuration. PgBouncer has no option to only
-   * check a file, so the file must give it nothing to listen on, which makes it exit.
+   * check a file. The file must therefore specify no address or socket to listen on, so that
+   * PgBouncer exits after reading it.
    */
   Optional<String> errorsIn(Path configuration) throws IOException, InterruptedException {
     String output = output(path, configuration.toString());

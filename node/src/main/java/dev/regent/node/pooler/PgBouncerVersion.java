@@ -20,7 +20,10 @@ record PgBouncerVersion(int major, int minor) {
         Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));
   }
 
-  /** Version 1.21 tracks prepared statements too, but loses track at {@code DISCARD ALL}. */
+  /**
+   * Whether prepared statements work through this version. Version 1.21 also tracks them, but loses
+   * track of them at {@code DISCARD ALL}.
+   */
   boolean tracksPreparedStatements() {
     return major > 1 || minor >= 22;
   }

@@ -18,8 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Forwards TCP connections to the primary, and those to a second port to a standby. It does not
- * interpret the traffic, so sessions, authentication and TLS work as on a direct connection.
+ * Forwards TCP connections to the primary. Connections to an optional second port are forwarded to
+ * a standby. The proxy does not interpret the traffic, so sessions, authentication and TLS work as
+ * on a direct connection.
  */
 public final class Proxy implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -96,8 +97,9 @@ public final class Proxy implements AutoCloseable {
   }
 
   /**
-   * Sessions are closed only when another member has become primary, never because a health check
-   * failed. The old primary is fenced by then, but it cannot say so if its machine is down.
+   * Updates the primary, and closes the sessions to a previous primary. Sessions are closed only
+   * when another member has become primary, never because a health check failed. The old primary is
+   * fenced by then, but if its machine is down, it cannot close the connections itself.
    */
   private void follow(Set<Endpoint> admitting) {
     Optional<Endpoint> next =
@@ -166,7 +168,10 @@ public final class Proxy implements AutoCloseable {
     }
   }
 
-  /** The read port falls back to the primary, so that reads survive the loss of the standby. */
+  /**
+   * Connects the session to a server. The read port falls back to the primary, so that reads still
+   * work when no standby is available.
+   */
   private boolean connect(ProxySession session, boolean readOnly) {
     List<Endpoint> candidates = readOnly ? standbys : List.of();
     if (!candidates.isEmpty()

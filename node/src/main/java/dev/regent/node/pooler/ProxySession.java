@@ -16,7 +16,10 @@ final class ProxySession implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final int BUFFER_SIZE = 16 * 1024;
 
-  /** These are the values that Regent sets in PostgreSQL: a silent peer is dropped after 5 s. */
+  /**
+   * The TCP keepalive settings match those that Regent sets in PostgreSQL: a silent peer is dropped
+   * after 5 s.
+   */
   private static final int KEEPALIVE_IDLE_SECONDS = 2;
 
   private static final int KEEPALIVE_INTERVAL_SECONDS = 1;
@@ -32,7 +35,10 @@ final class ProxySession implements AutoCloseable {
     this.client = client;
   }
 
-  /** Returns false if the member cannot be reached. The client does not notice that attempt. */
+  /**
+   * Connects to the member. Returns false if the member cannot be reached; the client does not
+   * notice a failed attempt.
+   */
   boolean connect(Endpoint member, boolean isPrimary) {
     Socket socket = new Socket();
     try {
@@ -81,7 +87,7 @@ final class ProxySession implements AutoCloseable {
     }
   }
 
-  /** Closes this session if it was opened to another primary than this one. */
+  /** Closes this session if it is connected to a primary other than {@code current}. */
   void closeUnlessPrimaryIs(Endpoint current) {
     Endpoint own = primary;
     if (own != null && !own.equals(current)) {

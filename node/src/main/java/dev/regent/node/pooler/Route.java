@@ -12,9 +12,9 @@ import java.util.Set;
  */
 record Route(Endpoint server, boolean paused, long admittedAt) {
   /**
-   * How long clients wait at most, except during a major upgrade. After that PgBouncer tries the
-   * last known primary and reports any error to its clients, because the database may be fine and
-   * only the health checks unreachable from this machine.
+   * The longest time that clients wait, except during a major upgrade. After that, PgBouncer tries
+   * the last known primary and reports any error to its clients. The attempt may succeed, because
+   * this machine may be able to reach PostgreSQL even though it cannot reach the health checks.
    */
   static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 

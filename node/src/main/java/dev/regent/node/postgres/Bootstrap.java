@@ -19,7 +19,10 @@ import java.util.Map;
 
 /** Creates a new database system. */
 final class Bootstrap {
-  /** PostgreSQL's usual defaults. Without them, initdb would scale both with the segment size. */
+  /**
+   * PostgreSQL's usual defaults for the WAL size. They are set explicitly, because initdb would
+   * otherwise scale both settings with the WAL segment size.
+   */
   private static final String SIZES = "\nmax_wal_size = 1GB\nmin_wal_size = 80MB\n";
 
   private final MemberId me;
@@ -50,7 +53,8 @@ final class Bootstrap {
     int majorVersion = folder.binariesMajorVersion();
     initdb.run(side, majorVersion);
     Files.writeString(side.resolve("postgresql.conf"), SIZES, StandardOpenOption.APPEND);
-    // Written before the server's first start, so that pg_control contains these limits.
+    // The configuration is written before the server's first start, so that pg_control records
+    // Regent's values of max_connections and the other limits that a standby must match.
     configuration.changeRuntime(side, old -> RuntimeSettings.EMPTY);
     configuration.generate(side, majorVersion, Map.of());
     rolesAndDatabases.fresh(side, majorVersion);

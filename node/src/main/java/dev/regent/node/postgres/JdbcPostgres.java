@@ -39,9 +39,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs PostgreSQL as a child process, and connects to it by JDBC on its own socket. Owns the data
- * directory, the configuration, and starts and stops. The work is done by the classes in {@link
- * PostgresComponents}; this class adds a deadline to each call and cancels superseded orders.
+ * Runs PostgreSQL as a child process, and connects to it by JDBC over a private Unix socket. This
+ * class is responsible for the data directory, the configuration, and starting and stopping the
+ * server. It delegates the work to the classes in {@link PostgresComponents}, adds a deadline to
+ * each call, and cancels a request when a newer one replaces it.
  */
 public final class JdbcPostgres implements Postgres {
   private static final Duration SHORT = Duration.ofSeconds(10);
@@ -63,7 +64,7 @@ public final class JdbcPostgres implements Postgres {
   private static final Duration CLONE = Duration.ofDays(365);
 
   /**
-   * How long after a promotion the background workers are suspended if clients are still blocked.
+   * If clients are still blocked this long after a promotion, the background workers are suspended.
    * Most new primaries admit clients sooner.
    */
   private static final Duration WORKER_SUSPENSION_DELAY = Duration.ofSeconds(1);
@@ -97,8 +98,8 @@ public final class JdbcPostgres implements Postgres {
   private volatile Optional<Upstream> upstream = Optional.empty();
 
   /**
-   * The upstream that no longer has the WAL that this standby needs next. Set only if a WAL archive
-   * is configured, which may still have it.
+   * The upstream server, if it has already removed the WAL that this standby needs next. It is set
+   * only if a WAL archive is configured, because the archive may still have that WAL.
    */
   private Optional<Upstream> upstreamLackingWal = Optional.empty();
 
@@ -332,7 +333,10 @@ public final class JdbcPostgres implements Postgres {
     return followed;
   }
 
-  /** Sets the upstream, and returns and clears {@link #upstreamLackingWalAtKill}. */
+  /**
+   * Sets the upstream. Returns the value of {@link #upstreamLackingWalAtKill}, and clears that
+   * field.
+   */
   private synchronized Optional<Upstream> changeUpstream(Optional<Upstream> next) {
     Optional<Upstream> lacked = upstreamLackingWalAtKill;
     upstream = next;
@@ -388,8 +392,8 @@ public final class JdbcPostgres implements Postgres {
   }
 
   /**
-   * Suspends the background workers of a primary, but not during a shutdown, which would wait for
-   * them.
+   * Suspends the background workers of a primary. Does nothing during a shutdown, because the
+   * shutdown would wait for suspended workers.
    */
   private void suspendInside(Duration delay) {
     if (runNumber.get() == promotedRunNumber) {
@@ -624,7 +628,10 @@ public final class JdbcPostgres implements Postgres {
     components.walReceiver.locate(others);
   }
 
-  /** Reconnects to the upstream that the settings now require, unless a newer request arrives. */
+  /**
+   * Switches to another upstream server if the current settings require it. A newer request to
+   * change the upstream cancels the switch.
+   */
   private void correctUpstream() {
     Optional<Upstream> from = upstream;
     long order = upstreamOrders.get();
@@ -640,8 +647,8 @@ public final class JdbcPostgres implements Postgres {
   }
 
   /**
-   * Reads the state of replication. A new subscription is checked at once, because it must not
-   * confirm changes that no standby has.
+   * Reads the state of replication. If there is a new logical subscription, it is checked at once,
+   * because it must not confirm changes to its publisher before a standby has them.
    */
   private ReplicationView readReplication() throws Exception {
     ReplicationView view = components.replication.look();

@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * that fails causes only the jobs that depend on it to be skipped.
  */
 final class Maintenance {
-  /** Jobs fail briefly during every restart and failover, which does not deserve a warning. */
+  /**
+   * Jobs fail briefly during every restart and failover, so only repeated failures cause a warning.
+   */
   static final int FAILURES_BEFORE_WARNING = 4;
 
   /**
    * One maintenance job.
    *
-   * @param name begins the message of a failure
+   * @param name the description with which the job's error messages begin
    * @param prerequisites earlier jobs that must have succeeded in the same round
    */
   record Job(String name, Calls.Action action, List<Job> prerequisites) {
@@ -49,7 +51,10 @@ final class Maintenance {
     this.warnings = warnings;
   }
 
-  /** Runs one round. If jobs fail, the result fails with the name and the reason of each. */
+  /**
+   * Runs each job once. If any job fails, the result fails with a message that names each failed
+   * job and its reason.
+   */
   CompletionStage<Void> run() {
     Round round = new Round();
     CompletionStage<Void> previous = CompletableFuture.completedFuture(null);

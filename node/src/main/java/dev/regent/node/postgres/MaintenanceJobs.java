@@ -20,7 +20,8 @@ final class MaintenanceJobs {
   private MaintenanceJobs() {}
 
   static Maintenance create(PostgresComponents components, Supplier<Optional<Upstream>> upstream) {
-    // Without this job, every other job would wait for a server that hangs or is still starting.
+    // Most jobs depend on this connection test. If the server hangs or is still starting, they are
+    // skipped instead of each waiting for its own timeout.
     Job session =
         Job.of("connecting to PostgreSQL", () -> components.maintenanceSession.run("select 1"));
     List<Job> jobs =

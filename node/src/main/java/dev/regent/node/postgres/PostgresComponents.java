@@ -76,7 +76,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Creates the classes that {@link JdbcPostgres} uses for its data directory. */
+/** Creates and connects the components to which {@link JdbcPostgres} delegates its work. */
 final class PostgresComponents {
   private static final Duration MAINTENANCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
@@ -93,7 +93,7 @@ final class PostgresComponents {
   final StartupCleanup startupCleanup;
   final Sessions sessions;
 
-  /** Answers queries of operators and dashboards. */
+  /** The session for queries from operators and dashboards. */
   final PersistentSession questions;
 
   final PersistentSession maintenanceSession;
@@ -192,7 +192,8 @@ final class PostgresComponents {
         new HbaClientAccess(
             folder, configuration, postmaster, sessions, reload, settings.startsOpen());
     watch = new ServerWatch(folder, postmaster);
-    // Stopping the server does not kill the programs that these commands run.
+    // This is a separate Commands instance, so that stopping the server does not kill the programs
+    // that it runs.
     Commands untilDone = versions.commands();
     SettingsTrial trial = new SettingsTrial(data, configuration, untilDone);
     startup =
@@ -247,7 +248,9 @@ final class PostgresComponents {
     return configuration.synchronousCommit();
   }
 
-  /** Discards the state of the previous server. Called at each start. */
+  /**
+   * Discards everything that was cached about the previous run of the server. Called at each start.
+   */
   void forgetServer() {
     sessions.serverStarts();
     if (!postmaster.runs()) {

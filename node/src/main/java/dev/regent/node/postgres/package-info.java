@@ -1,6 +1,6 @@
 /**
- * Runs the member's PostgreSQL server. Only this package and those below use JDBC and PostgreSQL's
- * programs.
+ * Runs the member's PostgreSQL server. Only this package and its subpackages use JDBC and
+ * PostgreSQL's programs.
  */
 @NullMarked
 package dev.regent.node.postgres;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a member could take over if a major upgrade were rolled back now.
+ * Reports whether a member could become primary if a major upgrade were rolled back now.
  *
  * @param obstacle why the member could not take over; empty if it could
  * @param logicalSlots the logical replication slots that the rollback would drop
@@ -20,7 +20,9 @@ public record RollbackReport(Optional<String> obstacle, List<String> logicalSlot
   /** The report of a member without a database. */
   public static final RollbackReport ARBITER = impossible("an arbiter has no data");
 
-  /** Compares the member's files with the cluster state that it knows. Blocks briefly. */
+  /**
+   * Compares the member's pre-upgrade data with the member's latest cluster state. Blocks briefly.
+   */
   public static RollbackReport of(MemberId me, Optional<ClusterState> state, FormerCopy files) {
     Optional<DatabaseSystem> former = state.flatMap(ClusterState::formerSystem);
     Optional<Copy> recorded = former.flatMap(system -> system.inSync().copyOf(me));

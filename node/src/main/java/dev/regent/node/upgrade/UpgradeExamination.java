@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Runs a member's check for an upgrade in the background, one at a time, and keeps its result. */
+/**
+ * Runs a member's upgrade check in the background, and keeps the result. Only one check runs at a
+ * time.
+ */
 public final class UpgradeExamination {
   private final String member;
   private final Check check;
@@ -31,12 +34,12 @@ public final class UpgradeExamination {
   }
 
   /**
-   * Starts a check without waiting for it. A request for the check that is already running joins
-   * it, and a request for a different check is rejected.
+   * Starts a check without waiting for it. While a check is running, an identical request is
+   * accepted without starting a second check, and a different request is rejected.
    */
   public synchronized Answer begin(int major, boolean rehearse) {
     if (!report.done() && report.to() == major && rehearsing == rehearse) {
-      return accepted(major); // The command repeats a request whose answer was late.
+      return accepted(major); // The CLI repeats its request if the answer was late.
     }
     if (!report.done()) {
       return new Answer.Declined(

@@ -18,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adopts a marked data directory in place as the first database of a cluster. The original
- * configuration is saved first and the copy id is written last, so an interrupted adoption is
- * simply repeated. The adoption mark records how to undo these steps, and stays until the first
- * promotion.
+ * Adopts an existing data directory in place as the database of a cluster's first primary. The
+ * directory must have been marked by {@code regent adopt}.
+ *
+ * <p>The original configuration is saved first and the copy id is written last, so an interrupted
+ * adoption can simply be repeated. The marker file ({@link AdoptionMark}) records how to undo the
+ * changes to roles and databases, and stays until the first promotion.
  */
 public final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);

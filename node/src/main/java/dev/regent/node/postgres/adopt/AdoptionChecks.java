@@ -38,8 +38,8 @@ final class AdoptionChecks {
   }
 
   /**
-   * Finds a database in a subdirectory. The official images of PostgreSQL 18 and later put it
-   * there, and not at the root of their volume.
+   * Reports a database that is in a subdirectory of the data directory. The official Docker images
+   * of PostgreSQL 18 and later put the database there instead of at the root of their volume.
    */
   List<String> ofDepth() throws IOException {
     if (Files.exists(data.resolve("PG_VERSION"))) {
@@ -59,7 +59,10 @@ final class AdoptionChecks {
     }
   }
 
-  /** Checks that the data directory can be renamed, because a clone replaces it that way. */
+  /**
+   * Checks that the data directory can be renamed, because a finished clone replaces the data
+   * directory by renaming it.
+   */
   List<String> ofPlace() throws IOException {
     Path parent = data.resolveSibling("");
     boolean apart =
@@ -90,7 +93,9 @@ final class AdoptionChecks {
       }
     }
     if (Files.isSymbolicLink(data.resolve("pg_wal"))) {
-      remarks.add("pg_wal is a link: a later clone has its WAL in the directory itself");
+      remarks.add(
+          "pg_wal is a symbolic link: if this member is cloned later, the new WAL is stored in a"
+              + " subdirectory of the link's target");
     }
     try (DirectoryStream<Path> spaces =
         Files.newDirectoryStream(data.resolve(Tablespaces.FOLDER))) {

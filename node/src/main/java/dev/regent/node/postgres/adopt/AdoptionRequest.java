@@ -150,7 +150,9 @@ public final class AdoptionRequest {
     }
     obstacles.addAll(checks.ofPlace());
     obstacles.addAll(ofMember());
-    if (ofMember) { // A member's backup has Regent's own configuration, which is regenerated.
+    // A backup of a Regent member contains Regent's own configuration. That configuration is
+    // regenerated, so it needs no checks.
+    if (ofMember) {
       return new Assessment(
           title(control), obstacles, List.of(), Names.NONE, Processes.server(folder.data));
     }
@@ -180,7 +182,8 @@ public final class AdoptionRequest {
 
   /**
    * Whether the directory is a restored backup that must finish recovery before it can start a new
-   * cluster. The label may be missing, because PostgreSQL removes it when recovery begins.
+   * cluster. The file {@code backup_label} may be missing, because PostgreSQL removes it when
+   * recovery begins.
    */
   public boolean isToRecover() throws IOException {
     return founder
@@ -189,8 +192,8 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Runs recovery up to the target in the backup's own settings. This may take hours. After a
-   * failure, another call resumes it.
+   * Runs recovery up to the recovery target that the backup's configuration files specify. This may
+   * take hours. After a failure, calling this method again resumes the recovery.
    */
   public void recover() throws IOException, InterruptedException {
     List<String> obstacles = look().obstacles();
@@ -274,8 +277,9 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Durably marks the directory for adoption. A backup contains the copy id of its source (S4),
-   * which is deleted first, because the node ignores the mark if a copy id exists.
+   * Durably marks the directory for adoption. A backup still contains the copy id of the server
+   * that it was taken from (S4). That id is deleted first, because the node ignores the mark in a
+   * directory that has a copy id.
    */
   public void mark() throws IOException {
     if (BackupLabel.isIn(folder.data)) {
@@ -285,9 +289,10 @@ public final class AdoptionRequest {
   }
 
   /**
-   * Removes the mark, and undoes the changes that the node has made since it was set.
+   * Removes the adoption mark, and undoes the changes that the node has made since the mark was
+   * set.
    *
-   * @return the reason if the adoption cannot be undone
+   * @return the reason why the adoption cannot be undone; empty on success
    */
   public Optional<String> unmark() throws IOException, InterruptedException {
     boolean kept = new FormerConfiguration(folder.data).isKept();

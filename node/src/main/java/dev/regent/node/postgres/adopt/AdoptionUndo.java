@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reverts an adoption, which is possible until clients may have written. The mark is removed last,
- * so an interrupted undo can be repeated.
+ * Reverts an adoption. This is possible only as long as no client can have written to the database.
+ * The adoption mark is removed last, so an interrupted undo can be repeated.
  */
 final class AdoptionUndo {
   private final Path data;

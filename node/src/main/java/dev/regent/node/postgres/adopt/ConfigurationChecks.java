@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks the configuration files of a database that is to be adopted, and reports what changes. */
+/**
+ * Checks the configuration files of a database that is to be adopted, and reports which settings
+ * the adoption will change.
+ */
 final class ConfigurationChecks {
   private static final Pattern INCLUDE =
       Pattern.compile("(?mi)^\\s*include(?:_dir|_if_exists)?[\\s=]+'?([^'\\n#]+)");
@@ -24,8 +27,8 @@ final class ConfigurationChecks {
       Pattern.compile("invalid value for parameter \"(lc_\\w+)\": \"(.*)\"");
 
   /**
-   * Matches the settings made by ALTER SYSTEM, except {@code primary_*}: those are obsolete after
-   * the adoption, and may contain a password.
+   * Matches the settings made by ALTER SYSTEM. The {@code primary_*} settings are excluded, because
+   * they are obsolete after the adoption and may contain a password.
    */
   private static final Pattern ALTERED = Pattern.compile("(?m)^(?!primary_)(\\w[\\w.]*) = .*");
 
@@ -51,7 +54,10 @@ final class ConfigurationChecks {
     this.findings = findings;
   }
 
-  /** Runs all checks. Does nothing if the files are missing, which is reported elsewhere. */
+  /**
+   * Runs all checks. Does nothing if the configuration files are missing, because {@code
+   * AdoptionObstacles} reports that.
+   */
   void look(SystemChecks system) throws IOException, InterruptedException {
     if (!Files.isRegularFile(data.resolve(FormerConfiguration.MAIN))
         || !Files.isRegularFile(data.resolve(FormerConfiguration.HOSTS))) {
@@ -146,8 +152,8 @@ final class ConfigurationChecks {
   }
 
   /**
-   * Reports missing libraries, and removes them from {@code staying} so that the remaining settings
-   * can still be tested.
+   * Reports preload libraries that are not installed. Also removes them from {@code staying}, the
+   * settings that the adoption keeps, so that the other settings can still be tested.
    */
   private void ofLibraries(OfflineSettings files, Map<String, String> staying, SystemChecks system)
       throws IOException, InterruptedException {
@@ -170,7 +176,7 @@ final class ConfigurationChecks {
       }
       if (!libraries.equals(FormerSettings.libraries(value))) {
         findings.remarks.add(
-            "Regent sets %s = '%s' instead of '%s', because it replaces the omitted libraries"
+            "Regent sets %s = '%s' instead of '%s', because Regent replaces the tools that were removed"
                 .formatted(name, String.join(",", libraries), value));
       }
     }

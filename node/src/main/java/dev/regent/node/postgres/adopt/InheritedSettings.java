@@ -46,7 +46,8 @@ public final class InheritedSettings {
   }
 
   /**
-   * Returns why PostgreSQL would not start with these settings plus Regent's; empty if it would.
+   * Tests the kept settings ({@code staying}) together with Regent's own settings. Returns the
+   * reason why PostgreSQL would not start with them, or empty if it would start.
    */
   Optional<String> objection(ConfigurationCopy copy, Map<String, String> staying)
       throws IOException, InterruptedException {
@@ -55,11 +56,14 @@ public final class InheritedSettings {
         .objection(configuration.settings(), copy.folder);
   }
 
-  /** Saves the original files, and writes {@code postgresql.conf} from them. Is idempotent. */
+  /**
+   * Saves the original configuration files, and generates {@code postgresql.conf} from them. This
+   * method is idempotent.
+   */
   void take() throws IOException, InterruptedException {
     FormerConfiguration former = new FormerConfiguration(folder.data);
     if (!former.isKept() && Configuration.isIn(folder.data)) {
-      return; // A member's backup has Regent's own files, which are regenerated.
+      return; // A backup of a Regent member has only Regent's own files, which are regenerated.
     }
     if (!former.isKept()) {
       new Inspection(folder)

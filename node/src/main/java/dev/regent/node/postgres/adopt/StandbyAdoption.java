@@ -33,9 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adopts a marked standby directory or base backup in place as this member's copy. Missing WAL is
- * fetched and replayed first, because the server starts without an upstream (S5) and needs Regent's
- * roles, which were created after the standby was stopped.
+ * Adopts the data directory of an existing standby, or a base backup, in place as this member's
+ * data directory. The directory must have been marked by {@code regent adopt}.
+ *
+ * <p>The missing WAL is fetched from the primary and replayed first. The node needs Regent's roles
+ * to log in, but the primary created them after the standby was stopped. The server cannot stream
+ * that WAL itself, because it always starts without an upstream (S5).
  */
 public final class StandbyAdoption {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyAdoption.class);
@@ -133,10 +136,14 @@ public final class StandbyAdoption {
   }
 
   /**
-   * Returns why the directory's history diverges from the primary's; empty if it does not. A
-   * standby's pages are never newer than its minimum recovery point. A backup of a primary ends
-   * with a WAL record that proves its history. A backup of a standby has no such record, so its
-   * timeline history file is required.
+   * Returns why the directory's history diverges from the primary's; empty if it does not. The
+   * evidence depends on the kind of directory:
+   *
+   * <ul>
+   *   <li>For a standby, it is the minimum recovery point, because no data page is newer than that.
+   *   <li>For a backup of a primary, it is the WAL record that marks the end of the backup.
+   *   <li>A backup of a standby has no such record, so its timeline history file is required.
+   * </ul>
    */
   private Optional<String> mismatch(
       PrimaryTimelines primaryTimelines,

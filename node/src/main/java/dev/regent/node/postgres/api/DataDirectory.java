@@ -9,14 +9,16 @@ import java.util.Optional;
 /** The content of the data directory. */
 public sealed interface DataDirectory {
 
-  /** There is no data directory, or only that of an unfinished initdb, rewind or clone. */
+  /**
+   * There is no usable data directory. An unfinished initdb, rewind or clone may have left files.
+   */
   record Absent() implements DataDirectory {}
 
   /**
-   * A database system.
+   * A data directory that contains a database system.
    *
    * @param majorVersion the content of {@code PG_VERSION}
-   * @param copy empty if Regent did not create the directory
+   * @param copy the member and the copy id of the directory; empty if Regent did not create it
    * @param timeline the timeline of the latest checkpoint
    * @param promotion the last promotion that was begun in this directory (S8, S13)
    * @param past the LSN at which each timeline after the first began

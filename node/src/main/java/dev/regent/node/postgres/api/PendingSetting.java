@@ -4,7 +4,7 @@ package dev.regent.node.postgres.api;
  * A setting whose new value the running server does not use.
  *
  * @param value the value that is currently in force
- * @param restart whether the new value takes effect after a restart; otherwise it cannot take
- *     effect at all
+ * @param restart true if the new value takes effect after a restart; false if it cannot take effect
+ *     at all
  */
 public record PendingSetting(String name, String value, boolean restart) {}

@@ -29,41 +29,46 @@ import java.util.function.Function;
  */
 public interface Postgres {
 
-  /** The version of the binaries, as PostgreSQL writes it. */
+  /** Returns the version of the binaries, in PostgreSQL's notation. */
   CompletionStage<String> version();
 
   /**
-   * Fails if a server runs in a data directory that Regent neither created nor adopted (S13). Must
-   * be called before the fence is installed, which would block that server's clients.
+   * Fails if a server is running in a data directory that Regent neither created nor adopted (S13).
+   * Call this before installing the fence, because the fence would block that server's clients.
    */
   CompletionStage<Void> refuseForeignServer();
 
   /**
-   * Reads the data directory. First cleans up after an earlier run of this node: stops a server
-   * that still runs, and completes or undoes the replacement of the directory by a clone.
+   * Reports what the data directory contains. First cleans up after an earlier run of this node:
+   * stops a server that is still running, and completes or undoes an interrupted replacement of the
+   * directory by a clone.
    */
   CompletionStage<DataDirectory> inspect();
 
   /**
    * Creates a new database system with checksums, the roles {@code replicator}, {@code rewind} and
-   * {@code app}, the database {@code app}, and a new copy id. This is done in a side directory,
-   * which is renamed at the end. If a primary's directory is marked for adoption, it is adopted in
-   * place instead. Fails if there is any other data directory.
+   * {@code app}, the database {@code app}, and a new copy id. The system is created in a temporary
+   * directory, which then becomes the data directory. If the data directory is a primary's and is
+   * marked for adoption, it is adopted in place instead. Fails if the data directory contains
+   * anything else.
    */
   CompletionStage<DataDirectory.Present> initialize();
 
   /**
    * Rewinds the data directory to the running primary's history with {@code pg_rewind}, and gives
-   * it a new copy id. The directory is moved aside meanwhile. If the rewind fails halfway, it stays
-   * there until a clone is complete. The local server must be stopped.
+   * the directory a new copy id. The directory is moved aside during the rewind. If the rewind
+   * fails halfway, the directory stays there until a clone is complete. The local server must be
+   * stopped.
    */
   CompletionStage<DataDirectory.Present> rewindTo(Upstream primary);
 
   /**
-   * Copies the running primary or a standby into a side directory, gives the copy a new id, and
-   * replaces the data directory when the copy is complete. Uses {@code pg_basebackup} or, if the
-   * binaries lack it, SQL. If an existing standby's directory is marked for adoption and its
-   * history matches, it is adopted instead. The local server must be stopped.
+   * Clones the running primary or a standby into a temporary directory. When the clone is complete,
+   * it gets a new copy id and replaces the data directory. Uses {@code pg_basebackup}, or SQL if
+   * that program is not installed. The local server must be stopped.
+   *
+   * <p>If the data directory is a standby's, is marked for adoption and matches the source's
+   * history, it is adopted instead.
    */
   CompletionStage<DataDirectory.Present> cloneFrom(Upstream source);
 
@@ -84,9 +89,9 @@ public interface Postgres {
   CompletionStage<DataDirectory.Present> useUpgraded();
 
   /**
-   * Replaces the data directory by the one that was kept when an upgraded primary was cloned. Drops
-   * its logical replication slots. Fails if there is no such directory. The local server must be
-   * stopped.
+   * Rolls back a major upgrade: replaces the data directory with the pre-upgrade directory, which
+   * this member kept when it cloned the upgraded primary. Drops the logical replication slots in
+   * that directory. Fails if there is no such directory. The local server must be stopped.
    */
   CompletionStage<DataDirectory.Present> useFormer();
 
@@ -105,29 +110,31 @@ public interface Postgres {
   String cloneProgress();
 
   /**
-   * Starts the server in recovery (S8) and without an upstream (S5). The result is complete when it
-   * accepts connections and has replayed all local WAL, whose end it returns.
+   * Starts the server in recovery (S8) and without an upstream (S5). The result completes when the
+   * server accepts connections and has replayed all local WAL. Its value is the end of that WAL.
    */
   CompletionStage<Position> start();
 
   /**
-   * Describes the shortage if the disk has no space for more WAL; empty otherwise. Checks the file
-   * system, not the server.
+   * Returns a description of the problem if the disk has no space for more WAL; empty otherwise.
+   * Checks the file system, and does not query the server.
    */
   CompletionStage<Optional<String>> shortage();
 
   /** Runs the listener once per started server, when its postmaster has exited for any reason. */
   void onExit(Runnable listener);
 
-  /** Calls the listener each time a background process of the server fails, with its message. */
+  /**
+   * Passes the error message to the listener each time a background process of the server fails.
+   */
   void onComplaint(Consumer<ProcessFailure> listener);
 
   /** Runs the listener whenever PostgreSQL's log indicates a change of replication. */
   void onReplicationLogLine(Runnable listener);
 
   /**
-   * Streams from this primary with this copy's application name. If the primary is in another site,
-   * the configured replay delay applies.
+   * Starts streaming from this primary, with an application name that identifies this data
+   * directory. If the primary is in another site, the configured replay delay applies.
    */
   CompletionStage<Void> follow(Upstream primary);
 
@@ -147,9 +154,9 @@ public interface Postgres {
   CompletionStage<Position> detach();
 
   /**
-   * Sets {@code synchronous_standby_names}. The result completes once commits wait for this list
-   * (S7), with an LSN read after that moment, or {@link Lsn#ZERO} on a standby. Needs a login only
-   * on a primary whose list was empty.
+   * Sets {@code synchronous_standby_names}. The result completes once commits wait for the new list
+   * (S7). Its value is an LSN that was read after that moment, or {@link Lsn#ZERO} on a standby. A
+   * database login is needed only on a primary whose previous list was empty.
    */
   CompletionStage<Lsn> setSyncStandbys(InSyncSet list);
 
@@ -170,14 +177,15 @@ public interface Postgres {
   CompletionStage<Void> checkpoint();
 
   /**
-   * Waits until the standby has copies of the logical replication slots that must survive a
-   * failover. Fails with the names of missing ones after the timeout.
+   * Waits until the successor has synchronized the logical replication slots that must survive a
+   * failover. After the timeout, fails with the names of the slots that are still missing.
    */
   CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience);
 
   /**
-   * Resumes or suspends subscriptions and other background workers of a primary, which may write
-   * data but cannot be blocked by a fence. Does not block.
+   * Resumes ({@code true}) or suspends ({@code false}) the subscriptions and other background
+   * workers of a primary. They can write data, but a fence cannot block them. This method does not
+   * block.
    */
   void admitInside(boolean clients);
 
@@ -192,13 +200,13 @@ public interface Postgres {
   CompletionStage<Optional<Position>> stop();
 
   /**
-   * Shuts a primary down like {@link #stop}, but waits only for the standby that will be the next
-   * primary, not for an {@code archive_command}, other standbys or connections that have not
-   * authenticated.
+   * Shuts a primary down like {@link #stop}, but waits only for the successor, the standby that
+   * will be the next primary. Does not wait for {@code archive_command}, for other standbys, or for
+   * connections that have not authenticated.
    *
    * @param shutDown receives the end of the WAL as soon as the database is shut down and the
-   *     standby has all WAL. No session is left then and none can begin, but the last processes may
-   *     still run. Not called if the standby does not receive everything
+   *     successor has all WAL. At that point no session exists or can begin, although some server
+   *     processes may still be running. It is not called if the successor does not receive all WAL
    */
   CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown);
 
@@ -251,34 +259,35 @@ public interface Postgres {
   /**
    * Changes {@code synchronous_commit}, the client authentication rules and the operator's own
    * settings. The result lists the settings that the running server could not apply yet. If
-   * PostgreSQL rejects a setting, the call fails with its name and changes nothing.
+   * PostgreSQL rejects a setting, the call changes nothing and fails with the name of that setting.
    */
   CompletionStage<List<PendingSetting>> configure(PostgresSettings settings);
 
   /**
-   * Prepares a standby for {@code remote_write}: records, now and whenever it begins to stream,
-   * that it may acknowledge WAL that it has not flushed (S4).
+   * Prepares a standby for {@code remote_write} by recording in its data directory that it may
+   * acknowledge WAL that it has not flushed (S4). This is recorded now, and again whenever the
+   * standby begins to stream.
    */
   CompletionStage<Void> confirmFromMemory();
 
   /**
-   * Activates the configured level {@code remote_write} after every standby has completed {@link
-   * #confirmFromMemory}. Until then, the level is {@code on}.
+   * Activates the configured {@code synchronous_commit} level {@code remote_write}. Call this after
+   * every standby has completed {@link #confirmFromMemory}. Until then, the level is {@code on}.
    */
   CompletionStage<Void> relyOnMemory();
 
   /** Returns the active value of {@code synchronous_commit}. Does not run a query. */
   String synchronousCommit();
 
-  /** The server that was started last. Does not query anything. */
+  /** Describes the most recently started server. Does not run a query. */
   Running running();
 
   /** Reads the state of replication from the server. */
   CompletionStage<ReplicationView> replication();
 
   /**
-   * How long each standby took to confirm WAL according to the last call of {@link #replication},
-   * by application name. Does not query anything.
+   * Returns how long each standby took to confirm WAL, by application name. The values come from
+   * the last call of {@link #replication}; this method does not run a query.
    */
   Map<String, Duration> confirmationDelays();
 

@@ -3,11 +3,12 @@ package dev.regent.node.postgres.api;
 import dev.regent.protocol.values.MemberId;
 
 /**
- * Another member's PostgreSQL, from which this one streams or which streams from this one.
+ * Another member's PostgreSQL server. The local server may stream from it, or it may stream from
+ * the local server.
  *
- * @param reservedPorts whether it connects from reserved ports, so that all other connections from
- *     its machine count as client connections
- * @param remote whether it is in another site
+ * @param reservedPorts whether that server connects from reserved source ports (below 1024). If so,
+ *     all other connections from its machine count as client connections
+ * @param remote whether that server is in another site
  */
 public record Upstream(
     MemberId member, String host, int port, boolean reservedPorts, boolean remote) {

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads rows of PostgreSQL's catalogs from their files, without a session. While a server runs, the
- * files are about as old as the last checkpoint. The layout is described in PostgreSQL's manual
- * (section "Database Page Layout").
+ * Reads rows of PostgreSQL's catalogs from their files, without a session. While a server is
+ * running, the files may lack the changes since the last checkpoint. The layout is described in
+ * PostgreSQL's manual (section "Database Page Layout").
  */
 final class CatalogFile {
   private static final int PAGE = 8192;

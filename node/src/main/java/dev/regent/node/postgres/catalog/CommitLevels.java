@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds roles and databases with a weaker {@code synchronous_commit} than configured. It can be set
- * for a role, for a database, and for a role in a database, which overrides the configuration
- * files.
+ * Finds roles and databases whose {@code synchronous_commit} is weaker than the configured level.
+ * PostgreSQL allows the setting for a role, for a database, and for a role in a database. All three
+ * override the configuration files.
  */
 public final class CommitLevels {
   /** The levels from weak to strong, each with all its spellings. */
@@ -34,8 +34,8 @@ public final class CommitLevels {
   private static final int SETTINGS = 2964;
 
   /**
-   * Finds the setting in the raw bytes of a row. The levels are listed because the byte after the
-   * value may look like a letter.
+   * Finds the setting in the raw bytes of a row. The pattern lists the possible values instead of
+   * matching any word, because the byte after the value may look like a letter.
    */
   private static final Pattern WRITTEN =
       Pattern.compile(

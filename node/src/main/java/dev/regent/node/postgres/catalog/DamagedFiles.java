@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lists the files that had checksum failures when this copy was cloned. The list is stored in the
- * data directory until an operator has repaired them. A file is no longer reported once its table
- * has been rewritten.
+ * Lists the files that had checksum failures when this data directory was cloned. The list is
+ * stored in the data directory until an operator has repaired the files. A file is no longer
+ * reported once its table has been rewritten.
  */
 public final class DamagedFiles {
   private static final String LIST = "regent.damaged";

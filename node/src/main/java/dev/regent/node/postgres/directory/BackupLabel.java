@@ -10,14 +10,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The {@code backup_label} of a base backup or a rewind. It says where recovery begins, which may
- * differ from the latest checkpoint in pg_control. PostgreSQL removes the file when recovery has
- * started.
+ * The {@code backup_label} file of a base backup or a rewind. It says where recovery begins, which
+ * may differ from the latest checkpoint in pg_control. PostgreSQL removes the file when recovery
+ * has started.
  *
  * @param start the timeline and position from which WAL is needed
  * @param checkpoint the position of the checkpoint record
- * @param ofStandby whether a standby was copied. Its pg_control then says where the copy becomes
- *     consistent; otherwise a WAL record does
+ * @param ofStandby whether the backup was taken from a standby. If so, pg_control says at which LSN
+ *     the backup becomes consistent; otherwise a WAL record says that
  */
 public record BackupLabel(Position start, Lsn checkpoint, boolean ofStandby) {
   public static final String FILE = "backup_label";

@@ -47,10 +47,10 @@ public record ControlFile(
   private static final int VERSION = 8;
 
   /**
-   * The offsets that differ between versions.
+   * The byte offsets in pg_control that differ between PostgreSQL versions.
    *
-   * @param minimum the offset of the minimum recovery point; the limits are at fixed distances from
-   *     it
+   * @param minimum the offset of the minimum recovery point. {@code max_connections} and the other
+   *     limits follow at fixed distances
    * @param sizes the offset of the WAL block size, which is followed by the segment size
    * @param checksum the offset of the checksum, which covers all preceding bytes
    */

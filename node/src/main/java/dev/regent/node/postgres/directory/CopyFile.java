@@ -100,8 +100,9 @@ public final class CopyFile {
   }
 
   /**
-   * Records that this copy survives a reboot: a promotion flushes all received WAL, and a primary
-   * flushes each commit.
+   * Removes the recorded boot id, so that the copy id stays valid after a reboot. A primary cannot
+   * lose acknowledged WAL in a reboot: the promotion flushes all received WAL, and each commit is
+   * flushed.
    */
   public void recordPrimary() throws IOException {
     Optional<Copy> copy = read();

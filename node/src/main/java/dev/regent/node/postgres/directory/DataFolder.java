@@ -11,14 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The data directory, its binaries, and the folder in which new copies are made. */
+/**
+ * The data directory, the PostgreSQL binaries for it, and the workspace in which new data
+ * directories are created.
+ */
 public final class DataFolder {
   /** How many bytes of WAL a slow disk can write in a second. */
   private static final int FILLED_IN_A_SECOND = 64 << 20;
 
   public final Path data;
 
-  /** The folder in which copies are made and kept. */
+  /** The workspace in which new data directories are created and replaced ones are kept. */
   public final SideFolder side;
 
   private final MemberId me;
@@ -34,14 +37,17 @@ public final class DataFolder {
   }
 
   /**
-   * Returns the major version of the database. Fails if the directory has no database, or one that
-   * no installed version can run.
+   * Returns the major version of the database. Fails if the directory has no database, or if no
+   * installed version of PostgreSQL can run the database.
    */
   public int checkVersion() throws IOException, InterruptedException {
     return checkVersion(data);
   }
 
-  /** Like {@link #checkVersion()}, for a new copy that is not the data directory yet. */
+  /**
+   * Like {@link #checkVersion()}, but for a new directory that has not yet become the data
+   * directory.
+   */
   public int checkVersion(Path directory) throws IOException, InterruptedException {
     Path file = directory.resolve("PG_VERSION");
     if (!Files.isRegularFile(file)) {
@@ -85,8 +91,8 @@ public final class DataFolder {
   }
 
   /**
-   * Returns the extra time that a primary needs to shut down if it archives WAL, because it pads
-   * its last segment and sends it to the standbys.
+   * Returns the extra time that a primary needs to shut down if it archives WAL. Such a primary
+   * pads its last WAL segment to full size, and sends the whole segment to the standbys.
    */
   public Duration fillingOfSegment() {
     try {
@@ -104,12 +110,12 @@ public final class DataFolder {
   }
 
   /**
-   * S4: gives a restored directory a new copy id, because a base backup still has the one of its
-   * source. Must be called before the id is used.
+   * Gives a directory that was restored from a base backup a new copy id, because the backup still
+   * contains the copy id of its source (S4). Must be called before the copy id is used.
    */
   public void renewRestored() throws IOException {
     if (BackupLabel.isIn(data) && copyFile().read().isPresent()) {
-      // The backup has not been started yet.
+      // The file backup_label still exists, so no server has been started from this backup yet.
       copyFile().write(CopyFile.fresh(me));
     }
   }

@@ -7,7 +7,10 @@ import java.util.Optional;
 
 /** Checks the free space on the file systems of a data directory and of its WAL. */
 public record DiskSpace(Path data) {
-  /** PostgreSQL creates each WAL file in full size before it uses it; few are larger. */
+  /**
+   * The default WAL segment size, which few installations exceed. PostgreSQL allocates a whole
+   * segment before it writes to it.
+   */
   private static final long SEGMENT = 16 << 20;
 
   /** Why there is no space for another WAL file; empty if there is. */

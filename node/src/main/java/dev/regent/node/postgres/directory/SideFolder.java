@@ -13,13 +13,15 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Manages two directories next to the data directory: {@code <data>.regent}, the workspace for new
- * and replaced copies, and {@code <data>.former}, the copy from before a major upgrade. Regent may
- * delete anything in them. Every replacement is a rename, so a crash leaves either the old
- * directory or the new one, and {@link #restore} finds it.
+ * Manages two directories next to the data directory. {@code <data>.regent} is the workspace for
+ * new and replaced data directories, which this class calls copies. {@code <data>.former} holds the
+ * copy from before a major upgrade. Regent may delete anything in these two directories.
+ *
+ * <p>The data directory is replaced only by renaming. A crash therefore leaves a complete old or
+ * new copy, which {@link #restore} finds.
  */
 public final class SideFolder {
-  /** How long an interrupted clone is kept next to a usable copy. */
+  /** How long an interrupted clone is kept while the member has a usable data directory. */
   private static final Duration CLONE_RETENTION = Duration.ofDays(1);
 
   /** The free disk space in bytes below which an interrupted clone is not kept. */
@@ -46,18 +48,21 @@ public final class SideFolder {
   /** Whether the next cleanup skips {@link #replaced}. */
   private volatile boolean postponed;
 
-  /** When {@link #restore} last ran, which it does before each start of PostgreSQL. */
+  /** When {@link #restore} last ran. It runs before each start of PostgreSQL. */
   private volatile long restoredAt = System.nanoTime();
 
-  /** Held while the data directory is moved, or another copy is compared with it and deleted. */
+  /**
+   * Held while the data directory is moved. Also held while a replaced copy is deleted, because the
+   * deletion reads the data directory to find out which files both share.
+   */
   private final ReentrantLock moving = new ReentrantLock();
 
   /** The folder for a rewind. A copy that an interrupted rewind left there is never started. */
   public final Path rewind;
 
   /**
-   * The file that marks a complete clone that is not in place yet. It is next to the clone, because
-   * inside it would be copied by later clones.
+   * The file that marks a clone as complete before the clone becomes the data directory. The file
+   * is outside the clone's directory, because otherwise later clones of this member would copy it.
    */
   private final Path cloneComplete;
 
@@ -110,8 +115,8 @@ public final class SideFolder {
   }
 
   /**
-   * Deletes the remains of earlier work, except for an interrupted clone, which the next one can
-   * continue.
+   * Deletes the remains of earlier work, but keeps the data files of an interrupted clone, so that
+   * the next attempt can resume from them.
    */
   public void keepInterruptedClone() throws IOException {
     makeOwn();
@@ -120,7 +125,10 @@ public final class SideFolder {
     Durable.deleteTree(clone.resolve("pg_wal"));
   }
 
-  /** Returns the copy that a clone will replace, or its remains after an interrupted rewind. */
+  /**
+   * Returns the directory that a clone will replace: the data directory, or the directory that an
+   * interrupted rewind left behind.
+   */
   public Path older() {
     return Files.exists(data.resolve("PG_VERSION")) ? data : rewind;
   }
@@ -142,9 +150,9 @@ public final class SideFolder {
   }
 
   /**
-   * Creates an empty folder for rehearsing an upgrade. It is not in {@code /tmp}, because the
-   * rehearsal should use the same disk as the upgrade and runs scripts from this folder, which
-   * containers forbid there.
+   * Creates an empty folder for rehearsing an upgrade. The folder is not in {@code /tmp} for two
+   * reasons: the rehearsal should use the same disk as the upgrade, and it runs scripts from this
+   * folder, which containers forbid in {@code /tmp}.
    */
   public Path rehearsal() throws IOException {
     makeOwn();
@@ -209,7 +217,8 @@ public final class SideFolder {
         && !Files.exists(replaced)
         && !tablespaces.areListed()
         && (expired || !isCloneResumable())) {
-      Durable.rename(clone, replaced); // A new attempt cannot find a half-deleted clone.
+      // Rename before deleting, so that a new clone attempt cannot find a half-deleted clone.
+      Durable.rename(clone, replaced);
     }
     if (Files.exists(replaced) && moving.tryLock()) {
       try {
@@ -304,9 +313,11 @@ public final class SideFolder {
   }
 
   /**
-   * Whether an interrupted clone is worth its disk space. A clone that has filled the disk is not,
-   * because the old copy could not start. The control file is copied last, so a folder that has one
-   * is no interrupted clone: it may be an upgraded copy that shares its files with the data
+   * Whether an interrupted clone should be kept so that it can be resumed. A clone that has filled
+   * the disk is not kept, because PostgreSQL could not start in the old data directory.
+   *
+   * <p>A clone copies {@code pg_control} last, so a folder that contains this file is not an
+   * interrupted clone. It may be the output of an upgrade, which shares its files with the data
    * directory.
    */
   private boolean isCloneResumable() throws IOException {
@@ -318,7 +329,8 @@ public final class SideFolder {
   }
 
   /**
-   * Restores {@code pg_control}, which {@code pg_upgrade --link} renames to disable the old server.
+   * Restores {@code pg_control}. {@code pg_upgrade --link} renames that file to keep the old server
+   * from starting.
    */
   private void undoUpgrade() throws IOException {
     Path control = data.resolve(ControlFile.PATH);
@@ -330,8 +342,11 @@ public final class SideFolder {
 
   /**
    * Deletes unfinished work. Nothing is deleted while the data directory is missing, because the
-   * remains of an interrupted rewind may be the only data (S13). A postponed deletion is skipped
-   * once; a second call means that the start failed, possibly for lack of disk space.
+   * remains of an interrupted rewind may be the only data (S13).
+   *
+   * <p>If the deletion of a replaced directory was postponed, the first call keeps that directory.
+   * The second call deletes it, because a second call means that PostgreSQL failed to start,
+   * possibly for lack of disk space.
    */
   private void clearOwn() throws IOException {
     if (Files.exists(own) && !isDataAbsent()) {

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The tablespaces of this member's copies. They are outside the data directory, at the same path on
- * every member. The old copy is kept until a clone is complete (S13), so each clone gets its own
- * folder in the tablespace.
+ * Manages the tablespaces of this member's data directories (copies). Tablespaces are outside the
+ * data directory, at the same path on every member. The old copy is kept until a clone is complete
+ * (S13), so each clone gets its own subfolder in each tablespace.
  */
 public final class Tablespaces {
   /** The folder of a data directory with links to its tablespaces. */
@@ -41,8 +41,9 @@ public final class Tablespaces {
           + " where pg_tablespace_location(oid) like '/%'";
 
   /**
-   * The file that lists the folders that a clone may have created. They cannot be found otherwise,
-   * because the clone links to them only when it is complete.
+   * The file that lists the tablespace folders that a clone may have created. Without the list, the
+   * folders of an interrupted clone could not be found, because {@code pg_tblspc} links to them
+   * only when the clone is complete.
    */
   private final Path list;
 
@@ -99,7 +100,8 @@ public final class Tablespaces {
   }
 
   /**
-   * The size of the databases in a tablespace. The role may not call {@code pg_tablespace_size}.
+   * Returns the size of the databases in a tablespace. It adds up the file sizes, because the
+   * session's role is not allowed to call {@code pg_tablespace_size}.
    */
   private static long size(Session source, String space) throws SQLException {
     return Long.parseLong(
@@ -117,8 +119,9 @@ public final class Tablespaces {
   }
 
   /**
-   * Fails if {@code pg_rewind} would damage a tablespace: it treats everything at a tablespace's
-   * path as part of it, and creates new tablespaces at the source's path.
+   * Fails if {@code pg_rewind} would damage a tablespace. {@code pg_rewind} treats every file in a
+   * tablespace directory as part of the tablespace, and it creates a missing tablespace at the path
+   * that the source uses.
    */
   public static void checkRewind(Session source, Path copy) throws SQLException, IOException {
     Map<String, Path> ours = linkedTablespaces(copy);

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The WAL folder of a copy that has its WAL on a separate disk, with {@code pg_wal} as a link. Each
- * clone gets its own folder there, because the old copy is kept until the clone is complete (S13).
+ * Manages the WAL folder of a data directory whose {@code pg_wal} is a symbolic link to a separate
+ * disk. Each clone gets its own folder on that disk, because the old data directory and its WAL are
+ * kept until the clone is complete (S13).
  */
 public final class WalFolder {
   private static final String LINK = "pg_wal";
@@ -42,14 +43,20 @@ public final class WalFolder {
     return Optional.empty();
   }
 
-  /** Creates the folder, and the link to it in a copy that is still empty. */
+  /**
+   * Creates the WAL folder, and a {@code pg_wal} link to it in a data directory that is still
+   * empty.
+   */
   public static void link(Path copy, Path folder) throws IOException {
     OwnerOnly.makeFolder(copy);
     OwnerOnly.makeFolder(folder);
     Files.createSymbolicLink(copy.resolve(LINK), folder);
   }
 
-  /** Deletes the separate WAL of a copy that is about to be deleted. */
+  /**
+   * Deletes the linked WAL folder of a data directory that is about to be deleted, unless the
+   * directory {@code other} uses the same folder.
+   */
   static void delete(Path copy, Path other) throws IOException {
     Optional<Path> there = target(copy);
     if (there.isEmpty() || there.equals(target(other))) {

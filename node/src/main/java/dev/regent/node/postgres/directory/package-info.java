@@ -1,4 +1,7 @@
-/** The data directory, and the folder next to it in which copies are made. */
+/**
+ * Manages the data directory, and the workspace next to it in which new data directories are
+ * created.
+ */
 @NullMarked
 package dev.regent.node.postgres.directory;
 

@@ -22,8 +22,8 @@ final class DiskCheck {
   }
 
   /**
-   * Returns whether a write succeeds in time. If one hangs, the next call waits for it instead of
-   * starting another one.
+   * Returns whether a test write succeeds before the deadline. If the write hangs, the next call
+   * waits for the same write instead of starting another.
    */
   boolean acceptsWrites(Duration deadline) throws InterruptedException {
     if (write.isDone()) {

@@ -14,10 +14,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 
 /**
- * Distinguishes a server that is gone or suspended from one that is slow. Each probe checks the
- * state of the postmaster. An open session is queried every second, and a new connection is tried
- * every ten seconds, or at each probe while there is a problem. A single unanswered query is not
- * sufficient to call the server unresponsive; a second session is tried first.
+ * Distinguishes a server that has exited or is suspended from a server that is only slow.
+ *
+ * <p>Each probe checks the state of the postmaster. In addition, an open session is queried every
+ * second, and a new connection is tried every ten seconds. While there is a problem, each probe
+ * does both. If a query gets no answer, a second session is tried before the server is reported as
+ * unresponsive.
  */
 public final class Probes {
   /** Slightly less than a second, because the timer that triggers probes is not exact. */
@@ -26,7 +28,7 @@ public final class Probes {
   private static final Duration CONNECTION_INTERVAL = Duration.ofSeconds(10);
 
   /**
-   * The process title of one of this node's sessions that waits for a lock, possibly during its
+   * Matches the process title of a session of this node that is waiting for a lock, possibly during
    * login.
    */
   private static final Pattern WAITS =
@@ -116,8 +118,8 @@ public final class Probes {
   }
 
   /**
-   * Tries another session, because the process of the first one may be suspended or wait for a
-   * lock.
+   * Tries a second session, because the backend of the first session may be suspended or waiting
+   * for a lock.
    */
   private Health askSecondSession() throws InterruptedException {
     String silence =
@@ -128,7 +130,8 @@ public final class Probes {
             ? new Health.Busy("its sessions wait for a lock on a system catalog")
             : new Health.Unresponsive(silence + ", on two sessions");
       }
-    } catch (PostgresException e) { // A hung disk soon makes clients use up all connections.
+    } catch (PostgresException e) {
+      // When the disk hangs, waiting clients soon use up all connection slots.
       return new Health.Unresponsive(silence + "; another session: " + e.getMessage());
     }
     current.close();
@@ -138,8 +141,9 @@ public final class Probes {
   }
 
   /**
-   * Whether one of this node's sessions waits for a lock, which shows that the server itself works.
-   * On a standby, a lock replayed from a failed primary can last until the promotion.
+   * Whether one of this node's sessions is waiting for a lock, which shows that the server itself
+   * works. A standby can hold such a lock until its promotion, if it replayed the lock from a
+   * primary that then failed.
    */
   private boolean waitsForLock() {
     return postmaster.titles().stream().anyMatch(title -> WAITS.matcher(title).matches());

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Uses an open session to check whether the server answers and, on a primary, whether WAL can be
- * written to disk. An unanswered query is not repeated, because another one would only wait for the
- * same disk.
+ * written to disk. While a query is unanswered, no further query is sent, because it would only
+ * wait for the same disk.
  */
 final class SessionCheck {
   /** How often this check writes WAL itself if the server is idle. */
@@ -79,7 +79,8 @@ final class SessionCheck {
       return false;
     } catch (ExecutionException e) {
       unanswered = null;
-      if (old) { // The old session has ended, which does not show the server's current state.
+      // An earlier query failed. That says nothing about the server's current state, so ask again.
+      if (old) {
         return answers(deadline);
       }
       throw e.getCause() instanceof PostgresException known

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file that marks a data directory for adoption. It stays until the first promotion begins,
- * because until then no client can have written and the adoption can be undone. Once the directory
- * has a copy id, the file only holds the undo statements.
+ * The file that marks a data directory for adoption. The file stays until the first promotion
+ * begins, because until then no client can have written and the adoption can be undone. Once the
+ * directory has a copy id, the file no longer triggers an adoption, and only stores the undo
+ * statements.
  */
 public final class AdoptionMark {
   public static final String NAME = "regent.adopt";

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 
 /** Finds the reasons why a data directory cannot be adopted in its current state. */
 public final class AdoptionObstacles {
-  /** Leaves enough timelines below 1000, because higher numbers belong to forced promotions. */
+  /**
+   * The highest timeline that can be adopted. It leaves enough timeline numbers below 1000 for
+   * later promotions, because higher numbers belong to forced promotions.
+   */
   private static final int LAST_TIMELINE = 500;
 
   private AdoptionObstacles() {}

@@ -85,8 +85,8 @@ public final class Inspection {
   }
 
   /**
-   * Whether a server that runs in the directory belongs to Regent: Regent created it or began to
-   * adopt it, or the directory does not exist.
+   * Whether Regent may control a server that runs in the directory. That is the case if Regent
+   * created the directory or began to adopt it, or if the directory is missing or empty.
    */
   public boolean isOwn() throws IOException {
     return folder.isAbsent() || folder.copyFile().read().isPresent() || isBegun();

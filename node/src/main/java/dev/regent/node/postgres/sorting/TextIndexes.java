@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds the text indexes of an adopted database in the background if this machine has other
- * collation versions than the previous one. The pending work is recorded in the database, so that a
- * new primary resumes it after a failover.
+ * Rebuilds the text indexes of an adopted database in the background if the collation versions on
+ * this machine differ from those on the database's previous machine. The pending work is recorded
+ * in the database, so that a new primary resumes it after a failover.
  */
 public final class TextIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(TextIndexes.class);
@@ -30,12 +30,12 @@ public final class TextIndexes {
 
   private static final String SETTING = "regent.text_indexes";
 
-  /** Records that the indexes of all databases have to be checked. */
+  /** The statement that records that the indexes of all databases have to be checked. */
   public static final String REQUEST =
       "alter database %s set %s = 'to check'"
           .formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
 
-  /** Records that no check is pending any more. */
+  /** The statement that records that the check is complete. */
   public static final String DONE =
       "alter database %s reset %s".formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
 

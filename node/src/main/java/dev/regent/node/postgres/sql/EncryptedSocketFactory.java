@@ -9,9 +9,9 @@ import org.postgresql.ssl.LibPQFactory;
 import org.postgresql.util.PSQLException;
 
 /**
- * Creates TLS sockets for the JDBC driver, which instantiates this class by name. It disables
- * AES-256-GCM so that PostgreSQL picks ChaCha20. Without the JVM's C2 compiler, AES reads only 36
- * MB/s instead of 160 MB/s, which would slow down a clone.
+ * Creates TLS sockets for the JDBC driver, which instantiates this class by name. The sockets
+ * disable AES-256-GCM so that PostgreSQL picks ChaCha20. Without the JVM's C2 compiler, AES reaches
+ * only 36 MB/s while ChaCha20 reaches 160 MB/s, so AES would slow down a clone.
  */
 public final class EncryptedSocketFactory extends LibPQFactory {
   private static final String SLOW = "TLS_AES_256_GCM_SHA384";

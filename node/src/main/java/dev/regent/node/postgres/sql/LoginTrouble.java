@@ -63,7 +63,7 @@ final class LoginTrouble {
   private static Finding caveat(SQLException failure) {
     return Finding.warning(
         ProblemCode.LOGIN_FAILED,
-        "Regent cannot log in to PostgreSQL (%s), so it cannot repair roles or update reports"
+        "Regent cannot log in to PostgreSQL (%s), so it cannot repair its roles or run monitoring queries"
             .formatted(Session.reason(failure)),
         Session.reason(failure).contains("locale")
             ? "install the databases' locale on this machine with localedef"
@@ -73,11 +73,12 @@ final class LoginTrouble {
   private static String remedy(String state) {
     return switch (state) {
       case "53300" -> "end unused sessions, or raise max_connections";
-      case "3D000", "55000" -> "ALTER DATABASE … ALLOW_CONNECTIONS true, for any database";
+      case "3D000", "55000" ->
+          "run ALTER DATABASE … ALLOW_CONNECTIONS true for at least one database";
       case "28000", "42501" -> "ALTER ROLE regent SUPERUSER LOGIN";
       case "57P03" ->
-          "wait until this standby has replayed its WAL; any transaction with more"
-              + " than 64 subtransactions on the primary must end first";
+          "wait until this standby has replayed its WAL. If a transaction with more"
+              + " than 64 subtransactions is open on the primary, it must end first";
       default ->
           isSilence(state)
               ? "end the transaction that has locked a system catalog (VACUUM FULL, REINDEX, LOCK)"

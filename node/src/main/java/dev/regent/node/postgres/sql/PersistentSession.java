@@ -18,7 +18,10 @@ public final class PersistentSession {
     this.timeout = timeout;
   }
 
-  /** Work in a session. It may be repeated in a new session if the old one had ended. */
+  /**
+   * A unit of work that uses a session. It is repeated in a new session if the old session has
+   * ended.
+   */
   public interface Use<T> {
     T of(Session session) throws SQLException;
   }
@@ -95,8 +98,8 @@ public final class PersistentSession {
   }
 
   /**
-   * Closes the session from any thread. A running query fails, and the next one opens a new
-   * session.
+   * Closes the session. Any thread may call this. A running query fails, and the next query opens a
+   * new session.
    */
   public void drop() {
     Session current = session;

@@ -68,8 +68,8 @@ public final class RemoteFiles {
   }
 
   /**
-   * Copies a file and returns the number of bytes. A concurrent drop, truncation or extension is
-   * harmless, because WAL replay repeats it.
+   * Copies a file and returns the number of bytes copied. It is harmless if the server deletes,
+   * truncates or extends the file meanwhile, because WAL replay repeats that change.
    */
   public long copyFile(String path, long size, Path to, Between betweenChunks)
       throws SQLException, IOException {

@@ -27,8 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Opens sessions with the local server and with other members' servers. Local sessions use this
- * node's own socket as a superuser without a password, and their commits never wait for standbys.
+ * Opens sessions with the local server and with other members' servers. A local session connects
+ * over this node's private Unix socket as a superuser, without a password. Its commits never wait
+ * for standbys.
  */
 public final class Sessions {
   public static final String APPLICATION_NAME = "regent";
@@ -72,12 +73,12 @@ public final class Sessions {
   private static final String NOT_SUPERUSER = "42501";
 
   /**
-   * The SQLSTATE if a connection limit is reached. It applies to a role that is no longer a
-   * superuser.
+   * The SQLSTATE if a connection limit is reached. Regent's role can reach such a limit if it is no
+   * longer a superuser.
    */
   private static final String TOO_MANY_CONNECTIONS = "53300";
 
-  /** The SQLSTATEs after which it is worth trying the other role. */
+  /** The SQLSTATEs after which the login is retried with the other superuser role. */
   private static final Set<String> ANOTHER_ROLE =
       Set.of(REFUSED, NOT_SUPERUSER, TOO_MANY_CONNECTIONS);
 
@@ -139,12 +140,14 @@ public final class Sessions {
     stopping = true;
   }
 
-  /** Opens no local sessions for this long, because the server may be shut down soon. */
+  /**
+   * Refuses to open local sessions for the given time, because the server may be shut down soon.
+   */
   public void rest(Duration moment) {
     pausedUntil = System.nanoTime() + moment.toNanos();
   }
 
-  /** Allows sessions again, because a request needs one. */
+  /** Ends the pause that {@link #rest} began, because a request needs a session. */
   public void endRest() {
     pausedUntil = System.nanoTime();
   }
@@ -224,12 +227,18 @@ public final class Sessions {
     }
   }
 
-  /** Tries Regent's own role first again, because it may have been created or repaired. */
+  /**
+   * Makes the next login try the role {@code regent} first again, because that role may have been
+   * created or repaired.
+   */
   public void preferOwnRole() {
     supervisor = HostAuthentication.SUPERVISOR;
   }
 
-  /** Uses the database {@code postgres} again, because it accepts connections. */
+  /**
+   * Makes the next login use the database {@code postgres} again, after that database was found to
+   * accept connections.
+   */
   public void preferUsualDatabase() {
     database = POSTGRES;
   }
@@ -321,8 +330,9 @@ public final class Sessions {
   }
 
   /**
-   * Whether a process of the local server serves a session of this node. Returns true for any
-   * process while a login is in progress, because its process is not known yet.
+   * Whether this process of the local server may be the backend of one of this node's sessions.
+   * While a login is in progress, returns true for every process, because the PID of the new
+   * backend is not known yet.
    */
   public boolean mayServe(ProcessHandle process) {
     return logins.get() > 0 || processes.contains(process.pid());
@@ -378,12 +388,18 @@ public final class Sessions {
     return properties;
   }
 
-  /** Whether the server lacks the members' database, as in older releases. */
+  /**
+   * Whether the login failed because the server lacks the database that members use to connect to
+   * each other. Older releases of Regent did not create that database.
+   */
   private static boolean isWithoutMembersDatabase(SQLException refusal) {
     return Set.of(REFUSED, "3D000").contains(String.valueOf(refusal.getSQLState()));
   }
 
-  /** A session that reads another member's data directory; values are in binary form. */
+  /**
+   * Opens a session that can read the files of another member's data directory. Values are
+   * transferred in binary format.
+   */
   public Session rewind(Upstream upstream, String name, Duration timeout)
       throws SQLException, IOException {
     Properties properties = properties(timeout);
@@ -423,8 +439,9 @@ public final class Sessions {
   }
 
   /**
-   * Whether the active pg_hba.conf blocks clients. The server asks {@link
-   * HostAuthentication#ANY_CLIENT} for a password only while client access is open.
+   * Tests whether the active pg_hba.conf blocks clients, by trying to log in as {@link
+   * HostAuthentication#ANY_CLIENT}. The server asks for a password if client access is open, and
+   * rejects the login outright if access is blocked.
    */
   public boolean refuseClients(Duration timeout) {
     Properties properties = properties(timeout);

@@ -95,7 +95,7 @@ public final class AfterUpgrade {
     }
   }
 
-  /** Work that is done in every database before the next step begins. */
+  /** One step of the work. Each step runs in every database before the next step begins. */
   private interface Step {
     void run(Session session, String database) throws SQLException, IOException;
   }

@@ -18,7 +18,10 @@ final class EmptySystem {
   /** The first version whose {@code initdb} enables data checksums by default. */
   private static final int WITH_CHECKSUMS = 18;
 
-  /** The first version in which {@code max_replication_slots} no longer limits the origins. */
+  /**
+   * The first version in which {@code max_replication_slots} no longer limits the number of
+   * replication origins.
+   */
   private static final int WITH_ORIGIN_LIMIT = 18;
 
   private static final int SPARE_SLOTS = 10;

@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks and prepares the copy from before a major upgrade, which a rollback uses. */
+/**
+ * Checks the data directory that was kept from before a major upgrade, and prepares it for a
+ * rollback.
+ */
 public final class FormerCopy {
   private static final Logger LOG = LoggerFactory.getLogger(FormerCopy.class);
 
@@ -32,14 +35,16 @@ public final class FormerCopy {
   }
 
   /**
-   * Returns why this member could not take over; empty if it could. Reads files and may run {@code
-   * postgres --version}.
+   * Returns why this member could not become primary after a rollback; empty if it could. Reads
+   * files and may run {@code postgres --version}.
    *
-   * @param recorded the copy that the cluster state lists as in sync in the former system
+   * @param recorded this member's copy in the in-sync set from before the upgrade, according to the
+   *     cluster state
    */
   public Optional<String> obstacle(String systemId, Copy recorded)
       throws IOException, InterruptedException {
-    // Until the upgraded primary has been cloned, the old copy is still the data directory.
+    // Until this member has cloned the upgraded primary, the old data is still in the data
+    // directory.
     Path copy = belongsTo(data, systemId) ? data : former;
     if (!belongsTo(copy, systemId)) {
       return Optional.of("%s does not contain the data from before the upgrade".formatted(former));
@@ -57,7 +62,8 @@ public final class FormerCopy {
     }
     List<String> slots = LogicalSlots.in(copy);
     if (copy.equals(data) && !slots.isEmpty()) {
-      // A rollback drops slots only when it moves the old copy back into place.
+      // The slots would survive, because a rollback drops them only when it moves the old data back
+      // from the .former directory.
       return Optional.of(
           "the old data still has logical replication slots, whose consumers would skip commits:"
               + " wait until this member has cloned the primary, or stop it and delete %s from %s"
@@ -72,9 +78,10 @@ public final class FormerCopy {
   }
 
   /**
-   * Drops the logical replication slots of the old copy, before it is used again. A consumer that
-   * has read from the new version remembers an LSN beyond the end of the old WAL, and PostgreSQL
-   * would silently skip all commits up to that LSN. Without its slot, the consumer gets an error.
+   * Drops the logical replication slots in the pre-upgrade data, before that data is used again. A
+   * consumer that has read from the new version remembers an LSN beyond the end of the old WAL.
+   * PostgreSQL would silently skip all commits up to that LSN. Without its slot, the consumer gets
+   * an error instead.
    */
   public void dropLogicalSlots() throws IOException {
     for (String slot : logicalSlots()) {

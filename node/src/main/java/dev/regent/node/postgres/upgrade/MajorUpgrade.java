@@ -62,7 +62,8 @@ public final class MajorUpgrade {
   public synchronized void prepare(int major) throws Exception {
     Commands next = programs(major);
     RunningServer server = RunningServer.ask(postgres);
-    // The check reports these obstacles too, but the database may have changed since.
+    // The upgrade check has already looked for these obstacles, but the database may have changed
+    // since.
     Query query = sql -> postgres.ask(sql, Session.Reader::texts);
     int from = folder.binariesMajorVersion();
     requireNone(OwnSubscriptions.obstacles(from, query));
@@ -71,7 +72,8 @@ public final class MajorUpgrade {
     List<String> wal =
         folder.side.walOf(copy).map(place -> List.of("--waldir=" + place)).orElse(List.of());
     EmptySystem.create(next, major, folder.side.upgrade, folder.data, server, wal);
-    requireNone(UnconsumedChanges.obstacles(folder.data, query)); // Last, just before the shutdown.
+    // This is checked last, so that it runs as close to the shutdown as possible.
+    requireNone(UnconsumedChanges.obstacles(folder.data, query));
     prepared = Optional.of(copy);
   }
 
@@ -94,8 +96,9 @@ public final class MajorUpgrade {
   }
 
   /**
-   * Upgrades the stopped server's data, and returns the new directory, which is not in place yet.
-   * After a failure, restoring {@link DataFolder#side} makes the old directory usable again.
+   * Upgrades the stopped server's data, and describes the upgraded directory, which does not
+   * replace the data directory yet. After a failure, call {@code restore()} on {@link
+   * DataFolder#side} to make the old directory usable again.
    */
   public synchronized DataDirectory.Present run(int major) throws Exception {
     Copy copy =
@@ -115,8 +118,8 @@ public final class MajorUpgrade {
       running = null;
     }
     OldFiles.link(folder.data, made);
-    // Commits wait for a standby from the first start, so that none is acknowledged before the
-    // cluster has recorded the new database system.
+    // The new server waits for a synchronous standby from its first start, so that no commit is
+    // acknowledged before the cluster state contains the new database system.
     String standbys = configuration.runtime(folder.data).synchronousStandbyNames();
     configuration.changeRuntime(made, old -> RuntimeSettings.EMPTY.waitingFor(standbys, ""));
     configuration.generate(made, major, ControlFile.of(made).limits());
@@ -147,7 +150,8 @@ public final class MajorUpgrade {
             "--old-options=" + WITHOUT_WORKERS,
             "--new-options=" + WITHOUT_WORKERS,
             "--old-port=" + port,
-            // pg_upgrade wants two different ports. This one only names a Unix socket.
+            // pg_upgrade requires two different ports. The new port is used only in the name of a
+            // Unix socket.
             "--new-port=" + (port == 1 ? 2 : port - 1),
             "--socketdir=" + work,
             "--username=postgres"));
@@ -163,8 +167,10 @@ public final class MajorUpgrade {
   }
 
   /**
-   * Kills the new version's server. {@code pg_upgrade} starts it with {@code pg_ctl}, so it is not
-   * a descendant and survives. The old version's server is killed like any in the data directory.
+   * Kills the new version's server. {@code pg_upgrade} starts that server with {@code pg_ctl}, so
+   * the server is not its descendant and survives when {@code pg_upgrade} is killed. The old
+   * version's server needs no special handling, because it runs in the data directory and is killed
+   * with the other processes there.
    */
   private void killServer() throws Exception {
     Processes.end(folder.side.upgrade);

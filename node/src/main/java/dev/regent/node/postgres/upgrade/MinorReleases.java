@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Knows the combinations of minor releases for which {@code pg_upgrade} fails only after the old
- * server has been stopped.
+ * Detects combinations of minor releases for which {@code pg_upgrade} would fail after the old
+ * server has already been stopped.
  */
 final class MinorReleases {
   /**
@@ -18,8 +18,8 @@ final class MinorReleases {
   private static final Map<Integer, Integer> MARKING = Map.of(17, 12, 18, 7, 19, 0);
 
   /**
-   * The first minor release of 17 that {@code pg_upgrade} can start with {@code
-   * max_slot_wal_keep_size} set, as Regent sets it. See the release notes of 17.6.
+   * The first minor release of PostgreSQL 17 that {@code pg_upgrade} can start while {@code
+   * max_slot_wal_keep_size} is set. Regent sets that parameter. See the release notes of 17.6.
    */
   private static final int STARTS_WITH_CAP = 6;
 

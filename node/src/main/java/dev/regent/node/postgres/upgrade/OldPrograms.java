@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A restricted copy of the old version's {@code bin} directory for {@code pg_upgrade --check}. To
- * find out whether the server is running, {@code pg_upgrade} tries to start another one in the same
- * data directory. If the node had just stopped its server, that attempt would succeed and leave an
- * unfenced server running.
+ * A restricted copy of the old version's {@code bin} directory for {@code pg_upgrade --check}, in
+ * which {@code pg_ctl} cannot start a server. To find out whether the server is running, {@code
+ * pg_upgrade} tries to start a second server in the same data directory. If the node had just
+ * stopped its server, that attempt would succeed and leave an unfenced server running.
  */
 record OldPrograms(Commands commands) {
   private static final List<String> HARMLESS = List.of("postgres", "pg_controldata");

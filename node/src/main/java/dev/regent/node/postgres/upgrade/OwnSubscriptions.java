@@ -5,9 +5,9 @@ import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 
 /**
- * Finds subscriptions that {@code pg_upgrade} would break. From versions before 17, it migrates a
- * subscription without its table list and its position. Once enabled, such a subscription confirms
- * every change to the publisher and applies none.
+ * Finds subscriptions that {@code pg_upgrade} would break. When the old version is below 17, {@code
+ * pg_upgrade} migrates a subscription without its table list and its replication position. Once
+ * enabled, such a subscription confirms every change to the publisher but applies none.
  */
 final class OwnSubscriptions {
   private static final int FIRST_MIGRATED_VERSION = 17;

@@ -32,7 +32,9 @@ final class Rehearsal implements AutoCloseable {
   private static final String CANCELLED = "conflict with recovery";
   private static final Pattern ERROR = Pattern.compile("ERROR: +(.*)");
 
-  /** This error is harmless, because {@code initdb} creates the role in both systems. */
+  /**
+   * This error is harmless, because {@code initdb} has already created the role in the new system.
+   */
   private static final String EXPECTED = "role \"postgres\" already exists";
 
   private static final int NAMED = 5;
@@ -68,7 +70,7 @@ final class Rehearsal implements AutoCloseable {
     EmptySystem.create(next, major, directory, data, server, List.of());
   }
 
-  /** Returns the objection of {@code pg_upgrade --check}, if it has one. */
+  /** Runs {@code pg_upgrade --check}, and returns the problem that it reports, if any. */
   List<Finding> check() throws IOException, InterruptedException {
     Path shown = new OldPrograms(old).in(folder.resolve("old"));
     try {
@@ -82,7 +84,8 @@ final class Rehearsal implements AutoCloseable {
               "--old-datadir=" + data,
               "--new-datadir=" + directory,
               "--old-port=" + port,
-              // pg_upgrade wants two different ports. This one only names a Unix socket.
+              // pg_upgrade requires two different ports. The new port is used only in the name of a
+              // Unix socket.
               "--new-port=" + (port == 1 ? 2 : port - 1),
               "--socketdir=" + folder,
               "--username=postgres"));

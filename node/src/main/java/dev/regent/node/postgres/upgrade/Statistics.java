@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the planner statistics of one database, one table at a time. Unlike {@code vacuumdb}, it
- * continues after a table fails, and Regent's sessions ignore the application's timeouts.
+ * Collects the planner statistics of one database, one table at a time. This class is used instead
+ * of {@code vacuumdb} because it continues after an error in one table, and because Regent's
+ * sessions ignore the timeouts that are set for the application.
  */
 final class Statistics {
   private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds logical replication slots that would make {@code pg_upgrade} fail after the shutdown. It
- * requires each slot to have consumed all changes of its database. Writers and consumers are
- * disconnected at the same moment, so that is true only if writes have stopped beforehand.
+ * Finds logical replication slots that would make {@code pg_upgrade} fail after the shutdown.
+ * {@code pg_upgrade} requires that each slot has consumed all changes of its database. The shutdown
+ * disconnects writers and consumers at the same moment, so the requirement is met only if writes
+ * have stopped beforehand.
  */
 final class UnconsumedChanges {
   /** How long the databases of the slots must stay unchanged. */
@@ -34,7 +35,10 @@ final class UnconsumedChanges {
 
   private UnconsumedChanges() {}
 
-  /** Blocks for the quiet period if there are such slots. */
+  /**
+   * Reports the slots that have unconsumed changes. If there are slots to migrate, blocks for up to
+   * {@link #QUIET_PERIOD} to watch for new writes.
+   */
   static List<Finding> obstacles(Path data, Query query) throws Exception {
     List<Slot> slots = query.rows(SLOTS).stream().map(Slot::new).toList();
     if (slots.isEmpty()) {
@@ -69,7 +73,10 @@ final class UnconsumedChanges {
     private final String name;
     private final int database;
 
-    /** Empty once a change has been found. */
+    /**
+     * The LSN up to which the WAL contains no change for this slot; empty once a change has been
+     * found.
+     */
     private Optional<Lsn> unchangedUntil;
 
     Slot(List<String> row) {
