@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Holds this member's state, asks {@link FailoverPolicy} what to do, and passes the effects to the
- * actuators.
+ * Holds this member's state and asks {@link FailoverPolicy} what to do. Its child actors are
+ * sensors, which report events, and actuators, which carry out the resulting effects.
  */
 public final class Coordinator {
 
@@ -75,7 +75,10 @@ public final class Coordinator {
     void decided(State before, Event event, State after, long now);
   }
 
-  /** Creates a coordinator with its sensors and actuators. It stops when one of them stops. */
+  /**
+   * Creates a coordinator with its sensors and actuators. The coordinator stops when any of them
+   * stops.
+   */
   public static Behavior<Command> create(Rules rules, Observer observer, Actors actors) {
     return Behaviors.setup(
         context ->

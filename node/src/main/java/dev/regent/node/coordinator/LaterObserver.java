@@ -27,9 +27,9 @@ public final class LaterObserver implements Coordinator.Observer {
   /**
    * Wraps an observer that may be slow.
    *
-   * @param soon runs tasks one at a time after a short delay
-   * @param late runs tasks on the same thread after a longer delay. It is used for routine
-   *     decisions, which an idle member makes several times a second
+   * @param soon an executor that runs tasks one at a time after a short delay
+   * @param late an executor that runs tasks on the same thread as {@code soon}, after a longer
+   *     delay. It is used for routine decisions, which an idle member makes several times a second
    */
   public LaterObserver(Coordinator.Observer observer, Executor soon, Executor late) {
     this.observer = observer;

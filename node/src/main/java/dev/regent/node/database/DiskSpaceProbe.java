@@ -47,7 +47,7 @@ public final class DiskSpaceProbe {
         });
   }
 
-  /** Reports a shortage at every check, and its end once. */
+  /** Reports a shortage at every check while it lasts. Reports the end of a shortage only once. */
   private void checked(Optional<String> shortage) {
     if (shortage.isPresent() != isFull) {
       shortage.ifPresentOrElse(

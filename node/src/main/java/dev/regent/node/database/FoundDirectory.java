@@ -4,7 +4,9 @@ import dev.regent.node.decision.state.Event;
 import dev.regent.node.postgres.api.DataDirectory;
 import java.util.Optional;
 
-/** Translates the contents of the data directory for the decision. */
+/**
+ * Converts a {@code DataDirectory} into the {@code Event.Directory} that the failover policy uses.
+ */
 public final class FoundDirectory {
   private FoundDirectory() {}
 

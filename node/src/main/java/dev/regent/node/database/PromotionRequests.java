@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 
 /**
  * Watches for an operator's trigger file, which requests an election and cannot force a promotion.
- * A file that is not a regular file of this user is ignored, and logged once.
+ * The file must be a regular file owned by the user that runs the node. Any other file is ignored,
+ * with one warning in the log.
  */
 public final class PromotionRequests {
   /** Checks for the file. */

@@ -31,19 +31,19 @@ public final class Repeated {
   /** Changes the period. */
   public record Every(Duration period) implements Command {}
 
-  /** Asks again after this time, even if the period has not passed. */
+  /** Requests a query after this time, even if the period has not passed. */
   public record Within(Duration time) implements Command {}
 
   private enum Tick implements Command {
     PERIOD,
     /**
-     * The timer for the first of several requests to poll early. Later requests do not restart it,
-     * so they cannot delay the query for ever.
+     * The timer for the first of several {@code Within} requests. Later requests do not restart
+     * this timer, so they cannot delay the query for ever.
      */
     FIRST,
     /**
-     * The timer for the last such request, which may concern a change that the previous query
-     * missed.
+     * The timer for the most recent {@code Within} request. That request may concern a change that
+     * happened after the query for the first request.
      */
     LAST
   }
@@ -67,7 +67,7 @@ public final class Repeated {
   /**
    * Creates the actor.
    *
-   * @param first the delay before the first question
+   * @param first the delay before the first query
    * @param listener receives each answer or failure; called by one thread at a time
    */
   public static <T> Behavior<Command> create(

@@ -14,7 +14,7 @@ public final class Report {
 
   /**
    * Reports the result of an operation, or why it failed. Reports nothing if a later operation has
-   * superseded it, because that one has its own report.
+   * superseded it, because the later operation reports its own result.
    */
   public static <T> void to(
       ActorRef<Event> coordinator,

@@ -69,13 +69,13 @@ public final class ServerOrders {
   }
 
   /**
-   * The progress of the orders to stop and start PostgreSQL.
+   * The progress of the instructions to stop and start PostgreSQL.
    *
-   * @param ends how many ordered stops are not complete yet
-   * @param asked whether the next exit of PostgreSQL was ordered, so that it needs no separate
-   *     report
-   * @param starts whether a start waits for these stops, because a late stop would stop the new
-   *     server
+   * @param ends how many requested stops are not complete yet
+   * @param asked whether the next exit of PostgreSQL was requested, so that it is not reported as a
+   *     crash
+   * @param starts whether a start is waiting for the stops to complete. It must wait, because a
+   *     pending stop would stop the new server
    */
   private record Stage(int ends, boolean asked, boolean starts) {
     Stage ending() {
@@ -233,8 +233,8 @@ public final class ServerOrders {
   }
 
   /**
-   * After a failed rewind, first reports whether the copy is still usable because nothing was
-   * changed.
+   * Handles a failed rewind. If the rewind left the data directory unchanged, this method reports
+   * the directory as usable before it passes on the failure.
    */
   private CompletionStage<DataDirectory.Present> rewindFailed(Throwable failure) {
     return postgres
@@ -260,7 +260,10 @@ public final class ServerOrders {
         });
   }
 
-  /** Repeats a failed kill, because everything else waits until all processes have ended. */
+  /**
+   * Kills PostgreSQL, and retries until that succeeds, because no other step can begin until all
+   * processes have exited.
+   */
   private void kill() {
     postgres
         .kill()
@@ -276,7 +279,7 @@ public final class ServerOrders {
   }
 
   private void ended(Optional<Position> end) {
-    // Reported before the start, so that the events arrive in order.
+    // Report the stop before a waiting start can begin, so that the events arrive in order.
     coordinator.tell(new Event.Stopped(end));
     self.tell(new Ended());
   }

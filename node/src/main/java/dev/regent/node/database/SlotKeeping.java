@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the replication slots of the local PostgreSQL regularly. Before that it passes on changes
- * of the other data members, and repeats that until it succeeds.
+ * Maintains the replication slots of the local PostgreSQL periodically. If the list of the other
+ * data members has changed, each run first passes the new list to {@link Postgres#peers}, until
+ * that call succeeds.
  */
 public final class SlotKeeping {
   private static final Logger LOG = LoggerFactory.getLogger(SlotKeeping.class);
@@ -27,14 +28,14 @@ public final class SlotKeeping {
   /** The other data members, if they still have to be passed to PostgreSQL. */
   private final AtomicReference<@Nullable List<Upstream>> changedPeers = new AtomicReference<>();
 
-  /** Why they could not be passed on, as last logged. */
+  /** The last logged error from passing the data members to PostgreSQL. */
   private volatile String complaint = "";
 
   /**
-   * Keeps the slots of one PostgreSQL server.
+   * Creates the slot maintenance for one PostgreSQL server.
    *
-   * @param peers {@link Postgres#peers}
-   * @param slots {@link Postgres#runMaintenance}
+   * @param peers sets the other data members, normally {@link Postgres#peers}
+   * @param slots updates the slots, normally {@link Postgres#runMaintenance}
    */
   public SlotKeeping(
       Function<List<Upstream>, CompletionStage<Void>> peers,

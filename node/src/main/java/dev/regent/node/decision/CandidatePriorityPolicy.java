@@ -17,22 +17,22 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Orders the members that could be elected: first the successor that a resignation names, then by
- * priority; a member with a full disk comes last. A member that yields becomes a candidate itself
- * after a while.
+ * Decides which of the electable members becomes a candidate first. The successor named in a
+ * resignation comes first, then the other members by priority, and a member with a full disk comes
+ * last. A member yields to the others only for a limited time, and then becomes a candidate itself.
  */
 final class CandidatePriorityPolicy {
   private CandidatePriorityPolicy() {}
 
   /**
-   * The head start per place in the priority order. It is longer than an undisturbed election,
-   * including the detach step.
+   * How long a member waits for each member that ranks above it. The time is longer than a normal
+   * election takes, including the time for the standbys to detach.
    */
   private static final long HEAD_START_NANOS = 100_000_000;
 
   /**
-   * How long this member waits after its start before it becomes a candidate. The recorded primary
-   * does not wait.
+   * How long this member waits after its start before it becomes a candidate. The primary named in
+   * the cluster state does not wait.
    */
   static long startDelay(ClusterState clusterState, Rules rules) {
     return clusterState.primary().equals(rules.me()) ? 0 : (1 + rules.place()) * rules.lease() / 4;
@@ -47,8 +47,9 @@ final class CandidatePriorityPolicy {
   }
 
   /**
-   * For one lease after a resignation only the named successor may be a candidate, and for longer
-   * if it is in another site. If none was named, the resigned primary yields to the others.
+   * Whether this member yields because of a resignation. For one lease after a resignation, only
+   * the named successor may be a candidate. A successor in another site gets more time. If no
+   * successor was named, the resigned primary yields to the other members.
    */
   private static boolean yieldsToTarget(ClusterState clusterState, DecisionContext context) {
     boolean first =
@@ -106,9 +107,10 @@ final class CandidatePriorityPolicy {
   }
 
   /**
-   * S4: the member whose WAL reaches furthest wins. Among equals the higher priority wins, unless
-   * this member was asked to become a candidate. That preference lasts for one lease, because the
-   * preferred member may not be able to win.
+   * Chooses the member to promote: the one with the most WAL (S4). In a tie the higher priority
+   * wins, with two exceptions in which this member wins. Either this member was asked to become
+   * primary, or the election has already taken one lease, so the preferred member may be unable to
+   * win.
    */
   static Answer.Detached winner(
       Collection<Answer.Detached> told,
@@ -127,7 +129,10 @@ final class CandidatePriorityPolicy {
         .orElseThrow();
   }
 
-  /** Whether this member was asked or named to become primary, or is the recorded primary. */
+  /**
+   * Whether this member was asked to become a candidate, was named as the successor, or is the
+   * primary in the cluster state.
+   */
   private static boolean isDesignated(
       Standby phase, ClusterState clusterState, DecisionContext context) {
     return phase.isCandidacyRequested(context.now())

@@ -42,9 +42,10 @@ final class ClientAccessPolicy {
   }
 
   /**
-   * S9: after a promotion, clients are blocked until the required number of standbys has confirmed
-   * WAL beyond the end of recovery. A primary without in-sync standbys needs no confirmation, but
-   * with {@code replication.strict} it stays blocked.
+   * Whether the new primary may start to admit clients (S9). After a promotion, clients are blocked
+   * until the required number of standbys has confirmed WAL beyond the end of recovery. A primary
+   * without in-sync standbys needs no confirmation, but with {@code replication.strict} it keeps
+   * clients blocked.
    */
   private static boolean mayShow(Primary phase, DecisionContext context) {
     InSyncSet set = phase.committed().inSync();
@@ -60,8 +61,9 @@ final class ClientAccessPolicy {
   }
 
   /**
-   * A lone primary renews its own lease (S11). When it begins to record an in-sync standby, that
-   * ends: from then on only the lease that a majority granted counts (S10).
+   * Ends the self-renewed lease of a lone primary (S11) when the primary proposes its first in-sync
+   * standby. From then on, clients are admitted only under a lease that a majority has granted
+   * (S10).
    */
   static Primary endLoneLease(Primary phase, InSyncSet next, DecisionContext context) {
     if (!phase.isAlone() || next.isEmpty() || !phase.access().shown()) {

@@ -59,7 +59,9 @@ final class DemotionPolicy {
               && !phase.alone()
               && !context.facts().hasSuccessor(own)
               && !context.facts().hasResigned(own.epoch());
-      if (resigns) { // Every backend has ended, so the others need not wait for the lease.
+      // Every backend has exited. Resign, so that the other members need not wait for the lease to
+      // expire.
+      if (resigns) {
         Resignation resignation =
             new Resignation(own.epoch(), context.me(), Optional.empty(), Optional.empty());
         long round = context.ask(Set.of(context.me()), new Request.Resign(resignation));
@@ -73,7 +75,7 @@ final class DemotionPolicy {
             context.rules().others(),
             new Request.Resign(context.facts().witnesses().resignation().orElseThrow()));
       }
-      // A refusal means that another primary was elected: resigning is pointless.
+      // If the witness refused, another primary was elected, so the resignation is not sent on.
       return restartAsStandby(context.rules().lease(), context);
     }
     boolean late = context.facts().stopping() && context.now() > phase.until();
@@ -82,8 +84,9 @@ final class DemotionPolicy {
   }
 
   /**
-   * Restarts as a standby. S11: a lone primary did not resign, and becomes a candidate at once; any
-   * other waits for one lease.
+   * Restarts PostgreSQL as a standby, which may become a candidate after {@code timeout}. A lone
+   * primary has not resigned and becomes a candidate at once (S11). Any other former primary waits
+   * for one lease.
    */
   private static Phase restartAsStandby(long timeout, DecisionContext context) {
     if (context.facts().stopping()) {
@@ -127,8 +130,9 @@ final class DemotionPolicy {
   }
 
   /**
-   * Stops PostgreSQL if it may be running, then the node. If the primary has just resigned, it is
-   * informed, so that it does not wait for this member to take over.
+   * Stops PostgreSQL if it may be running, and then the node. If the primary has just resigned,
+   * this member tells the primary that it is stopping, so that the primary does not wait for it to
+   * take over.
    */
   static Phase stop(boolean running, DecisionContext context) {
     Facts facts = context.facts();
@@ -150,7 +154,7 @@ final class DemotionPolicy {
   static Phase stopping(Stopping phase, Event event, DecisionContext context) {
     if (event instanceof Event.Failed(Event.Operation operation, String reason)
         && operation == Event.Operation.STOP
-        && !phase.killing()) { // A kill that fails is repeated by the actuator.
+        && !phase.killing()) { // Kill only once: the actuator itself retries a failed kill.
       context.warn("PostgreSQL does not shut down, killing it: %s", reason);
       return context.emit(new Effect.Kill()).to(new Stopping(true));
     }

@@ -94,8 +94,8 @@ final class ElectionPolicy {
   }
 
   /**
-   * S4: decides by the newest cluster state among the votes, which may be newer than this member's
-   * own.
+   * Continues after a majority has voted for this member. The next step depends on the newest
+   * cluster state among the votes, which may be newer than the state that this member knew (S4).
    */
   private static Phase won(Standby base, VoteRound voteRound, DecisionContext context) {
     ClusterState bound =
@@ -192,8 +192,9 @@ final class ElectionPolicy {
   }
 
   /**
-   * S4: of an in-sync set R with kR confirmations per commit, at least |R|-kR+1 copies must report
-   * how far their WAL reaches. The one that reaches furthest wins.
+   * Chooses the member to promote once enough in-sync standbys have detached (S4). If the in-sync
+   * set has n standbys and each commit needs k confirmations, at least n-k+1 of them must report
+   * their WAL position. The standby with the most WAL wins.
    */
   private static Phase winnerAmongDetached(Elected phase, DecisionContext context) {
     InSyncSet set = phase.bound().inSync();
@@ -243,7 +244,10 @@ final class ElectionPolicy {
         context);
   }
 
-  /** S14: whether this copy lacks WAL that the old primary reported when it resigned. */
+  /**
+   * Whether this member delays its promotion because its WAL ends before the final position that
+   * the old primary reported in its resignation (S14).
+   */
   private static boolean lacksWalOfResigned(
       ClusterState bound, Position mine, DecisionContext context) {
     WitnessKnowledge witnesses = context.facts().witnesses();

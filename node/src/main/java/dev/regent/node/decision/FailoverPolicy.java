@@ -30,10 +30,12 @@ import dev.regent.protocol.values.MemberList;
 import java.util.Optional;
 
 /**
- * The failover decision: what a member does next. Equal arguments give equal transitions.
+ * The failover decision: what a member does next. It is a pure function, so the same arguments
+ * always give the same transition.
  *
- * <p>Rules that hold in every phase are here. Each phase has a policy of its own, named after it.
- * Events that a policy does not mention change nothing; the golden table shows them.
+ * <p>This class has the rules that hold in every phase. Each phase also has its own policy class.
+ * An event that a policy does not mention changes nothing. The test file {@code
+ * golden/decisions.txt} shows the outcome of each event in each phase.
  */
 public final class FailoverPolicy {
   private FailoverPolicy() {}
@@ -73,8 +75,8 @@ public final class FailoverPolicy {
   }
 
   private static Phase next(State before, Event event, DecisionContext context) {
-    // S12: a cluster state of a higher epoch proves that another primary was elected: block clients
-    // first.
+    // S12: a cluster state with a higher epoch proves that another primary was elected. Block
+    // clients before anything else.
     if (before.phase() instanceof Writable writable) {
       Optional<ClusterState> successor = successorOf(writable.clusterState(), context);
       if (successor.isPresent()) {

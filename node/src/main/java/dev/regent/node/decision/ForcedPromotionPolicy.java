@@ -83,7 +83,10 @@ public final class ForcedPromotionPolicy {
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
   }
 
-  /** Whether the data here is from before an upgrade, and the upgraded primary is lost. */
+  /**
+   * Whether the local data directory is from before the last major upgrade. Promoting it by force
+   * rolls the upgrade back.
+   */
   private static boolean isOfFormerSystem(ClusterState last, DecisionContext context) {
     return last.formerSystem()
         .map(DatabaseSystem::id)
@@ -98,7 +101,7 @@ public final class ForcedPromotionPolicy {
 
   /**
    * Whether this member is a primary that has lost its majority, and nothing else prevents a forced
-   * promotion. It then restarts as a standby, and can be promoted.
+   * promotion. Such a primary restarts as a standby, so that the repeated command can promote it.
    */
   private static boolean hasLostMajority(
       Phase phase, ClusterState last, Set<MemberId> off, DecisionContext context) {
@@ -109,7 +112,9 @@ public final class ForcedPromotionPolicy {
     return shut && last.primary().equals(context.me()) && objection(last, off, context).isEmpty();
   }
 
-  /** This member as a standby, or as a candidate that cannot win. */
+  /**
+   * This member's standby state. A candidate also counts, because without a majority it cannot win.
+   */
   private static Optional<Standby> standby(Phase phase) {
     return phase instanceof Candidate candidate
         ? Optional.of(candidate.base())
@@ -140,7 +145,10 @@ public final class ForcedPromotionPolicy {
     return objection(last, off, context);
   }
 
-  /** Why the promotion is refused in any phase; empty if it is not. */
+  /**
+   * A reason to refuse the promotion that does not depend on this member's phase; empty if there is
+   * none.
+   */
   private static Optional<String> objection(
       ClusterState last, Set<MemberId> off, DecisionContext context) {
     if (off.contains(context.me())) {
@@ -156,7 +164,7 @@ public final class ForcedPromotionPolicy {
     long holders =
         last.inSync().copies().stream().filter(copy -> on.contains(copy.member())).count();
     boolean electable =
-        // In all other cases the recorded primary is listed as off.
+        // If the primary is another member, it is listed in --off (checked above).
         PrimaryCopy.isHere(last, context)
             || (!last.inSync().isEmpty() && holders >= last.inSync().votersNeeded());
     return last.voters().hasMajority(on) && electable
@@ -175,8 +183,8 @@ public final class ForcedPromotionPolicy {
   }
 
   /**
-   * Describes which commits would be lost if this standby were promoted by force now; empty while
-   * the primary is heard.
+   * Describes which commits would be lost if this standby were promoted by force now. Returns empty
+   * while the primary's heartbeats arrive.
    */
   public static Optional<String> possibleLoss(Rules rules, State state, long now) {
     DecisionContext context = new DecisionContext(rules, state.facts(), now);
@@ -243,8 +251,9 @@ public final class ForcedPromotionPolicy {
   }
 
   /**
-   * Says how old this member's knowledge is. A WAL receiver notices a broken link late, so the copy
-   * counts as up to date only until the primary's last heartbeat.
+   * Describes how long ago this standby was last known to be up to date, and when the last
+   * heartbeat arrived. A WAL receiver is slow to notice a broken link, so the standby counts as up
+   * to date no later than the primary's last heartbeat.
    */
   private static String missingTime(ClusterState last, DecisionContext context) {
     WitnessKnowledge witnesses = context.facts().witnesses();

@@ -16,23 +16,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A primary with a full disk hands over to a standby that has space. A standby with a full disk
- * asks the primary not to wait for it, because it could neither take over nor record that it has
- * detached, which every other standby's promotion may need (S4, S5).
+ * Handles a full disk. A primary with a full disk hands over to a standby that has space.
+ *
+ * <p>A standby with a full disk asks to leave the in-sync set. It could not take over in a
+ * failover. Its witness also could not record that it has detached, and that could block the
+ * promotion of any other standby (S4, S5).
  */
 final class FullDiskPolicy {
   private FullDiskPolicy() {}
 
   /**
-   * A disk that is full for a moment only, for example during a large sort, causes no handover: the
-   * same query would fill the successor's disk.
+   * How long the disk must stay full before the primary hands over. A brief shortage, for example
+   * during a large sort, causes no handover, because the same query would fill the successor's
+   * disk.
    */
   private static final long PATIENCE_NANOS = 5_000_000_000L;
 
   /**
-   * Asks the primary not to wait for this standby while its disk is full and another in-sync
-   * standby has space. The request is repeated, because the primary would otherwise add this
-   * standby again.
+   * Asks to leave the in-sync set while this standby's disk is full and another in-sync standby has
+   * space. The request is repeated, because the primary would otherwise add this standby to the set
+   * again.
    */
   static void askNotToWait(Standby phase, Event event, DecisionContext context) {
     Facts facts = context.facts();
@@ -63,8 +66,8 @@ final class FullDiskPolicy {
   }
 
   /**
-   * The standby that should take over now, if any. The best successor is asked first, because its
-   * disk may be full as well.
+   * The standby that should take over now because this primary's disk is full, if any. The primary
+   * first requests that standby's status, because its disk may be full as well.
    */
   static Optional<MemberId> successor(Primary phase, Event event, DecisionContext context) {
     Facts.Data data = context.facts().data();

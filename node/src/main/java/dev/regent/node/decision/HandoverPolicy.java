@@ -26,15 +26,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A planned change of primary, by a stop or a switchover. It loses no commit, whatever {@code
- * synchronous_commit} is (S14).
+ * A planned change of primary, caused by a switchover or by stopping the primary's node. It loses
+ * no commit, regardless of {@code synchronous_commit} (S14).
  */
 final class HandoverPolicy {
   private HandoverPolicy() {}
 
   private static final int RESIGNATION_LEASES = 2;
 
-  /** A node that stops may spend this fraction of its deadline on the checkpoint and the slots. */
+  /**
+   * A stopping node waits for the successor's replication slots for at most the handover timeout
+   * divided by this number.
+   */
   private static final int STOP_SHARE = 4;
 
   /** How long poolers have to let their clients' transactions end. */
@@ -71,7 +74,8 @@ final class HandoverPolicy {
   }
 
   /**
-   * Stops PostgreSQL like a switchover, but for an upgrade: the target takes over if that fails.
+   * Begins an upgrade. PostgreSQL is stopped as in a switchover, but the target takes over only if
+   * the upgrade fails.
    */
   static Phase upgrade(
       Primary phase, MemberId target, UpgradeOrder order, DecisionContext context) {
@@ -134,9 +138,10 @@ final class HandoverPolicy {
   }
 
   /**
-   * Whether this member can leave the handover. It first waits for half a lease, because stopping
-   * or restarting takes processor time that the successor may need. In strict mode it does not
-   * wait: clients are blocked until it is back as a standby.
+   * Whether this member can end the handover, and stop or restart. It waits until half a lease
+   * after its resignation, because stopping or restarting uses CPU time that the successor may
+   * need. In strict mode a member that will restart as a standby does not wait, because the new
+   * primary blocks clients until it has a standby.
    */
   private static boolean mayLeave(HandingOver phase, boolean succeeded, DecisionContext context) {
     boolean told = phase.clusterState().voters().hasMajority(phase.told());
@@ -169,7 +174,9 @@ final class HandoverPolicy {
     Primary now = ServingPolicy.keepServing(before.before(), event, context);
     HandingOver phase = before.before(now);
     if (event instanceof Event.Checkpointed(Optional<String> hindrance)) {
-      boolean full = // The standby has every acknowledged commit, even if the shutdown fails.
+      // A full disk with synchronous commits does not cancel the handover: the standby has every
+      // acknowledged commit even if the shutdown fails.
+      boolean full =
           context.facts().data().shortage().isPresent()
               && !context.rules().commits().asynchronous();
       if (hindrance.isPresent() && !context.facts().stopping() && !full) {
@@ -267,8 +274,8 @@ final class HandoverPolicy {
 
   /**
    * Resigns while PostgreSQL is still shutting down, so that the successor can collect votes
-   * meanwhile. Not used if commits are asynchronous: the successor might never learn how far the
-   * WAL reached.
+   * meanwhile. This is not done with asynchronous commits, because the successor might never learn
+   * where the old primary's WAL ended.
    */
   private static HandingOver resignAhead(
       HandingOver phase, Copy successor, DecisionContext context) {
@@ -299,7 +306,8 @@ final class HandoverPolicy {
       return resign(phase.expecting(Expected.NOTHING), end, context);
     }
     if (context.now() > phase.until()) {
-      // S3: the member resigns only after PostgreSQL has ended, which may otherwise never happen.
+      // S3: this member may resign only after PostgreSQL has exited, and without a kill it may
+      // never exit.
       context.warn("PostgreSQL does not shut down in time: killing it");
       return context
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
@@ -334,9 +342,10 @@ final class HandoverPolicy {
   }
 
   /**
-   * Whether waiting is pointless: no successor is left, and every reachable member knows of the
-   * resignation. An unreachable target still gets the time for an election, because a standby that
-   * has just restarted may be in sync before gossip reports it as reachable.
+   * Whether it is pointless to wait for a new primary: no successor is left, and a majority or
+   * every reachable member knows of the resignation. An unreachable target still gets time for an
+   * election, because a standby that has just restarted may be in sync before gossip reports it as
+   * reachable.
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();
@@ -352,9 +361,9 @@ final class HandoverPolicy {
   }
 
   /**
-   * Resigns, with the end of the WAL if it is known. This member's own witness records it first,
-   * unless the member has resigned ahead. From then on this member sends no heartbeats, records
-   * nothing and serves no clients in this epoch.
+   * Resigns, and reports the end of the WAL if it is known. This member's own witness records the
+   * resignation first, unless {@code resignAhead} has already announced it. For the rest of this
+   * epoch, this member sends no heartbeats, proposes no cluster state and serves no clients.
    */
   static Phase resign(HandingOver phase, Optional<Position> known, DecisionContext context) {
     boolean ahead = context.facts().hasResigned(phase.clusterState().epoch());
@@ -375,8 +384,9 @@ final class HandoverPolicy {
   }
 
   /**
-   * Until when the resignation is sent to the others. If only this member's own copy can be elected
-   * (S4), there is no point in waiting for members that may have stopped as well.
+   * The deadline for sending the resignation to the other members. The deadline is short if the
+   * node is stopping and no standby is in sync: no other member can be elected then (S4), and the
+   * others may have stopped as well.
    */
   private static long patience(HandingOver phase, DecisionContext context) {
     boolean pointless = context.facts().stopping() && phase.clusterState().inSync().isEmpty();

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the recorded in-sync set and {@code synchronous_standby_names} one step at a time, in a
- * safe order (S6).
+ * Changes the in-sync set and {@code synchronous_standby_names} one step at a time, in a safe order
+ * (S6). In this class, "the set" is the in-sync set in the cluster state, and "the list" is {@code
+ * synchronous_standby_names} in PostgreSQL.
  *
- * <p>Modelled on Patroni's quorum resolver: a pure function returns the next step, and every step
- * is checked against the invariant.
+ * <p>The design follows Patroni's quorum resolver: a pure function returns the next step, and every
+ * step is checked against the invariant in {@code covers}.
  */
 final class InSyncPolicy {
   private InSyncPolicy() {}
@@ -24,21 +25,23 @@ final class InSyncPolicy {
   }
 
   /**
-   * S6: any kL standbys that confirm a commit and any |R|-kR+1 standbys that take part in an
-   * election have a member in common.
+   * Checks the invariant S6: every group of standbys that can confirm a commit overlaps every group
+   * that is enough for a promotion. Any kL standbys of the list L can confirm a commit. Any
+   * |R|-kR+1 standbys of the set R are enough for a promotion.
    *
-   * @param list L and kL, in force in PostgreSQL
-   * @param set R and kR, in a cluster state that may be in force
+   * @param list the list L that is in force in PostgreSQL, with its number of confirmations kL
+   * @param set the in-sync set R of a cluster state that may be in force, with its number of
+   *     confirmations kR
    */
   static boolean covers(InSyncSet list, InSyncSet set) {
     long strangers = list.copies().stream().filter(copy -> !set.contains(copy)).count();
-    // No standby of an empty set can be elected.
+    // An empty set is always safe, because no standby can be elected.
     return set.isEmpty() || list.acks() - strangers >= set.acks();
   }
 
   /**
-   * The next step from the recorded set and PostgreSQL's list, both known to be in force, towards
-   * the wanted copies.
+   * Returns the next step that brings the set ({@code record}) and the list closer to the wanted
+   * standbys. Both the set and the list must be known to be in force.
    *
    * @param wanted the copies that should be in the set
    * @param acks how many should confirm a commit; fewer if there are fewer copies
@@ -80,8 +83,8 @@ final class InSyncPolicy {
   }
 
   /**
-   * Removes a standby from the list first, then from the set. The last standby leaves the set
-   * first.
+   * Removes a standby from the list first, then from the set. For the last standby the order is
+   * reversed.
    */
   private static Step shrink(InSyncSet record, InSyncSet list, InSyncSet kept) {
     if (kept.isEmpty()) {

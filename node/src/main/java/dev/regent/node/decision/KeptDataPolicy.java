@@ -15,19 +15,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * S16: finds the cases in which a copy may hold acknowledged commits that the primary lacks, and
- * keeps such a copy until an operator discards it.
+ * Detects when this member's data directory may hold acknowledged commits that the primary lacks,
+ * and keeps the directory until an operator discards it (S16).
  *
- * <p>The only proof that surplus WAL was never acknowledged is a failover: an election that
- * promoted another member from the in-sync set (S4). Each method that returns a doubt returns it as
- * a clause for the operator, or empty if the proof exists.
+ * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
+ * only proof of that is a regular failover, in which another member of the in-sync set was elected
+ * (S4). Each {@code doubt} method returns empty if that proof exists. Otherwise it returns the
+ * reason to keep the data, as a clause for a message to the operator.
  */
 final class KeptDataPolicy {
   private KeptDataPolicy() {}
 
   private static final String FORCED = "a promotion was forced since";
 
-  /** The doubt about WAL that the promotion at this index of the history left behind. */
+  /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
   static Optional<String> doubtAbout(List<PromotionRecord> history, int index) {
     if (isForced(history, index)) {
       return Optional.of(FORCED);
@@ -44,12 +45,15 @@ final class KeptDataPolicy {
         && history.get(index).epoch().generation() != history.get(index - 1).epoch().generation();
   }
 
-  /** A primary sends only WAL that is on its disk, so a restart never leaves a standby ahead. */
+  /**
+   * Whether this promotion re-elected the previous primary. A primary sends only WAL that it has
+   * flushed, so a standby can be ahead of a re-elected primary only if the primary has lost data.
+   */
   private static boolean isReelection(List<PromotionRecord> history, int index) {
     return index > 0 && history.get(index).primary().equals(history.get(index - 1).primary());
   }
 
-  /** The doubt that exists if any recorded promotion to a later timeline was forced. */
+  /** The reason to keep the data if any promotion to a later timeline was forced. */
   static Optional<String> doubtIfForcedAfter(int timeline, List<PromotionRecord> history) {
     return after(timeline, history).anyMatch(index -> isForced(history, index))
         ? Optional.of(FORCED)
@@ -61,9 +65,10 @@ final class KeptDataPolicy {
   }
 
   /**
-   * The doubt about this member's own promotion in an epoch that the history lacks. It never served
-   * clients if an election of the same generation replaced it, because clients are admitted only
-   * after a promotion is recorded (S13).
+   * The reason to keep the data if this member was promoted in an epoch that is missing from the
+   * history. Clients are admitted only after a promotion has been added to the history (S13). So if
+   * a regular election of the same generation came next, this member never served clients in that
+   * epoch, and its data may be discarded.
    */
   static Optional<String> doubtAboutOwnPromotion(
       Epoch epoch, MemberId me, List<PromotionRecord> history) {
@@ -78,7 +83,7 @@ final class KeptDataPolicy {
         : Optional.empty();
   }
 
-  /** The doubt about a copy on a timeline that the history lacks. */
+  /** The reason to keep data whose timeline is missing from the history. */
   static Optional<String> doubtAboutTimeline(int timeline, ClusterState clusterState) {
     if (clusterState.history().stream().allMatch(it -> it.timeline() > timeline)) {
       return Optional.of("the promotions since then are no longer known");
@@ -89,8 +94,9 @@ final class KeptDataPolicy {
   }
 
   /**
-   * The doubt about a copy that PostgreSQL cannot start or stream with. If the server has never
-   * reported its position, the copy may reach beyond any promotion after its own timeline.
+   * The reason to keep a data directory with which PostgreSQL cannot start or stream. If PostgreSQL
+   * has never reported its WAL position, the WAL may extend beyond any promotion to a later
+   * timeline, so all of those promotions are checked.
    */
   static Optional<String> doubtAboutBrokenCopy(
       Facts.Data data, List<PromotionRecord> history, Optional<String> doubtAboutMismatch) {
@@ -107,7 +113,10 @@ final class KeptDataPolicy {
                     : Optional.empty());
   }
 
-  /** Keeps a diverged copy, and disconnects it from the primary and from read-only clients. */
+  /**
+   * Keeps a diverged data directory, disconnects the standby from the primary, and blocks read-only
+   * clients.
+   */
   static Standby isolate(
       Standby phase, String problem, String doubt, Epoch epoch, DecisionContext context) {
     report(problem, doubt, context);
@@ -119,7 +128,7 @@ final class KeptDataPolicy {
         : phase;
   }
 
-  /** Reports in the status, and once in the log, that the copy is not replaced. */
+  /** Reports in the status, and once in the log, why the data directory is not replaced. */
   static void report(String problem, String doubt, DecisionContext context) {
     String reason = "%s, and %s".formatted(problem, doubt);
     if (context.facts().data().rejoinAttempts().kept().isEmpty()) {

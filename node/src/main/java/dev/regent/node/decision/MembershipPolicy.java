@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides who is a member. Members do not automatically vote or confirm commits: {@link
- * VoterPolicy} and {@link InSyncPolicy} decide that. A member that is to be removed is first
- * marked, then loses its vote and its place in the in-sync set, and finally leaves the member list.
+ * Decides which nodes are members. Members do not automatically vote or confirm commits: {@link
+ * VoterPolicy} and {@link InSyncPolicy} decide that. A member is removed in three steps: it is
+ * marked as leaving, it is removed from the voters and the in-sync set, and finally it is removed
+ * from the member list.
  */
 final class MembershipPolicy {
   private MembershipPolicy() {}
@@ -126,7 +127,8 @@ final class MembershipPolicy {
     }
     if (context.rules().isLeaving(member)
         || !context.rules().memberList().contains(member)
-        || context.rules().isRemote(member)) { // It neither votes nor confirms commits.
+        // A member in another site neither votes nor confirms commits.
+        || context.rules().isRemote(member)) {
       return Optional.empty();
     }
     Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
@@ -151,12 +153,15 @@ final class MembershipPolicy {
     Voters counted = primary.committed().voters();
     return counted.hasMajority(answering)
         ? Optional.empty()
-        : Optional.of("without %2$s, too few of the voters %1$s answer".formatted(counted, member));
+        : Optional.of(
+            "without %2$s, too few of the voters %1$s are reachable to form a majority"
+                .formatted(counted, member));
   }
 
   /**
-   * The member list without a member that has lost its vote and its place in the in-sync set; empty
-   * if there is none. The list changes at the earliest one lease after the last change of voters.
+   * Returns the member list without one leaving member that is no longer a voter or in sync.
+   * Returns empty if there is no such member, or if the voters changed within the last lease
+   * period.
    */
   static Optional<MemberList> next(Primary phase, DecisionContext context) {
     if (context.now() - phase.votersSince() <= context.rules().lease()) {
@@ -175,7 +180,10 @@ final class MembershipPolicy {
         && phase.replication().syncStandbys().copyOf(member).isEmpty();
   }
 
-  /** Whether the member is a voter, or is in sync and may have the only copy of a commit. */
+  /**
+   * Whether the member is a voter or is in sync. An in-sync member may be the only one that has a
+   * commit.
+   */
   private static boolean isVoterOrInSync(MemberId member, ClusterState clusterState) {
     return clusterState.voters().contains(member)
         || clusterState.inSync().copyOf(member).isPresent();

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a candidate that was elected knows about the old primary: whether its PostgreSQL has ended,
- * and whether this copy has all of its WAL.
+ * What an elected candidate knows about the old primary: whether the old primary's PostgreSQL has
+ * exited, and whether this member has all of its WAL.
  */
 final class OldPrimary {
   private OldPrimary() {}
@@ -20,15 +20,16 @@ final class OldPrimary {
   private static final Duration SHUTDOWN_STAGE = Duration.ofSeconds(2);
 
   /**
-   * How long a candidate waits for the next poll of its own WAL position, which is faster than
-   * detaching.
+   * How long a candidate waits for a poll to show that it has received all of the old primary's
+   * WAL. Waiting for that poll is faster than detaching.
    */
   private static final Duration WAL_CHECK = Duration.ofMillis(100);
 
   /**
-   * S14: whether the candidate waits for the old primary, which is shutting down or has just
-   * stopped. If the old primary never reports the end of its WAL, the standbys detach from it, but
-   * only after the lease that it may have held at its resignation has expired.
+   * Whether the candidate waits for the old primary, which is shutting down or has just stopped
+   * (S14). If the old primary never reports the end of its WAL, the wait ends and the standbys
+   * detach. The wait lasts at least until any lease that the old primary held at its resignation
+   * has expired.
    */
   static boolean isAwaited(ClusterState newest, DecisionContext context) {
     Facts facts = context.facts();
@@ -48,8 +49,9 @@ final class OldPrimary {
   }
 
   /**
-   * Tells the old primary whether its successor may have stopped waiting for it. Such a successor
-   * receives no more WAL, so it must not be told a final position that it can never reach.
+   * Whether the successor may have stopped waiting for the shutdown. The old primary calls this
+   * method. A successor that has stopped waiting receives no more WAL, so the old primary must not
+   * announce a final position that the successor can never reach.
    */
   static boolean mayBeGivenUp(DecisionContext context) {
     return context.now() - context.facts().witnesses().resignedAt() >= SHUTDOWN_STAGE.toNanos();
@@ -65,9 +67,11 @@ final class OldPrimary {
   }
 
   /**
-   * S5: whether no standby has to detach: the old primary's PostgreSQL has ended, and this copy was
-   * the only one in sync. If the end of the old primary's WAL is known, this copy must have reached
-   * it. After a crash this copy has every commit that waited for it.
+   * Whether the detach step can be skipped (S5). That is the case if the old primary's PostgreSQL
+   * has exited and this member was the only in-sync standby. After a clean shutdown, this member
+   * must also have the WAL up to the reported end. After a crash, commits must have been
+   * synchronous, so that this member has every acknowledged commit. A switchover to another site
+   * also skips the step: see {@code hasLeftAllToThis}.
    */
   static boolean hasEnded(ClusterState newest, DecisionContext context) {
     if (hasLeftAllToThis(newest, context)) {
@@ -90,8 +94,9 @@ final class OldPrimary {
   }
 
   /**
-   * S14: whether the old primary was shut down, named this member in another site as its successor,
-   * and this copy has all of its WAL. Then it has every commit, although it was never in sync.
+   * Whether a switchover to this member in another site can complete (S14): the old primary was
+   * shut down cleanly and named this member as its successor, and this member has all of its WAL.
+   * This member then has every commit, although it was never in sync.
    */
   static boolean hasLeftAllToThis(ClusterState newest, DecisionContext context) {
     Position mine = context.facts().data().position();

@@ -215,7 +215,7 @@ final class OrderPolicy {
       return context.decline(replyId, pendingChange.get(), true).to(phase);
     }
     if (next.equals(context.rules().memberList())) {
-      // The list is in force, because no revision is being recorded.
+      // No revision is pending, so this member list is already in force.
       return context.accept(replyId, "the members are %s".formatted(next)).to(phase);
     }
     if (primary.committed().paused()) {
@@ -260,8 +260,8 @@ final class OrderPolicy {
   }
 
   /**
-   * Ends a pause. The primary does that by recording it; if there is no primary, this standby
-   * becomes a candidate, and its election ends the pause.
+   * Ends a pause. Normally the primary does that by changing the cluster state. If there is no
+   * primary, this standby becomes a candidate, and its election ends the pause.
    */
   private static Phase resume(Phase phase, long replyId, DecisionContext context) {
     if (!(phase instanceof Standby standby) || context.facts().clusterState().isEmpty()) {
@@ -270,7 +270,8 @@ final class OrderPolicy {
     ClusterState clusterState = context.facts().clusterState().get();
     if (SiteRestartPolicy.isWaiting(context)) {
       SiteRestartPolicy.waive(context);
-      // The rejection makes the command go to every member, and the next attempt is accepted.
+      // Reject the command as temporary, so that it is also sent to the other members. The next
+      // attempt here is accepted.
       return context
           .decline(replyId, "%s was waiting for another site".formatted(context.me()), true)
           .to(phase);
@@ -293,7 +294,7 @@ final class OrderPolicy {
           .to(standby.server(ServerState.STARTING, context.now()));
     }
     if (PrimaryCopy.isHere(clusterState, context)) {
-      // The recorded primary is re-elected, and then records the end of the pause.
+      // This member was the primary. It is re-elected first, and then ends the pause.
       return context
           .decline(replyId, "%s is not primary again yet".formatted(context.me()), true)
           .to(phase);
@@ -317,8 +318,9 @@ final class OrderPolicy {
   }
 
   /**
-   * Replaces this standby's data. S4: a copy that is in sync is not replaced. The standby first
-   * asks to leave the in-sync set, and the command has to be repeated.
+   * Replaces this standby's data directory with a new clone. The data of an in-sync standby is
+   * never replaced (S4). Such a standby first asks to leave the in-sync set, and the command has to
+   * be repeated.
    */
   private static Phase reinitialize(
       Phase phase, Order.Reinitialize order, long replyId, DecisionContext context) {
@@ -354,7 +356,7 @@ final class OrderPolicy {
       return context
           .decline(
               replyId,
-              "replication.strict keeps the last standby in sync: switch it off first",
+              "replication.strict keeps the last standby in sync: set it to false first",
               false)
           .to(phase);
     }

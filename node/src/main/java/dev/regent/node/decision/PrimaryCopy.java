@@ -9,16 +9,17 @@ import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
 
 /**
- * Checks that the recorded primary still has the copy that it had as primary, because only that
- * copy has every acknowledged commit (S4). The member's name is not enough: its data may have been
- * replaced by a backup.
+ * Checks that the primary named in the cluster state still has the data directory that it had as
+ * primary. Only that directory has every acknowledged commit (S4). Comparing the member's name is
+ * not enough, because its data may have been restored from a backup.
  */
 public final class PrimaryCopy {
   private PrimaryCopy() {}
 
   /**
-   * Whether this member is the recorded primary, and still has the recorded copy. No copy is
-   * recorded until the first bootstrap is complete.
+   * Whether the cluster state names this member as the primary, and the local data directory as the
+   * primary's copy. Until the cluster's database has been created, the cluster state names no copy,
+   * and only the member's name is compared.
    */
   static boolean isHere(ClusterState clusterState, DecisionContext context) {
     return isHere(clusterState, context.facts(), context.me());
@@ -32,8 +33,8 @@ public final class PrimaryCopy {
   }
 
   /**
-   * Whether this member has the upgraded copy that {@code pg_upgrade} made, which has not accepted
-   * clients yet.
+   * Whether the local data directory is the one that {@code pg_upgrade} created, and the upgraded
+   * primary has not accepted clients yet.
    */
   static boolean isUpgraded(ClusterState clusterState, Facts facts) {
     return clusterState
@@ -43,7 +44,7 @@ public final class PrimaryCopy {
         .isPresent();
   }
 
-  /** Logs once that the recorded copy is missing, and what to do. */
+  /** Logs once that the primary's data directory is missing or was replaced, and what to do. */
   static void logTroubleOnce(Facts before, DecisionContext context) {
     Optional<String> trouble = trouble(context.facts(), context.me());
     if (!trouble.equals(trouble(before, context.me()))) {
@@ -52,14 +53,15 @@ public final class PrimaryCopy {
   }
 
   /**
-   * What is wrong with this member's data and what to do, if this member is the recorded primary.
+   * Describes the problem and its fix if the cluster state names this member as the primary, but
+   * the member no longer has the primary's data directory. Otherwise returns empty.
    */
   public static Optional<String> trouble(Facts facts, MemberId me) {
     return facts
         .clusterState()
         .filter(
             clusterState -> clusterState.primary().equals(me) && !isHere(clusterState, facts, me))
-        // After the rollback of an upgrade, this member may have another copy that is in sync.
+        // After the rollback of an upgrade, this member may be in sync with its old data directory.
         .filter(clusterState -> clusterState.inSync().copyOf(me).isEmpty())
         // Nothing can be reported before the data directory has been inspected.
         .filter(clusterState -> facts.data().directory().isPresent())

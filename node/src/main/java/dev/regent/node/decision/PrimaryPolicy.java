@@ -35,7 +35,8 @@ final class PrimaryPolicy {
             committed,
             Optional.empty(),
             Optional.empty(),
-            // After an upgrade commits still wait for copies that can no longer confirm them.
+            // Start from PostgreSQL's actual list. After an upgrade it still names standbys of the
+            // old version, which can no longer confirm commits.
             SyncReplication.unknown(
                 context.facts().data().syncStandbys().orElse(committed.inSync()),
                 context.rules(),

@@ -133,8 +133,8 @@ final class PromotionPolicy {
   }
 
   /**
-   * Asks for re-election if a witness has promised a higher epoch, and so no longer records
-   * anything for this one (S12). The finished steps of the promotion remain valid.
+   * Asks for re-election if a witness has promised a higher epoch, because that witness refuses all
+   * revisions of the current epoch (S12). The completed steps of the promotion remain valid.
    */
   private static Phase renewed(Promoting phase, DecisionContext context) {
     if (phase.update().isCommitted()) {
@@ -220,9 +220,10 @@ final class PromotionPolicy {
   }
 
   /**
-   * The promotion as it will happen, if it can be predicted: after a clean shutdown the old primary
-   * reports where its WAL ends (S14), and a copy that has all of it begins its new timeline there.
-   * The promotion can then be recorded while PostgreSQL is still being promoted.
+   * Predicts the record of this promotion, if possible. After a clean shutdown the old primary
+   * reports where its WAL ends (S14). If this member has all of that WAL, its new timeline will
+   * begin at that position. The witnesses can then record the promotion while PostgreSQL is still
+   * being promoted.
    */
   private static Optional<PromotionRecord> expectedPromotion(DecisionContext context) {
     Facts.Data data = context.facts().data();

@@ -24,20 +24,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Makes a copy that cannot follow the primary usable again: by a rewind if that is safe, otherwise
- * by a clone.
+ * Repairs a data directory that cannot follow the primary. The directory is rewound if that is
+ * safe, and otherwise cloned again.
  */
 final class RejoinPolicy {
   private RejoinPolicy() {}
 
   /**
-   * Why a copy does not match the recorded history of promotions.
+   * A mismatch between the local data directory and the history of promotions in the cluster state.
    *
-   * @param reason for the log
-   * @param rewindable whether the recorded history shows where the copy diverged
-   * @param excess bytes of WAL after that point; 0 if unknown
-   * @param doubt why the copy may hold acknowledged commits that the primary lacks; empty if it is
-   *     proven to hold none (S16)
+   * @param reason a description of the mismatch, for the log
+   * @param rewindable whether the history shows where the local WAL diverged
+   * @param excess how many bytes of local WAL follow the point of divergence; 0 if unknown
+   * @param doubt why the directory may hold acknowledged commits that the primary lacks; empty if
+   *     it is proven to hold none (S16)
    */
   record Mismatch(String reason, boolean rewindable, long excess, Optional<String> doubt) {
     static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
@@ -45,7 +45,10 @@ final class RejoinPolicy {
     }
   }
 
-  /** S13: why this copy does not match the recorded history; empty if it does. */
+  /**
+   * Compares the local data directory with the history of promotions (S13). Returns empty if they
+   * match.
+   */
   static Optional<Mismatch> mismatch(Facts.Data data, ClusterState clusterState, MemberId me) {
     List<PromotionRecord> history = clusterState.history();
     if (isOfAnotherSystem(data, clusterState)) {
@@ -75,7 +78,10 @@ final class RejoinPolicy {
     return surplus(end, history);
   }
 
-  /** Finds the first later promotion that began before the end of this copy's WAL. */
+  /**
+   * Finds the first promotion to a later timeline that branched off before the end of the local
+   * WAL.
+   */
   private static Optional<Mismatch> surplus(Position end, List<PromotionRecord> history) {
     for (int index = 0; index < history.size(); index++) {
       PromotionRecord promotion = history.get(index);
@@ -99,8 +105,8 @@ final class RejoinPolicy {
   }
 
   /**
-   * Whether an upgrade is being rolled back, and the cluster needs the copy of the old version that
-   * this member has kept.
+   * Whether an upgrade is being rolled back, and this member must switch to the data directory that
+   * it kept from before the upgrade.
    */
   static boolean isFormerWanted(ClusterState clusterState, DecisionContext context) {
     return isOfAnotherSystem(context.facts().data(), clusterState)
@@ -114,8 +120,9 @@ final class RejoinPolicy {
   }
 
   /**
-   * Whether this timeline belongs to the current epoch's promotion, which is not recorded yet. A
-   * primary may send WAL of its new timeline a moment before that.
+   * Whether this timeline belongs to the current epoch's promotion, and that promotion is not in
+   * the history yet. A new primary may send WAL of its timeline just before the witnesses record
+   * the promotion.
    */
   private static boolean isOfUnrecordedPromotion(int timeline, ClusterState clusterState) {
     if (clusterState.history().isEmpty()) {
@@ -138,8 +145,9 @@ final class RejoinPolicy {
   }
 
   /**
-   * Finds a timeline that began at another LSN than recorded. Only this reveals that a standby has
-   * followed a promotion that the cluster never recorded.
+   * Finds a timeline that begins at one LSN in the local data directory and at another LSN in the
+   * cluster state. This is the only sign that a standby has followed a promotion that the witnesses
+   * never recorded.
    */
   private static Optional<Mismatch> divergedTimeline(Facts.Data data, ClusterState clusterState) {
     Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).past();
@@ -160,9 +168,9 @@ final class RejoinPolicy {
   }
 
   /**
-   * Whether a promotion was begun in this directory that the cluster never recorded. Promotions
-   * older than the recorded history are not judged here; such a copy is recognized by its old
-   * timeline.
+   * Whether this data directory has begun a promotion that is missing from the history in the
+   * cluster state. A promotion that is older than the whole history is ignored here, because the
+   * directory is then detected by its old timeline.
    */
   private static boolean hasUnknownPromotion(
       Facts.Data data, ClusterState clusterState, MemberId me) {
@@ -184,8 +192,9 @@ final class RejoinPolicy {
   }
 
   /**
-   * S13: rewinds the copy if the history shows where it diverged, otherwise clones it. {@code
-   * pg_rewind} cannot tell apart two promotions that began the same timeline.
+   * Rewinds the data directory if the history shows where it diverged, and otherwise clones it
+   * again (S13). A rewind would be unsafe in the other cases, because {@code pg_rewind} cannot
+   * distinguish two promotions that created the same timeline number.
    */
   static Phase replace(Mismatch mismatch, MemberId primary, DecisionContext context) {
     boolean rewind =
@@ -196,13 +205,16 @@ final class RejoinPolicy {
     return stop(rewind ? RejoinStep.ENDING_TO_REWIND : RejoinStep.ENDING_TO_CLONE, context);
   }
 
-  /** Replaces a copy that matches the history, but does not start or stream. */
+  /**
+   * Replaces a data directory that matches the history, but with which PostgreSQL does not start or
+   * stream.
+   */
   static Phase replace(String reason, DecisionContext context) {
     context.warn("%s: cloning the data again", reason);
     return stop(RejoinStep.ENDING_TO_CLONE, context);
   }
 
-  /** Replaces a healthy copy at an operator's request. */
+  /** Replaces a healthy data directory at an operator's request. */
   static Phase replaceOnOrder(DecisionContext context) {
     context.log("cloning the data again, at an operator's request");
     context.forgetRejoinAttempts();
@@ -286,8 +298,8 @@ final class RejoinPolicy {
   }
 
   /**
-   * Clones the primary. S4: if the old copy has just become in sync, it is kept, because commits
-   * may depend on it.
+   * Clones the primary. If this standby has joined the in-sync set meanwhile, its data is kept
+   * instead, because it may be the only standby that has some commits (S4).
    */
   private static Phase copyOfPrimary(DecisionContext context) {
     return confirmed(context)
@@ -296,7 +308,10 @@ final class RejoinPolicy {
         .orElseGet(() -> retryLater(context));
   }
 
-  /** S4: a clone is a new copy with a new id, so it does not count as in sync. */
+  /**
+   * Starts the clone. The new data directory gets a new copy id, so it does not count as in sync
+   * (S4).
+   */
   private static Phase copy(MemberId primary, Optional<MemberId> standby, DecisionContext context) {
     return context
         .log(
@@ -308,8 +323,8 @@ final class RejoinPolicy {
   }
 
   /**
-   * A reachable in-sync standby to clone instead of the primary. A database that is to be adopted
-   * must be compared with the primary itself.
+   * A reachable in-sync standby to clone instead of the primary. Returns empty if the local
+   * database is to be adopted, because it must then be compared with the primary itself.
    */
   private static Optional<MemberId> standbyToClone(MemberId primary, DecisionContext context) {
     Facts facts = context.facts();
@@ -324,14 +339,17 @@ final class RejoinPolicy {
         .findFirst();
   }
 
-  /** Becomes a standby again, with the old copy or without data, and tries again later. */
+  /** Becomes a standby again, with the old data directory or without one, and retries later. */
   private static Phase retryLater(DecisionContext context) {
     boolean hasData = context.facts().copy().isPresent();
     return Standby.begin(
         hasData ? ServerState.FAILED : ServerState.ABSENT, context.now(), context.now());
   }
 
-  /** S13: the recorded primary, if its heartbeats arrive and its promotion is recorded. */
+  /**
+   * The primary named in the cluster state, if its heartbeats arrive and its promotion is in the
+   * history (S13).
+   */
   static Optional<MemberId> confirmed(DecisionContext context) {
     return context
         .facts()

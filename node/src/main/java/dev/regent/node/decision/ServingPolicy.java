@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a primary does while it serves clients, also while it prepares a handover: it maintains its
- * epoch, the voters, the in-sync set and client access.
+ * What a primary does while it serves clients, including while it prepares a handover. It maintains
+ * its epoch, the voters, the in-sync set and client access.
  */
 final class ServingPolicy {
   private ServingPolicy() {}
@@ -43,8 +43,8 @@ final class ServingPolicy {
   }
 
   /**
-   * Sends an unanswered revision again, unless a re-election is in progress. A change of voters
-   * that finds no majority is withdrawn.
+   * Sends an unconfirmed revision again, unless a re-election is in progress. Also withdraws a
+   * change of voters that no majority has recorded in time.
    */
   static Primary resent(Primary phase, DecisionContext context) {
     Primary asked =
@@ -175,7 +175,9 @@ final class ServingPolicy {
     List<Copy> wanted = wanted(set, standbys, context);
     boolean unproven =
         replication.effectiveAfter().isEmpty() && wanted.stream().anyMatch(set::contains);
-    if (unproven) { // After a promotion it is not known when the list came into force.
+    // After a promotion, the LSN from which the list applies is unknown. Setting the list again
+    // reports that LSN.
+    if (unproven) {
       return setSyncStandbys(phase, set, context);
     }
     return InSyncPolicy.next(
@@ -191,13 +193,13 @@ final class ServingPolicy {
   }
 
   /**
-   * The copies that should be in sync. With {@code replication.strict}, the last ones stay in the
-   * set until another copy has joined.
+   * The standbys that should be in sync. With {@code replication.strict}, the last in-sync standbys
+   * stay in the set, even if they have failed, until another standby has joined.
    */
   private static List<Copy> wanted(InSyncSet set, Standbys standbys, DecisionContext context) {
     List<Copy> wanted = standbys.wanted(set, context.rules(), context.now());
     Rules.Commits commits = context.rules().commits();
-    // With asynchronous commits a standby that always stays in the set could lag without limit.
+    // With asynchronous commits, a standby that is never removed could lag without limit.
     boolean strict = commits.strict() && !commits.asynchronous();
     return strict && wanted.stream().noneMatch(set::contains)
         ? Stream.concat(wanted.stream(), set.copies().stream()).toList()
@@ -213,7 +215,7 @@ final class ServingPolicy {
     Standbys standbys = phase.replication().standbys();
     Optional<Lsn> after = phase.replication().effectiveAfter();
     boolean leased =
-        // From here on the primary depends on a lease (S10).
+        // Once a standby is in sync, the primary needs a lease from a majority (S10).
         !phase.isAlone() || phase.access().lease() > context.now();
     boolean confirmed =
         next.isEmpty()
@@ -240,8 +242,8 @@ final class ServingPolicy {
   }
 
   /**
-   * Stops waiting for a first standby that does not confirm commits, because every commit would
-   * hang.
+   * Empties {@code synchronous_standby_names} again if the first standby to join the in-sync set
+   * does not confirm commits. Otherwise every commit would hang.
    */
   private static Primary giveUpSlowStandby(Primary phase, InSyncSet next, DecisionContext context) {
     if (!phase.committed().inSync().isEmpty()) {

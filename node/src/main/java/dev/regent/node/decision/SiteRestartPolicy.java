@@ -13,9 +13,10 @@ import dev.regent.protocol.values.MemberId;
 import java.util.List;
 
 /**
- * S16: a site that was down as a whole elects no primary until the data members of the other sites
- * have answered, because one of them may have been promoted by force meanwhile. The site was not
- * down as a whole if one of its members has heard a primary since that member started.
+ * Delays elections after an outage of the whole site (S16). The site elects no primary until the
+ * data members of the other sites have answered, because one of them may have been promoted by
+ * force during the outage. There is no delay if any member of this site has received a primary's
+ * heartbeat since that member started, because the site was then not completely down.
  */
 public final class SiteRestartPolicy {
   private SiteRestartPolicy() {}
@@ -35,12 +36,18 @@ public final class SiteRestartPolicy {
     }
   }
 
-  /** Whether this member must not become a candidate by itself yet. */
+  /**
+   * Whether this member must wait for other sites before it becomes a candidate on its own
+   * initiative.
+   */
   static boolean isWaiting(DecisionContext context) {
     return !awaited(context.rules(), context.facts()).isEmpty();
   }
 
-  /** The members of other sites whose silence keeps this standby from becoming a candidate now. */
+  /**
+   * The members of other sites that must still answer before this standby can become a candidate.
+   * The list is empty unless the standby is otherwise ready to become one.
+   */
   public static List<MemberId> awaited(Rules configured, State state, long now) {
     return state.phase() instanceof Phase.Standby standby
             && standby.isRunning()

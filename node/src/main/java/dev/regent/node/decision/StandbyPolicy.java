@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a standby does: it follows the recorded primary, and becomes a candidate when the primary is
- * lost.
+ * What a standby does: it follows the primary named in the cluster state, and becomes a candidate
+ * when that primary is lost.
  */
 public final class StandbyPolicy {
   private StandbyPolicy() {}
@@ -31,8 +31,8 @@ public final class StandbyPolicy {
   private static final long LEAVING_NANOS = 1_000_000_000;
 
   /**
-   * A trigger file starts a single round of votes, so that a healthy primary is not challenged
-   * repeatedly.
+   * The lifetime of a candidacy request from a trigger file. It allows only a single round of
+   * votes, so that a healthy primary is not challenged repeatedly.
    */
   private static final long SINGLE_ROUND_NANOS = 1;
 
@@ -122,7 +122,7 @@ public final class StandbyPolicy {
 
   /**
    * How long to wait before the next start of PostgreSQL. With a full disk a start usually fails,
-   * but it is tried now and then because it may free space.
+   * but it is still tried occasionally, because starting PostgreSQL may free disk space.
    */
   private static long rest(Facts facts) {
     return facts.data().shortage().isPresent()
@@ -131,7 +131,8 @@ public final class StandbyPolicy {
   }
 
   /**
-   * Whether PostgreSQL is left as it is because of a pause. A requested election ends the pause.
+   * Whether Regent leaves PostgreSQL alone because the cluster is paused. A request to become a
+   * candidate overrides the pause.
    */
   private static boolean isPaused(Standby phase, DecisionContext context) {
     return context.facts().paused() && !phase.isCandidacyRequested(context.now());
@@ -221,9 +222,9 @@ public final class StandbyPolicy {
   }
 
   /**
-   * S4: whether this standby may become a candidate according to the cluster state that it knows.
-   * The check is repeated with the newest cluster state among the votes. During a pause only the
-   * recorded primary may be a candidate, unless an operator requested an election.
+   * Whether this cluster state allows this standby to become a candidate (S4). After the election
+   * the check is repeated with the newest cluster state among the votes. During a pause only the
+   * primary named in the cluster state may be a candidate, unless an election was requested.
    */
   public static boolean mayBeCandidate(
       Standby phase, ClusterState clusterState, DecisionContext context) {
@@ -275,7 +276,7 @@ public final class StandbyPolicy {
     }
     Standby staying = phase.staying();
     if (phase.server() != ServerState.RUNNING) {
-      // PostgreSQL has exited already, and is started anyway.
+      // PostgreSQL has already exited, and the normal handling starts it again.
       return next(staying, context);
     }
     return context

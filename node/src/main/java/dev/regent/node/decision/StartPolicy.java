@@ -26,7 +26,10 @@ import java.util.Set;
 final class StartPolicy {
   private StartPolicy() {}
 
-  /** The exit status of a member that refuses the data or the cluster that it finds (S13). */
+  /**
+   * The exit status of a node whose data directory or configuration does not match the cluster
+   * (S13).
+   */
   static final int EXIT_REFUSED = 3;
 
   private static final long INQUIRY_NANOS = 250_000_000;
@@ -52,7 +55,8 @@ final class StartPolicy {
       return new Arbiter(context.now(), true);
     }
     if (phase.inquiring()) {
-      // An empty request cancels the previous one, which would be resent to a dead member for ever.
+      // A request without recipients cancels the previous request, which would otherwise be resent
+      // to a dead member for ever.
       context.ask(Set.of(), new Request.Inquire());
       return new Arbiter(phase.inquiredAt(), false);
     }
@@ -75,7 +79,7 @@ final class StartPolicy {
       phase = phase.asked(context.now());
     }
     if (!facts.witnesses().witnessed()) {
-      return phase; // S2: without a record of its own a member does nothing.
+      return phase; // S2: a member does nothing until its witness has a record.
     }
     if (context.rules().isArbiter() && !MembershipPolicy.isOut(context)) {
       return context.log("arbiter is ready to vote").to(new Arbiter(context.now(), true));
@@ -89,7 +93,7 @@ final class StartPolicy {
   private static Phase joinOrCreate(Starting phase, Directory directory, DecisionContext context) {
     Optional<ClusterState> clusterState = context.facts().clusterState();
     Optional<String> refusal = refusal(phase, directory, context);
-    if (refusal.isPresent()) { // S13: foreign data is neither started nor changed.
+    if (refusal.isPresent()) { // S13: never start or change the data directory of another cluster.
       return context.emit(new Effect.Exit(EXIT_REFUSED, refusal.get())).to(phase);
     }
     if (clusterState.isPresent()) {
@@ -126,9 +130,10 @@ final class StartPolicy {
   }
 
   /**
-   * Whether this member should create a new cluster: it is the first in the list, and every other
-   * member answered that it has no data and knows of no cluster. A database that is to be adopted
-   * does not count as data, but must have the same system identifier on all members.
+   * Whether this member should create a new cluster. It must be the first data member in the member
+   * list, and every other member must have answered that it has no data and knows of no cluster. A
+   * database that is to be adopted does not count as data, but all such databases must have the
+   * same system identifier.
    */
   private static boolean isNew(Starting phase, Directory directory, DecisionContext context) {
     Rules rules = context.rules();
@@ -146,7 +151,7 @@ final class StartPolicy {
     return rules.me().equals(rules.data().getFirst());
   }
 
-  /** S1: a member whose configuration lists other members than this member's. */
+  /** Finds a member whose configured member list differs from this member's (S1). */
   private static Optional<Map.Entry<MemberId, Answer.Known>> memberWithOtherConfiguration(
       Starting phase, Rules rules) {
     return phase.known().entrySet().stream()
@@ -154,7 +159,7 @@ final class StartPolicy {
         .min(Map.Entry.comparingByKey());
   }
 
-  /** A member that is to adopt another database than this member. */
+  /** Finds a member that is to adopt a database that this member does not have. */
   private static Optional<MemberId> memberWithOtherDatabase(Starting phase, Directory directory) {
     return phase.known().entrySet().stream()
         .filter(each -> each.getValue().toAdopt().isPresent())
@@ -164,8 +169,9 @@ final class StartPolicy {
   }
 
   /**
-   * Why no cluster can be created because of the databases to adopt; empty if it can. No cluster is
-   * better than one without the database that is to be adopted.
+   * Describes a conflict between the databases that the members are to adopt; empty if there is
+   * none. The conflict stops the creation of the cluster, because the cluster would otherwise start
+   * without the operator's database.
    */
   private static Optional<String> adoptionConflict(Starting phase, Directory directory) {
     String here = directory.toAdopt().isPresent() ? "a different one" : "none";
@@ -173,8 +179,8 @@ final class StartPolicy {
         .map(
             member ->
                 ("%s is to adopt a database, and this member, which creates the cluster, has %s."
-                        + " Nothing was touched; put the primary's database here, or run regent"
-                        + " adopt --undo there")
+                        + " Nothing was touched; put the primary's database on this member, or run regent"
+                        + " adopt --undo on %1$s")
                     .formatted(member, here));
   }
 

@@ -57,9 +57,10 @@ final class StreamingPolicy {
   }
 
   /**
-   * Whether the mismatch is certain to keep this copy from following. Surplus WAL that is not
-   * replayed may be the first part of a record that the primary never completed, and PostgreSQL
-   * overwrites that by itself. A server that cannot be queried reports no replayed position.
+   * Whether the mismatch is certain to keep this standby from following the primary. Extra WAL that
+   * has not been replayed is not proof: it may be the first part of a record that the old primary
+   * never completed, and PostgreSQL overwrites such WAL by itself. If the server cannot be queried,
+   * its replayed position is zero, and the extra WAL is assumed to be replayed.
    */
   private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
     if (!mismatch.rewindable()) {
@@ -71,7 +72,9 @@ final class StreamingPolicy {
     return replayed && !(inSync && data.receiving());
   }
 
-  /** Replaces a copy that PostgreSQL reports as unusable, unless it has to be kept (S16). */
+  /**
+   * Replaces a data directory that PostgreSQL reports as unusable, unless it has to be kept (S16).
+   */
   private static Phase replaceBroken(
       Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
     Facts.Data data = context.facts().data();
@@ -120,8 +123,8 @@ final class StreamingPolicy {
     if (context.facts().data().receiving()) {
       boolean isDelayed = !context.facts().data().remote().delay().isZero();
       if (!context.facts().data().readers() && !isDelayed) {
-        // S9: read-only clients are admitted only while the standby streams from the recorded
-        // primary.
+        // S9: read-only clients are admitted only while the standby streams from the primary named
+        // in the cluster state.
         context.admitReaders();
       } else if (context.facts().data().readers() && isDelayed) {
         // Readers of a delayed standby would see old rows.
@@ -131,8 +134,8 @@ final class StreamingPolicy {
       return phase.moved(true, now);
     }
     if (context.facts().data().shortage().isPresent() && now - phase.since() > RETRY_NANOS) {
-      // A WAL receiver that cannot write fetches the same WAL ten times a second, and reports
-      // nothing.
+      // With a full disk, the WAL receiver would fetch the same WAL ten times a second without
+      // reporting anything.
       return context
           .warn(
               "the disk is full: disconnected from primary %s until there is space for" + " WAL",
@@ -161,8 +164,8 @@ final class StreamingPolicy {
   }
 
   /**
-   * S7: sets the synchronous standbys that this copy would need as primary in advance. It is tried
-   * only once, because the promotion sets them if necessary.
+   * Sets {@code synchronous_standby_names} in advance to the list that this standby would need as
+   * primary (S7). A failure is not retried, because the promotion sets the list if necessary.
    */
   private static void setSyncStandbysAhead(ClusterState clusterState, DecisionContext context) {
     InSyncSet needed =

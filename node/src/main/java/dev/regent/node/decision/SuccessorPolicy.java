@@ -18,7 +18,10 @@ import java.util.Optional;
 final class SuccessorPolicy {
   private SuccessorPolicy() {}
 
-  /** The only voter when two members are left: the successor, so that it can elect itself. */
+  /**
+   * The member that should be the only voter if two members are left and this primary is stopping.
+   * That is the successor, which can then elect itself. Without a successor it is this member.
+   */
   static MemberId soleVoter(Primary phase, DecisionContext context) {
     return successor(phase, context).orElse(context.me());
   }
@@ -41,7 +44,8 @@ final class SuccessorPolicy {
   }
 
   /**
-   * Whether no change of the cluster state is in progress that another witness may have recorded.
+   * Whether no change of the cluster state is pending. A revision that is stuck at this member's
+   * own witness does not count, because no other witness has seen it.
    */
   static boolean isSettled(Primary primary, DecisionContext context) {
     return primary.update().filter(it -> !it.isStuck(context)).isEmpty()
@@ -111,7 +115,7 @@ final class SuccessorPolicy {
 
   /**
    * Why a member in another site cannot take over; empty if it can. It does not have to be in sync,
-   * because it takes over only once it has all WAL of the shutdown (S14).
+   * because it takes over only after it has received all WAL up to the primary's shutdown (S14).
    */
   private static Optional<String> objectionInAnotherSite(
       MemberId target, Primary primary, DecisionContext context) {
@@ -174,7 +178,10 @@ final class SuccessorPolicy {
         .allMatch(member -> member.name().equals(target));
   }
 
-  /** The successor's copy: in sync, or in another site and streaming. */
+  /**
+   * The successor's data directory. A successor in this site must be in sync, and a successor in
+   * another site must be streaming; otherwise the result is empty.
+   */
   static Optional<Copy> copyOf(MemberId target, Primary primary, DecisionContext context) {
     return context.rules().isRemote(target)
         ? primary.replication().standbys().streaming(target)

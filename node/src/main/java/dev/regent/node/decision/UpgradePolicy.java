@@ -29,8 +29,8 @@ import java.util.Optional;
 
 /**
  * Upgrades the cluster to another major version of PostgreSQL, or rolls the upgrade back (S15). The
- * primary upgrades its own copy. Meanwhile a standby that has received all WAL can take over with
- * the current version.
+ * primary upgrades its own data directory. If that fails, a standby that has received all WAL takes
+ * over with the old version.
  */
 final class UpgradePolicy {
   /**
@@ -77,7 +77,9 @@ final class UpgradePolicy {
                 "the data from before the last upgrade is still kept: run regent upgrade --finish first");
   }
 
-  /** Whether PostgreSQL has stopped for an upgrade, and its successor has everything. */
+  /**
+   * Whether PostgreSQL has shut down cleanly for an upgrade, so that {@code pg_upgrade} can begin.
+   */
   static boolean isToBegin(HandingOver phase, Event event, DecisionContext context) {
     return phase.upgrade().isPresent()
         && phase.step() == HandoverStep.STOPPING
@@ -154,8 +156,9 @@ final class UpgradePolicy {
   }
 
   /**
-   * S15: the upgraded copy is recorded next to the current one before it is used, and replaces it
-   * in the cluster state before clients are admitted.
+   * Promotes the upgraded database once this member is re-elected (S15). Before the upgraded data
+   * directory is used, it is added to the cluster state next to the old one. Before clients are
+   * admitted, it replaces the old one in the cluster state.
    */
   private static Phase elected(Upgrading phase, DecisionContext context) {
     Directory made = phase.made().orElseThrow();
@@ -182,8 +185,9 @@ final class UpgradePolicy {
 
   /**
    * Rolls back to the old version. Unless the rollback is forced, the WAL is first checked for
-   * writes since the upgrade. It is not enough that this primary has admitted no clients: an
-   * earlier primary may have, and a subscription writes without a client connection.
+   * writes since the upgrade. The check is needed even if this primary has admitted no clients: an
+   * earlier primary may have admitted some, and a logical replication subscription writes without a
+   * client connection.
    */
   static Phase goBack(
       Primary phase, Order.UndoUpgrade order, long replyId, DecisionContext context) {
@@ -195,7 +199,7 @@ final class UpgradePolicy {
         : context.emit(new Effect.LookForWrites(replyId)).to(phase);
   }
 
-  /** The member that has kept a copy of the old version. */
+  /** The member that has kept a data directory of the old version. */
   private static Optional<MemberId> keeper(Primary phase) {
     return phase
         .committed()
@@ -216,8 +220,9 @@ final class UpgradePolicy {
   }
 
   /**
-   * Describes what a rollback would lose. The first recorded promotion is that of the upgrade,
-   * unless the history has reached its maximum length.
+   * Describes what a rollback would lose. The amount is measured from the first promotion in the
+   * history, which is the promotion after the upgrade. If the history is full, that entry may have
+   * been dropped, so the amount is only a minimum.
    */
   private static String loss(Primary phase, DecisionContext context) {
     List<PromotionRecord> history = phase.committed().history();
@@ -229,8 +234,9 @@ final class UpgradePolicy {
   }
 
   /**
-   * Blocks clients and stops PostgreSQL. The old system is then recorded as the current one, and a
-   * member that has a copy of it is elected in the usual way.
+   * Begins the rollback: blocks clients and stops PostgreSQL. The cluster state then names the
+   * database from before the upgrade as the current one, and a member that has kept that database
+   * is elected in the usual way.
    */
   private static Phase leave(
       Primary phase, UpgradeStep step, long replyId, DecisionContext context) {
@@ -275,7 +281,8 @@ final class UpgradePolicy {
     if (!(event instanceof Event.LookedForWrites looked)) {
       return phase;
     }
-    // A repeated command starts its own check, which ran while clients could still write.
+    // Only the final check counts. A repeated command starts its own check, which may have run
+    // while clients could still write.
     return looked.replyId() != FINAL_CHECK_ID
         ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
         : phase

@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which members are voters (S1): all members in the primary's site that answer, if there
- * are at least three. With two voters neither would have a majority alone, so only one of two
- * members votes. Why this is safe: S1 in docs/design.md.
+ * Decides which members are voters (S1). All reachable members in the primary's site vote, if there
+ * are at least three. If there are only two, just one of them votes, because with two voters the
+ * loss of either would leave no majority. S1 in docs/design/elections.md explains why this is safe.
  */
 final class VoterPolicy {
   private VoterPolicy() {}
 
-  /** With fewer voters, no majority survives the loss of one. */
+  /** The smallest number of voters that still has a majority after losing one voter. */
   static final int FEWEST = 3;
 
   /** What to do about the list of voters. */
   sealed interface Change {
-    /** The voters stay as they are, because they need no change or none could be recorded. */
+    /** The voters stay as they are, because no change is needed or possible now. */
     record None() implements Change {}
 
     /** The voters change after the lease that the previous voters granted has expired. */
@@ -34,9 +34,9 @@ final class VoterPolicy {
   }
 
   /**
-   * Decides whether the voters change. S10: a majority of the next list of voters respects a lease
-   * that the current list granted, but a majority of the list after that may not. So one lease has
-   * to pass between two changes.
+   * Decides whether the voters change. At least one lease must pass between two changes (S10).
+   * After one change, every new majority still includes a voter that granted the current lease.
+   * After two changes that is no longer certain.
    */
   static Change change(Primary phase, MemberId soleVoter, DecisionContext context) {
     if (phase.committed().paused()) {
@@ -79,9 +79,9 @@ final class VoterPolicy {
   }
 
   /**
-   * Withdraws a change of voters that no majority records, because all other changes wait for it. A
-   * later revision proposes the current list again. Both lists differ by one member, so the proof
-   * of S1 holds.
+   * Withdraws a change of voters that no majority has recorded within two leases, because it blocks
+   * all other changes. A new revision proposes the current voters again. The two lists of voters
+   * differ by only one member, so the proof of S1 still holds.
    */
   static Primary withdrawn(Primary phase, DecisionContext context) {
     Voters inForce = phase.committed().voters();
@@ -101,8 +101,8 @@ final class VoterPolicy {
   }
 
   /**
-   * The next list of voters, which differs by one member. It is empty if no change is needed, or if
-   * too few members answer to record one.
+   * The next list of voters, which differs from the current list by one member. Returns empty if no
+   * change is needed, or if too few members answer to record the change.
    *
    * @param soleVoter the only voter when just two members are left
    */
@@ -115,8 +115,8 @@ final class VoterPolicy {
   }
 
   /**
-   * The members that should vote. A silent voter keeps its vote for a while; another member gets a
-   * vote only if it answers.
+   * The members that should vote. A voter that stops answering remains a voter until the {@code
+   * witnessGone} timeout. A member that is not a voter becomes one only if it answers.
    */
   private static Set<MemberId> eligible(
       Voters current, Set<MemberId> answering, DecisionContext context) {

@@ -46,8 +46,8 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
 
   /**
    * Returns the recipients of the next heartbeat. Arbiters are skipped if all members acknowledged
-   * the last one and the data members alone form a majority. That halves the load on a shared
-   * arbiter.
+   * the last heartbeat and the data members alone form a majority. An arbiter therefore receives
+   * every second heartbeat, which halves the load on a shared arbiter.
    */
   Set<MemberId> recipients(Set<MemberId> members, List<MemberId> arbiters, Voters voters) {
     boolean all = !open.isEmpty() && open.getLast().acknowledged().containsAll(members);

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 /**
  * Tracks which witnesses acknowledge heartbeats. Immutable.
  *
- * @param heard the time of each witness's last acknowledgement. A witness that has not answered yet
- *     gets a time just over one lease before tracking began
+ * @param heard the time of each witness's last acknowledgement. For a witness that has not answered
+ *     yet, the time is just over one lease before tracking began, so that it does not count as
+ *     answering
  * @param now the time of this snapshot
  */
 record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone, long now) {
@@ -26,7 +27,7 @@ record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone,
   /**
    * Returns the state of a new primary, whose witnesses have not answered yet.
    *
-   * @param gone how long a voter may be silent before it can lose its vote
+   * @param gone how long a voter may be silent before it can be removed from the voters
    */
   static WitnessLiveness begin(
       Collection<MemberId> members, Duration lease, Duration gone, long now) {

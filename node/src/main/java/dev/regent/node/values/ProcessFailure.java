@@ -5,8 +5,9 @@ import java.util.List;
 /**
  * The last message of a PostgreSQL background process that failed.
  *
- * @param ofData whether the data directory is the cause and must be replaced. That would not fix a
- *     wrong setting or password, a port in use, a full disk or a lack of memory
+ * @param ofData whether the data directory is the cause and must be replaced. It is false for
+ *     causes that a new data directory would not fix, such as a wrong setting or password, a port
+ *     in use, a full disk or a lack of memory
  * @param restartMayHelp whether a restart of PostgreSQL may help
  */
 public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp) {
@@ -18,9 +19,9 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
    */
   private static final List<String> OF_DATA =
       List.of(
-          // The WAL that the copy needs next no longer exists.
+          // The WAL that the standby needs next no longer exists.
           WAL_REMOVED,
-          // The copy has WAL that the primary never had.
+          // The standby has WAL that the primary never had.
           "is not in this server's history",
           "is ahead of the WAL flush position of this server",
           "is behind recovery timeline",
@@ -31,9 +32,9 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
           "could not locate required checkpoint record",
           "could not find redo location",
           "invalid redo in checkpoint record",
-          // The copy is incomplete.
+          // The base backup is incomplete.
           "WAL ends before",
-          // The pages of the copy do not match the WAL.
+          // The data pages do not match the WAL.
           "WAL contains references to invalid pages",
           "invalid page in block",
           "relation mapping file");

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param sourceEnd on a standby, the end of the upstream's WAL according to its last message
  *     ({@code latest_end_lsn}); zero while nothing is received
  * @param replayed on a standby, the replayed position; zero if it accepts no queries
- * @param remote on a standby, how it follows a primary in another site
+ * @param remote on a standby whose primary is in another site, its replay delay and WAL source
  */
 public record ReplicationView(
     boolean inRecovery,
@@ -53,13 +53,13 @@ public record ReplicationView(
     public static final Remote NONE = new Remote(Duration.ZERO, "");
   }
 
-  /** Returns a copy with the settings of a remote standby. */
+  /** Returns this view with the settings of a remote standby. */
   public ReplicationView following(Remote how) {
     return new ReplicationView(
         inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed, how);
   }
 
-  /** Returns a copy that counts as receiving WAL even though no WAL receiver is streaming. */
+  /** Returns this view marked as receiving WAL, even though no WAL receiver is streaming. */
   public ReplicationView fed() {
     return new ReplicationView(
         inRecovery, timeline, lsn, standbys, true, sourceEnd, replayed, remote);
@@ -79,7 +79,10 @@ public record ReplicationView(
       this(applicationName, state, confirmed, flushed, confirmed);
     }
 
-    /** Returns a copy whose confirmed position is the flushed position, regardless of replay. */
+    /**
+     * Returns this session with the flushed position as its confirmed position, regardless of
+     * replay.
+     */
     public Standby confirmingReceipt() {
       return new Standby(applicationName, state, flushed, flushed, replayed);
     }

@@ -25,8 +25,8 @@ final class FormerRecord {
   private static final String PRIMARY_COPY = "primaryCopy";
 
   /**
-   * The default lease of Regent 0.1.0, which did not record it. The default is a safe assumption,
-   * because all 0.1.0 members are stopped before a later version starts.
+   * The default lease of Regent 0.1.0, whose records do not contain the lease. Assuming the default
+   * is safe, because all 0.1.0 members are stopped before a later version starts.
    */
   private static final Duration FORMER_DEFAULT_LEASE = Duration.ofSeconds(1);
 

@@ -40,8 +40,8 @@ public final class Journal {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
   /**
-   * How many of the newest journals are always kept. A record in a directory that the sweep does
-   * not check may still need one.
+   * How many of the newest journals are always kept. A record in a directory that {@code sweep}
+   * does not check may still refer to one of them.
    */
   static final int KEPT_JOURNALS = 100;
 
@@ -50,8 +50,8 @@ public final class Journal {
   private final DiskScheduler scheduler;
 
   /**
-   * An entry stays here even if its write fails. That write may have reached the disk, and a later
-   * write must not undo it.
+   * The records in the journal, by entry key. An entry stays here even if its write fails, because
+   * that write may have reached the disk, and a later write must not undo it.
    */
   private final Map<UUID, byte[]> entries = new ConcurrentHashMap<>();
 

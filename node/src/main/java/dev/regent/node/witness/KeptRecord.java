@@ -54,7 +54,7 @@ public final class KeptRecord {
     this.journal = journal;
   }
 
-  /** Creates the storage for a member that has the process to itself. */
+  /** Creates the storage for an ordinary node, which uses no journal. */
   public static KeptRecord in(Path folder) {
     return new KeptRecord(new LocalDisk(), DiskThreads::after, folder, Optional.empty());
   }
@@ -69,8 +69,8 @@ public final class KeptRecord {
 
   /**
    * Merges the journal entry into the record's file after a process has exited without calling
-   * {@link #close}. Blocks. The caller must hold the record's lock. The journal is only read, so
-   * another process may be using it.
+   * {@link #close}. Blocks. The caller must hold the record's lock. This method only reads the
+   * journal, so it is safe while another process uses the journal.
    *
    * @throws IOException if the record or the journal cannot be used
    */
@@ -84,8 +84,8 @@ public final class KeptRecord {
   }
 
   /**
-   * Returns the reason why {@link #complete} could not read the record, or empty if it could.
-   * Blocks, and needs no lock.
+   * Returns the reason why {@link #complete} would fail to read the record, or empty if the record
+   * is readable. Blocks, and needs no lock.
    */
   public static Optional<String> obstacle(Path folder, Path journals) {
     Disk disk = new LocalDisk();

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Converts the members' sites for a witness record. A cluster with a single site stores none, so
- * versions without site support can read its record.
+ * Omits empty {@code site} fields when a witness record is written, and restores them when it is
+ * read. Versions without site support can therefore read the record of a single-site cluster.
  */
 final class MemberSites {
   private static final String SITE = "site";

@@ -32,8 +32,8 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 
 /**
- * Warms up the JVM by simulating elections. The JVM loads and compiles code only when it runs, and
- * a shared arbiter's first real elections may be a thousand at once.
+ * Warms up the JVM by simulating elections. The JVM loads and compiles code only when the code
+ * first runs, and the first real work of a shared arbiter may be a thousand simultaneous elections.
  */
 public final class Practice {
   private static final ClusterHash CLUSTER = ClusterHash.of("practice");
@@ -107,8 +107,8 @@ public final class Practice {
     }
     ClusterState next = state(record.promise().next());
     for (Request.ToWitness request : requests(next)) {
-      // With this step, the first pre-vote arrives before the lease has expired and is refused, as
-      // in a real election.
+      // Advance by two thirds of a lease, so that the first pre-vote arrives before the lease has
+      // expired and is refused, as in a real election.
       now += LEASE / 3 * 2;
       send(new Envelope(CLUSTER, next.primary(), won, request, system.ignoreRef()), system);
       Voter.Result result =

@@ -30,8 +30,8 @@ final class RecordFile {
    * Reads the record. Returns empty only if there is none.
    *
    * @throws IllegalStateException if the record is damaged, has an unknown format or is not
-   *     accessible. The member then does not start. Such a record is never replaced automatically:
-   *     it may contain a promise, and only an operator can give that up
+   *     accessible. The member then does not start. Such a record is never replaced automatically,
+   *     because it may contain a promise. Only an operator may decide to discard it
    */
   Optional<RecordFormat.Content> read() {
     try {
@@ -54,13 +54,13 @@ final class RecordFile {
   Optional<WitnessRecord> readNewest(Optional<JournalFolder> journals) {
     return read().map(found -> newest(found, journals));
   }
+
   /**
    * Returns the newer record from the journal if there is one, and otherwise the record from the
    * file.
    *
    * @throws IllegalStateException if the file refers to a journal that is missing or damaged
    */
-
   WitnessRecord newest(RecordFormat.Content found, Optional<JournalFolder> journals) {
     if (found.bookmark().isEmpty()) {
       return found.record();

@@ -16,9 +16,9 @@ import java.util.Optional;
 
 /**
  * The file format of the witness record: a JSON object that starts with its format number, followed
- * by a checksum line. Every future format must keep both, so that a record from another version is
- * not mistaken for a damaged one. An optional {@code version} field names the first version of
- * Regent that can read the record.
+ * by a checksum line. Every future format must keep the format number and the checksum line, so
+ * that a record from another version is not mistaken for a damaged record. An optional {@code
+ * version} field names the first version of Regent that can read the record.
  */
 final class RecordFormat {
   private static final String FORMAT = "format";

@@ -16,9 +16,10 @@ import java.util.stream.Collectors;
 
 /**
  * Rebuilds a missing witness record from the answers of the other witnesses (S2). A witness that is
- * not a voter in the newest cluster state needs answers from a majority of the voters. A witness
- * that may have been the only voter never recovers, because it may have recorded something that no
- * other member knows. This is a pure function. S2 in docs/design.md explains why it is safe.
+ * not a voter in the newest cluster state needs answers from a majority of the voters. A voter
+ * needs answers from all other members. A witness that may have been the only voter never recovers,
+ * because it may have recorded something that no other member knows. This is a pure function. S2 in
+ * docs/design/witness-record.md explains why it is safe.
  */
 final class RecordRecovery {
   private RecordRecovery() {}

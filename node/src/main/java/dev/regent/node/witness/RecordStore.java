@@ -56,7 +56,10 @@ final class RecordStore {
     return record;
   }
 
-  /** Writes the record. The witness may answer from it only if the result is true (S2). */
+  /**
+   * Writes the record, and returns whether that succeeded. The witness may send an answer based on
+   * the record only after a successful write (S2).
+   */
   CompletableFuture<Boolean> keep(WitnessRecord record) {
     return kept.write(record)
         .handle(

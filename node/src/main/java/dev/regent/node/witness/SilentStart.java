@@ -53,7 +53,7 @@ final class SilentStart {
   /**
    * Answers a request while there is no record.
    *
-   * @param ring the gossip ring that this member is in
+   * @param ring the number of the gossip ring (the Pekko cluster) that this member is in
    */
   Answer answer(Request.ToWitness request, long ring) {
     return request instanceof Request.Inquire

@@ -10,9 +10,9 @@ import dev.regent.protocol.values.Resignation;
 import java.util.Optional;
 
 /**
- * Decides how a witness answers a request. A pure function of record, memory, request and time,
- * which returns the new record and memory as well. The answer may be sent only after the new record
- * is on disk (S2).
+ * Decides how a witness answers a request. It is a pure function from the witness's record, its
+ * in-memory state, the request and the time to the answer, the new record and the new in-memory
+ * state. The answer may be sent only after the new record is on disk (S2).
  */
 final class Voter {
   private Voter() {}
@@ -24,7 +24,7 @@ final class Voter {
    * @param heldFor the primary whose heartbeat was acknowledged last
    * @param heldEpoch the epoch of that heartbeat
    * @param heldUntil the time until which the witness votes for no other member (S10)
-   * @param ring the gossip ring that this member is in; 0 if it is in none
+   * @param ring the number of the gossip ring that this member is in; 0 if it is in no ring
    */
   record Memory(
       long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, long heldUntil, long ring) {
@@ -48,7 +48,7 @@ final class Voter {
    * Answers a request.
    *
    * @param leaseNanos this member's configured lease. After a restart the witness refuses votes for
-   *     one lease, and it uses this value if its record contains none
+   *     one lease. It uses this value if its record does not contain the primary's lease
    */
   static Result answer(
       WitnessRecord record,
@@ -164,8 +164,9 @@ final class Voter {
   }
 
   /**
-   * Whether another member was elected for this epoch (S1). A recorded cluster state proves that;
-   * this witness's own vote does not, because its candidate may have lost.
+   * Whether a member other than {@code from} was elected for this epoch (S1). Only a cluster state
+   * in the record proves that. This witness's own vote proves nothing, because the candidate that
+   * it voted for may have lost.
    */
   private static boolean isOfAnother(WitnessRecord record, Epoch epoch, MemberId from) {
     return record

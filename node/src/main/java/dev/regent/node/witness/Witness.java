@@ -39,7 +39,7 @@ public final class Witness {
   /** Records that this member has detached for this epoch, then informs the coordinator. */
   public record Detach(Epoch epoch) implements Command {}
 
-  /** This member has joined this gossip ring; 0 if it is in none. */
+  /** Reports the number of the gossip ring that this member has joined; 0 if it is in no ring. */
   public record JoinedRing(long number) implements Command {}
 
   private record Answered(Reply reply) implements Command {}

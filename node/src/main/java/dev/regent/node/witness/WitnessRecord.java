@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param leaseNanos the lease that the last heartbeat requested; 0 if there was none
  * @param detached the highest epoch for which this member has detached (S5)
  * @param ring the highest known number of a gossip ring
- * @param ringFounder the member that was granted this number
+ * @param ringFounder the member that this witness allowed to create the gossip ring with that
+ *     number
  */
 @RecordBuilder
 record WitnessRecord(

@@ -2,11 +2,12 @@ package dev.regent.node.decision.state;
 
 /**
  * Whether clients may connect to the primary, according to this member's last instruction to the
- * fence. The fence may have blocked them since.
+ * fence. The fence may have blocked clients since that instruction.
  *
- * @param shown whether clients may see the data of this copy (S9)
- * @param lease when the lease that a majority granted ends
- * @param ordered until when the fence was last told to admit clients
+ * @param shown whether clients may see this primary's data, because no failover can lose it any
+ *     more (S9)
+ * @param lease the expiry time of the lease that a majority granted
+ * @param ordered the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
 public record ClientAccess(boolean shown, long lease, long ordered, boolean open) {

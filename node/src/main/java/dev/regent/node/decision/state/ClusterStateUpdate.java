@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A revision of the cluster state that is being recorded: by this member's own witness first (S2),
- * then by the others, until a majority of the voters that it names has it. Why that is enough when
- * the voters change: S1 in docs/design.md. Only one revision is proposed at a time.
+ * A revision of the cluster state that the witnesses are writing to disk. This member's own witness
+ * writes it first (S2), and then the other witnesses do. The revision is in force once a majority
+ * of the voters that it lists has written it. S1 in docs/design/elections.md explains why that
+ * majority is enough even when the voters change. Only one revision is proposed at a time.
  */
 public record ClusterStateUpdate(
     ClusterState clusterState, long round, Set<MemberId> recordedBy, long begunAt, long askedAt) {
@@ -20,15 +21,15 @@ public record ClusterStateUpdate(
   }
 
   /**
-   * S4: a revision is written by its primary, and names the primary's copy of the cluster's present
-   * database system.
+   * Proposes a revision by sending it to this member's own witness. If the local data directory has
+   * the cluster's system identifier, the revision names that directory as the primary's copy (S4).
    */
   public static ClusterStateUpdate begin(ClusterState next, DecisionContext context) {
     ClusterState clusterState =
         context
             .facts()
             .copy()
-            // Without a system identifier there is no data yet.
+            // The cluster has no system identifier until its database has been created.
             .filter(copy -> next.systemId().isPresent())
             .filter(copy -> next.systemId().equals(context.facts().systemId()))
             .map(next::withPrimaryCopy)
@@ -37,7 +38,7 @@ public record ClusterStateUpdate(
     return new ClusterStateUpdate(clusterState, round, Set.of(), context.now(), context.now());
   }
 
-  /** Describes the revision in force. */
+  /** Returns an update that is already complete, for a revision that is in force. */
   public static ClusterStateUpdate inForce(ClusterState committed, long now) {
     return new ClusterStateUpdate(committed, 0, Set.copyOf(committed.voters().members()), now, now);
   }
@@ -63,9 +64,10 @@ public record ClusterStateUpdate(
   }
 
   /**
-   * Sends the revision again to every witness that has not confirmed it. A witness that had no
-   * record before may have one by now. This member's own witness is asked until it answers, unless
-   * another request was sent meanwhile.
+   * Sends the revision again, once per lease, to every witness that has not confirmed it. A witness
+   * that refused because it had no record may have rebuilt its record by now. The request to this
+   * member's own witness is repeated automatically, so it is sent again here only if a later
+   * request has replaced it.
    */
   public ClusterStateUpdate again(DecisionContext context) {
     boolean due = context.now() - askedAt > context.rules().lease();

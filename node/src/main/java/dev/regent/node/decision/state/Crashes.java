@@ -1,11 +1,12 @@
 package dev.regent.node.decision.state;
 
 /**
- * Counts consecutive crashes of PostgreSQL. The server is restarted at once, because no other
- * member may be able to take over. The restart is delayed only after many crashes: each restart of
- * a primary is a promotion, for which PostgreSQL keeps another history file.
+ * Counts consecutive crashes of PostgreSQL. The server is normally restarted at once, because there
+ * may be no other member that can take over. After many crashes the restart is delayed, because
+ * each restart of a primary is a promotion, and each promotion adds a timeline history file.
  *
- * @param inARow the number of the next attempt
+ * @param inARow the number of consecutive crashes, which is also the number of the next restart
+ *     attempt
  * @param at the time of the last crash
  */
 public record Crashes(int inARow, long at) {

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is wrong with the local PostgreSQL, according to its probes and its exit.
+ * The problems of the local PostgreSQL server: failed probes and unexpected exits.
  *
  * @param since when its probes began to fail; empty while they succeed
  * @param last when a probe last failed
- * @param watched for how many nanoseconds the probes have failed in a row
+ * @param watched how long the probes have been failing without interruption, in nanoseconds
  * @param stopped whether its processes are suspended
- * @param exited whether it exited without an order of this member
+ * @param exited whether it exited although this member had not told it to stop
  * @param killed whether this member's fence killed it
  * @param crashes its recent crashes
  */
@@ -30,8 +30,9 @@ public record DatabaseHealth(
       new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, Crashes.NONE);
 
   /**
-   * A longer gap between two probes means that this node itself was suspended or had no processor
-   * time. Nothing is known about PostgreSQL during that gap, so it does not count.
+   * The most that the gap between two failed probes counts toward the timeout. A longer gap means
+   * that this node itself was suspended or got no CPU time, so the state of PostgreSQL during the
+   * gap is unknown.
    */
   private static final long LONGEST_GAP_NANOS = 4_000_000_000L;
 
@@ -71,7 +72,7 @@ public record DatabaseHealth(
     return DatabaseHealthBuilder.from(this).killed(true).build();
   }
 
-  /** Forgets failed probes, because all processes of that server have ended. */
+  /** Clears the failed probes, because all processes of the probed server have exited. */
   public DatabaseHealth ended() {
     return healthy();
   }

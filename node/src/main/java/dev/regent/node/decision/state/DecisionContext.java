@@ -62,20 +62,21 @@ public final class DecisionContext {
   }
 
   /**
-   * Sets the list of synchronous standbys that this standby would need as primary, and records it.
+   * Sets {@code synchronous_standby_names} on this standby to the list that it would need as
+   * primary, and remembers that list.
    */
   public void setSyncStandbysAhead(InSyncSet list) {
     facts = facts.settingSyncStandbysAhead(list);
     emit(new Effect.SetSyncStandbys(list));
   }
 
-  /** Orders a promotion, and records that it may have happened. */
+  /** Requests the promotion of PostgreSQL, and from now on assumes that it may have happened. */
   public DecisionContext promote(Epoch epoch) {
     facts = facts.promoting(epoch);
     return emit(new Effect.Promote(epoch));
   }
 
-  /** Orders a rewind. The data directory counts as missing until it is complete. */
+  /** Requests a rewind. The data directory counts as missing until the rewind is complete. */
   public DecisionContext rewind(MemberId primary) {
     facts = facts.withoutDirectory().withRejoinAttempts(facts.data().rejoinAttempts().rewinding());
     return emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Rewind(primary));
@@ -98,12 +99,15 @@ public final class DecisionContext {
     facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().reset());
   }
 
-  /** Records for the status how many bytes of WAL are lost when this copy is replaced. */
+  /** Stores, for the status, how many bytes of WAL are lost when the data directory is replaced. */
   public void recordDiscardedWal(long bytes) {
     facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().givingUp(bytes));
   }
 
-  /** Records for the status why this copy is kept (S16); empty if it is not. */
+  /**
+   * Stores, for the status, why the data directory is kept although it cannot follow the primary
+   * (S16). An empty reason clears the previous one.
+   */
   public void recordKeptData(Optional<String> reason) {
     facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().keeping(reason));
   }
@@ -135,7 +139,7 @@ public final class DecisionContext {
     return emit(new Effect.Reply(replyId, new Answer.Declined(reason, passing)));
   }
 
-  /** Returns the next phase; lets a policy name the effects first and the phase last. */
+  /** Returns its argument, so that a policy can end a chain of effects with the next phase. */
   public <P> P to(P phase) {
     return phase;
   }

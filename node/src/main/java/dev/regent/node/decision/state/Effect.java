@@ -16,7 +16,7 @@ import java.util.Set;
 /** An instruction that results from a decision. Every instruction is idempotent. */
 public sealed interface Effect {
 
-  /** An instruction that the coordinator forwards to an actuator. */
+  /** An instruction that the coordinator forwards to an actuator, the actor that carries it out. */
   sealed interface ToActuator extends Effect {}
 
   /** An instruction to PostgreSQL or the fence. Arbiters have neither. */
@@ -42,7 +42,10 @@ public sealed interface Effect {
   /** Suspends the configured replay delay for some minutes. */
   record CatchUp() implements ToActuator {}
 
-  /** Makes this member's witness record that the member has detached for this epoch. */
+  /**
+   * Makes this member's witness write to disk that the member has detached from the old primary for
+   * the election of this epoch.
+   */
   record RecordDetachment(Epoch epoch) implements ToActuator {}
 
   /**
@@ -69,7 +72,10 @@ public sealed interface Effect {
   /** Admits or blocks the read-only clients of a standby (S9). */
   record AdmitReaders(boolean admitted) implements ToFence {}
 
-  /** Blocks connections from here to the PostgreSQL of this member; empty to unblock them (S5). */
+  /**
+   * Blocks connections from this member to the PostgreSQL server of {@code upstream} (S5). An empty
+   * {@code upstream} removes the block.
+   */
   record BlockUpstream(Optional<MemberId> upstream) implements ToFence {}
 
   /** An instruction to PostgreSQL itself. */
@@ -93,7 +99,7 @@ public sealed interface Effect {
   /** Makes PostgreSQL stream from this member. */
   record Follow(MemberId upstream) implements ToReplication {}
 
-  /** Stops receiving WAL, and reports how far the received WAL reaches (S5). */
+  /** Stops receiving WAL, and reports the end position of the WAL received so far (S5). */
   record Detach(Epoch epoch) implements ToReplication {}
 
   /** Sets {@code synchronous_standby_names} (S7). */
@@ -103,22 +109,25 @@ public sealed interface Effect {
   record Promote(Epoch epoch) implements ToServer {}
 
   /**
-   * Makes checkpoints until little is left to write, so that the following shutdown is short. Then
-   * waits until the successor has the replication slots that must survive, for at most {@code
-   * patience} nanoseconds.
+   * Prepares a handover. It waits at most {@code patience} nanoseconds until the successor has the
+   * replication slots that must survive the handover. It also runs checkpoints until few dirty
+   * buffers are left, so that the shutdown is short.
    */
   record Checkpoint(Optional<MemberId> successor, long patience) implements ToLifecycle {}
 
   /**
-   * Prepares an upgrade to this major version while clients are served: makes an empty database of
-   * it, then does the same as {@link Checkpoint}.
+   * Prepares an upgrade to this major version while clients are still served. It creates an empty
+   * database with the new version, and then does the same as {@link Checkpoint}.
    */
   record PrepareUpgrade(int version, MemberId successor, long patience) implements ToLifecycle {}
 
   /** Shuts PostgreSQL down cleanly, after it has sent its WAL to the standbys. */
   record Stop() implements ToLifecycle {}
 
-  /** Shuts PostgreSQL down cleanly, and waits only until the successor's copy has all WAL. */
+  /**
+   * Shuts PostgreSQL down cleanly. It waits until the successor has all WAL, but does not wait for
+   * the other standbys.
+   */
   record Demote(Copy successor) implements ToLifecycle {}
 
   /** Kills every process of PostgreSQL at once. */
@@ -127,7 +136,7 @@ public sealed interface Effect {
   /** Runs {@code pg_rewind} against this primary. */
   record Rewind(MemberId primary) implements ToRejoin {}
 
-  /** Replaces the data directory by a copy from this primary or standby. */
+  /** Replaces the data directory with a base backup of {@code source}, a primary or a standby. */
   record Clone(MemberId source) implements ToRejoin {}
 
   /** Runs {@code pg_upgrade}. The current data directory stays in place. */
@@ -136,12 +145,13 @@ public sealed interface Effect {
   /** Replaces the data directory by the upgraded one. */
   record UseUpgraded() implements ToRejoin {}
 
-  /** Replaces the data directory by the one of the version before the upgrade. */
+  /** Restores the data directory that was kept from before the upgrade. */
   record UseFormer() implements ToRejoin {}
 
   /**
-   * Finds out whether clients may have written since the upgrade, while PostgreSQL runs or after a
-   * clean shutdown. The answer carries the reply id of the command that asked.
+   * Checks whether clients may have written since the upgrade. The check works while PostgreSQL
+   * runs and after a clean shutdown. Its result carries the reply id of the command that requested
+   * it.
    */
   record LookForWrites(long replyId) implements ToRejoin {}
 
@@ -149,8 +159,8 @@ public sealed interface Effect {
   record DropFormer() implements ToRejoin {}
 
   /**
-   * Changes the members that receive messages, that the fence admits, and that have a replication
-   * slot.
+   * Applies a new member list. The list determines which members receive messages, which members
+   * the fence admits, and which members have a replication slot.
    */
   record SetMembers(MemberList memberList) implements ToActuator {}
 

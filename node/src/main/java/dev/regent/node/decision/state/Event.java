@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A fact that a sensor or an actuator reports. */
+/**
+ * A report to the coordinator. It comes from a sensor (an actor that observes something) or from an
+ * actuator (an actor that carries out an {@code Effect}).
+ */
 public sealed interface Event {
 
   /** A report from a witness, a node or gossip, of this member or another. */
@@ -49,18 +52,24 @@ public sealed interface Event {
    */
   record HeartbeatHeard(MemberId from, Epoch epoch, long leaseNanos) implements FromMembers {}
 
-  /** This member's witness has recorded that the member has detached for this epoch. */
+  /**
+   * This member's witness has written to disk that the member has detached from the old primary for
+   * the election of this epoch.
+   */
   record DetachmentRecorded(Epoch epoch) implements FromMembers {}
 
   // From other members.
 
-  /** An answer to the request with this number. */
+  /** An answer to the request whose number is {@code round}. */
   record Answered(long round, MemberId from, Answer answer) implements FromMembers {}
 
   /** The member elected for this epoch asks this member to detach from the old primary. */
   record DetachRequested(MemberId from, Epoch epoch, long replyId) implements FromMembers {}
 
-  /** A candidate found that this member has more WAL, and asks it to become a candidate. */
+  /**
+   * A candidate found that this member is the better choice, usually because it has more WAL, and
+   * asks this member to become a candidate.
+   */
   record CandidacyRequested(MemberId from, Epoch epoch) implements FromMembers {}
 
   /** A standby is about to stop or has a full disk, and asks to leave the in-sync set. */
@@ -85,8 +94,9 @@ public sealed interface Event {
   /**
    * Which witnesses acknowledge heartbeats.
    *
-   * @param answering members that acknowledged one within the lease
-   * @param silent members that have not acknowledged any for so long that they may lose their vote
+   * @param answering the members that acknowledged a heartbeat within the last lease period
+   * @param silent the members that have acknowledged no heartbeat for so long that they may be
+   *     removed from the voters
    */
   record WitnessesHeard(Set<MemberId> answering, Set<MemberId> silent) implements FromMembers {}
 
@@ -107,7 +117,7 @@ public sealed interface Event {
   /** PostgreSQL is configured to stream from this member. */
   record Followed(MemberId upstream) implements FromDatabase {}
 
-  /** PostgreSQL has stopped receiving WAL; what it has reaches to this position. */
+  /** PostgreSQL has stopped receiving WAL. Its WAL ends at this position. */
   record Detached(Epoch epoch, Position position) implements FromDatabase {}
 
   /** The list of synchronous standbys is in force for all commits after this LSN. */
@@ -117,27 +127,30 @@ public sealed interface Event {
   record Promoted(PromotionRecord promotion) implements FromDatabase {}
 
   /**
-   * The checkpoints before a handover are complete. The hindrance, if any, says why the handover
-   * should be cancelled.
+   * The checkpoints before a handover are complete. If {@code hindrance} is present, it is a reason
+   * to cancel the handover.
    */
   record Checkpointed(Optional<String> hindrance) implements FromDatabase {}
 
   /**
-   * PostgreSQL was shut down cleanly, and the successor has all WAL up to this end. No session is
-   * left and none can begin. {@link Stopped} follows when the last process has exited.
+   * PostgreSQL was shut down cleanly, and the successor has all WAL up to {@code end}. No session
+   * is left, and no new session can begin. {@link Stopped} follows when the last process has
+   * exited.
    */
   record ShutDown(Position end) implements FromDatabase {}
 
   /**
-   * All processes of PostgreSQL have ended. The end of its WAL is known after a clean shutdown
-   * only.
+   * All processes of PostgreSQL have exited. The end of the WAL is known only after a clean
+   * shutdown.
    */
   record Stopped(Optional<Position> end) implements FromDatabase {}
 
   /** {@code initdb}, a rewind or a clone has created a new data directory. */
   record DirectoryMade(Directory directory) implements FromDatabase {}
 
-  /** {@code pg_upgrade} has made this directory, which is not in place yet. */
+  /**
+   * {@code pg_upgrade} has created this directory, which has not replaced the data directory yet.
+   */
   record Upgraded(Directory directory) implements FromDatabase {}
 
   /** Whether clients may have written since the upgrade. */
@@ -149,7 +162,10 @@ public sealed interface Event {
   /** The result of a probe of PostgreSQL. */
   record Probed(Health health) implements FromDatabase {}
 
-  /** Whether the disk has space for more WAL; the shortage says why not. */
+  /**
+   * The result of a disk space check. If there is no space for more WAL, {@code shortage} describes
+   * the problem.
+   */
   record DiskSpaceSeen(Optional<String> shortage) implements FromDatabase {}
 
   /** The state of replication, as this primary or standby sees it. */
@@ -172,9 +188,10 @@ public sealed interface Event {
   // From clients' poolers.
 
   /**
-   * A pooler asks whether to pause, as it does several times a second.
+   * A connection pooler asks whether it should pause. Each pooler asks several times a second.
    *
-   * @param paused whether its clients wait, and none of them has a transaction open here
+   * @param paused whether the pooler is queuing its clients and has no open transaction on this
+   *     server
    */
   record PoolerSeen(String pooler, boolean paused) implements FromDatabase {}
 
@@ -188,7 +205,7 @@ public sealed interface Event {
    */
   record Ordered(Order order, long replyId) implements FromOperator {}
 
-  /** The configuration was read again, and changes what commits wait for. */
+  /** The configuration was reloaded, and the settings for synchronous commits have changed. */
   record CommitsChanged(Rules.Commits commits) implements FromOperator {}
 
   /**
@@ -224,9 +241,11 @@ public sealed interface Event {
   /**
    * What the data directory holds.
    *
-   * @param copy empty if there is no data directory, or it has not been adopted yet
+   * @param copy the identity of the data directory; empty if there is no data directory, or it has
+   *     not been adopted yet
    * @param promotion the last promotion that was begun in this directory
-   * @param alien why it must not be touched, if it belongs to another cluster
+   * @param alien the reason why Regent must not touch the directory; empty unless it belongs to
+   *     another cluster
    * @param past the LSN at which each timeline of its history began
    */
   record Directory(

@@ -23,11 +23,11 @@ import java.util.Set;
  *
  * @param lost the members that are unreachable according to this node's gossip
  * @param heard which witnesses acknowledge this primary's heartbeats
- * @param data the state of this member's copy
+ * @param data the state of this member's data directory and WAL
  * @param health the health of the local PostgreSQL
  * @param fence the last report of the fence
  * @param poolers the poolers that ask this member whether to pause
- * @param commits what commits wait for, if that was changed since the node started
+ * @param commits the settings for synchronous commits, if they were reloaded since the node started
  * @param stoppingSince when an operator asked the node to stop
  * @param siteCheck what is known about a forced promotion in another site
  * @param round the number of the last request
@@ -54,25 +54,26 @@ public record Facts(
   }
 
   /**
-   * How far the WAL of an epoch's primary reached.
+   * The last known end of the WAL of an epoch's primary.
    *
-   * @param completeAt when this copy was last seen to have all of it; empty if it never was
+   * @param completeAt when this standby was last seen to have all of the primary's WAL; empty if
+   *     that never happened
    */
   public record Source(Epoch epoch, Position end, Optional<Long> completeAt) {}
 
   /**
-   * This member's copy: its directory, and how far its WAL reached when last checked.
+   * The state of this member's data directory, and its WAL position at the last check.
    *
    * @param syncStandbys the synchronous standbys known to be in force in the running server
-   * @param syncStandbysAhead the synchronous standbys last set in advance, while this member was a
-   *     standby
+   * @param syncStandbysAhead the synchronous standbys that this member last set as a standby, to
+   *     prepare for its own promotion
    * @param readers whether read-only clients may be connected (S9)
-   * @param rejoinAttempts the attempts to make this copy follow the primary again
+   * @param rejoinAttempts the attempts to make this member follow the primary again
    * @param shortage why the disk has no space for more WAL
    * @param shortageSince when the shortage was first seen
-   * @param source how far the primary's WAL reached when this copy last received some
+   * @param source the end of the primary's WAL, as of the last time that this standby received WAL
    * @param replayed the replayed position; zero if it is not known
-   * @param remote how this standby follows a primary in another site
+   * @param remote the replay delay and the WAL source of a standby whose primary is in another site
    */
   @RecordBuilder
   public record Data(
@@ -132,8 +133,8 @@ public record Facts(
     }
 
     /**
-     * Marks the promotion as soon as it is requested, because it may succeed without being reported
-     * (S13).
+     * Notes a promotion as soon as it is requested, because the promotion may succeed even if its
+     * result is never reported (S13).
      */
     public Data promoting(Epoch epoch) {
       BegunPromotion begun =
@@ -146,17 +147,19 @@ public record Facts(
     }
   }
 
-  /** The database system in the local data directory. */
+  /** The system identifier of the local data directory. */
   public Optional<String> systemId() {
     return data().directory().flatMap(Directory::systemId);
   }
 
-  /** S4: whether this cluster state names the local copy as in sync. */
+  /** Whether the in-sync set of this cluster state contains the local data directory (S4). */
   public boolean isNamedIn(ClusterState known) {
     return copy().filter(known.inSync()::contains).isPresent();
   }
 
-  /** Whether the newest known cluster state names the local copy as in sync. */
+  /**
+   * Whether the in-sync set of the newest known cluster state contains the local data directory.
+   */
   public boolean isNamed() {
     return clusterState().filter(this::isNamedIn).isPresent();
   }
@@ -281,7 +284,7 @@ public record Facts(
     return stoppingSince.isPresent();
   }
 
-  /** Whether the node was asked to stop longer ago than the timeout. */
+  /** Whether more than {@code timeout} has passed since the node was asked to stop. */
   public boolean isLate(Duration timeout, long now) {
     return stoppingSince.filter(since -> now - since > timeout.toNanos()).isPresent();
   }
@@ -318,8 +321,8 @@ public record Facts(
   }
 
   /**
-   * Notes that read-only clients may be connected, which is possible as soon as their admission is
-   * requested.
+   * Notes that read-only clients may be connected. They can connect as soon as the fence has been
+   * told to admit them, before the fence reports back.
    */
   public Facts admittingReaders() {
     return with(data.readers(true));
@@ -338,14 +341,14 @@ public record Facts(
   }
 
   /**
-   * Notes that the data directory may be gone, which is possible as soon as its replacement is
+   * Treats the data directory as missing. It may be gone at any time after its replacement has been
    * requested.
    */
   public Facts withoutDirectory() {
     return with(data.of(Directory.ABSENT));
   }
 
-  /** Replaces the promotion recorded in advance by the one that happened. */
+  /** Replaces the expected promotion, which was noted in advance, with the actual promotion. */
   private Data promoted(Event.Promoted event) {
     BegunPromotion done =
         new BegunPromotion(event.promotion().epoch(), event.promotion().timeline());

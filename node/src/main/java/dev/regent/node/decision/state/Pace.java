@@ -8,11 +8,12 @@ import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 
 /**
- * How often a member checks its deadlines and polls PostgreSQL's replication. Both are rare while
- * the cluster is healthy, because no deadline is near and events report any change.
+ * How often a member checks its deadlines and polls PostgreSQL's replication state. Both intervals
+ * are long while the cluster is healthy, because no deadline is near and every change is reported
+ * by an event.
  */
 public enum Pace {
-  /** The old primary has ended, and this copy is not yet seen to have all of its WAL. */
+  /** The old primary has shut down, and this member is waiting for the last of its WAL. */
   EAGER(Duration.ofMillis(20), Duration.ofMillis(5)),
   /** Clients wait for this member's promotion, so PostgreSQL is not polled more than necessary. */
   BUSY(Duration.ofMillis(20), Duration.ofMillis(250)),
@@ -20,12 +21,15 @@ public enum Pace {
   BRISK(Duration.ofMillis(20), Duration.ofMillis(50)),
   /** Nothing is expected to happen. */
   CALM(Duration.ofMillis(280), Duration.ofMillis(280)),
-  /** An arbiter's only deadline is to ask silent members how they are. */
+  /**
+   * The pace of an arbiter, whose only timed task is to query the other members when heartbeats
+   * stop.
+   */
   RESTING(Duration.ofSeconds(1), Duration.ofSeconds(1));
 
   private static final long SHORTEST_LEASE_NANOS = 900_000_000;
 
-  /** How long to wait for the first write on a new primary that has admitted clients. */
+  /** How long a new primary watches for the first write after it has admitted clients. */
   public static final long FIRST_WRITE_NANOS = 2_000_000_000L;
 
   /**
@@ -34,7 +38,10 @@ public enum Pace {
    */
   private static final long SLOW_DOWN_NANOS = 5_000_000_000L;
 
-  /** WAL that has not arrived after this time may never arrive. */
+  /**
+   * How long after a resignation the old primary's last WAL is expected. After this time the WAL
+   * may never arrive.
+   */
   private static final long ARRIVAL_NANOS = 1_000_000_000;
 
   private final Duration deadlines;
@@ -71,7 +78,7 @@ public enum Pace {
     boolean troubled =
         facts.stopping()
             || facts.health().since().isPresent()
-            // A shorter lease could expire between two checks.
+            // With a shorter lease, the lease could expire between two checks at the calm pace.
             || rules.lease() < SHORTEST_LEASE_NANOS;
     if (state.phase() instanceof Phase.Arbiter && !troubled) {
       return RESTING;

@@ -18,11 +18,11 @@ public sealed interface Phase {
 
   /** The phases in which this member is primary, or is being promoted. */
   sealed interface Writable extends Phase {
-    /** The newest cluster state that this member wrote. */
+    /** The newest cluster state that this member proposed as primary. */
     ClusterState clusterState();
   }
 
-  /** The phases of the primary, until another member has taken over. */
+  /** The phases of a promoted primary, including the handover to another member. */
   sealed interface Serving extends Phase {
     /** Whether clients may connect, and until when. */
     ClientAccess access();
@@ -63,7 +63,7 @@ public sealed interface Phase {
   /**
    * An arbiter whose witness has a record. It votes, but decides nothing.
    *
-   * @param inquiring whether it has asked the others since it last heard a primary
+   * @param inquiring whether it has queried the other members since it last received a heartbeat
    */
   record Arbiter(long inquiredAt, boolean inquiring) implements WithoutServer {}
 
@@ -95,18 +95,18 @@ public sealed interface Phase {
    * A request to become a candidate.
    *
    * @param until when the request expires
-   * @param ordered whether an operator requested it, and not another member
+   * @param ordered true if the request came from an operator, false if it came from another member
    */
   record CandidacyRequest(long until, boolean ordered) {}
 
   /**
-   * A standby, which follows the recorded primary or has no upstream.
+   * A standby. It follows the primary named in the cluster state, or has no upstream.
    *
    * @param since when the server or its upstream last changed
    * @param candidateAt the earliest time at which it becomes a candidate
    * @param inquiredAt when the other members were last asked what they know
    * @param leaving when it asked to leave the in-sync set, before a planned stop
-   * @param candidacyRequest a request to become a candidate, though the primary may be reachable
+   * @param candidacyRequest a request to become a candidate even if the primary is still reachable
    */
   @RecordBuilder
   record Standby(
@@ -209,7 +209,7 @@ public sealed interface Phase {
     }
   }
 
-  /** The steps that make an unusable copy follow the primary again. */
+  /** The steps that repair a data directory that cannot follow the primary. */
   enum RejoinStep {
     ENDING_TO_REWIND,
     REWINDING,
@@ -221,8 +221,8 @@ public sealed interface Phase {
   }
 
   /**
-   * The copy cannot follow the primary: PostgreSQL is stopped, then the data directory is rewound
-   * or replaced.
+   * This member cannot follow the primary with its current data. PostgreSQL is stopped, and then
+   * the data directory is rewound or replaced.
    */
   record Rejoining(RejoinStep step, long since) implements WithoutServer {}
 
@@ -232,7 +232,8 @@ public sealed interface Phase {
   /**
    * The member was elected, and detaches the in-sync set from the old primary (S5).
    *
-   * @param told what the in-sync standbys reported when they detached, this member included
+   * @param told the answers, with their WAL positions, of the in-sync standbys that have detached,
+   *     including this member
    */
   @RecordBuilder
   record Elected(
@@ -287,7 +288,7 @@ public sealed interface Phase {
     SETTING_SYNC_STANDBYS,
     /** PostgreSQL is being promoted. */
     PROMOTING,
-    /** The promotion is being added to the recorded history. */
+    /** The witnesses are adding the promotion to the history in the cluster state. */
     RECORDING_PROMOTION
   }
 
@@ -295,8 +296,8 @@ public sealed interface Phase {
    * The member was elected, and is being promoted.
    *
    * @param promotion the promotion that PostgreSQL reported; empty before that
-   * @param renewal votes for a higher epoch, while a witness's promise keeps the update from being
-   *     recorded (S12)
+   * @param renewal the re-election in progress, if any. It is needed when a witness has promised a
+   *     higher epoch and therefore refuses the update (S12)
    */
   @RecordBuilder
   record Promoting(
@@ -340,7 +341,8 @@ public sealed interface Phase {
    *
    * @param committed the newest cluster state that a majority is known to have recorded
    * @param update a newer revision that is being recorded, and may be in force already
-   * @param renewal votes for a higher epoch, while a witness's promise is above this one (S12)
+   * @param renewal the re-election in progress, if any. It is needed when a witness has promised a
+   *     higher epoch than this primary's (S12)
    * @param votersSince when the current voters came into force, or when this member became primary
    */
   @RecordBuilder
@@ -380,7 +382,10 @@ public sealed interface Phase {
       return PrimaryBuilder.from(this).replication(next).build();
     }
 
-    /** S11: the in-sync set is empty in the cluster state in force, and in every one sent since. */
+    /**
+     * Whether this is a lone primary (S11): the in-sync set is empty both in the cluster state in
+     * force and in any newer revision that has been proposed.
+     */
     public boolean isAlone() {
       return committed.inSync().isEmpty()
           && update.map(sent -> sent.clusterState().inSync().isEmpty()).orElse(true);
@@ -413,14 +418,14 @@ public sealed interface Phase {
   }
 
   /**
-   * The primary upgrades its PostgreSQL. It remains the primary meanwhile, with clients blocked, so
-   * no other member is elected unless this one fails. In that case a standby, which has all WAL,
-   * takes over with the current version.
+   * The primary upgrades its PostgreSQL. It blocks clients but remains the primary, so no other
+   * member is elected unless the upgrade or this member fails. In that case a standby that has all
+   * WAL takes over with the old version.
    *
    * @param before the primary's state before PostgreSQL was stopped
    * @param successor the standby that takes over if the upgrade fails
-   * @param end the end of the WAL of the current version; empty during a rollback
-   * @param update the revision that informs the other members
+   * @param end the end of the WAL of the old version; empty during a rollback
+   * @param update the revision of the cluster state that announces the upgrade or the rollback
    * @param made the upgraded directory, once it is complete
    * @param until when the upgrade is cancelled and a standby takes over
    */
@@ -473,10 +478,11 @@ public sealed interface Phase {
   /**
    * The primary hands over, before its node stops or because an operator wants another primary.
    *
-   * @param before the primary's state, which goes on changing until PostgreSQL is being stopped
-   * @param server what PostgreSQL still has to do
-   * @param until when waiting ends, once PostgreSQL is being stopped
-   * @param poolersUntil until when poolers have time to pause; 0 if they have not been asked to
+   * @param before the state of the primary, which is still updated until the shutdown of PostgreSQL
+   *     begins
+   * @param server the operation of PostgreSQL that the handover is waiting for
+   * @param until the deadline of the current wait
+   * @param poolersUntil the deadline for poolers to pause; 0 if they have not been asked to pause
    * @param upgrade the upgrade for which PostgreSQL is stopped; the target takes over only if it
    *     fails
    */
@@ -551,7 +557,9 @@ public sealed interface Phase {
       return HandingOverBuilder.from(this).poolersUntil(then).build();
     }
 
-    /** Whether poolers should keep their clients waiting, although others are still served. */
+    /**
+     * Whether poolers should queue their clients. Clients that connect directly are still served.
+     */
     public boolean asksPoolersToPause() {
       return poolersUntil > 0;
     }
@@ -573,7 +581,7 @@ public sealed interface Phase {
     REPLACED,
     /** PostgreSQL crashed, or its probes failed (S3). */
     CRASHED,
-    /** The promotion failed, or the start as an elected primary did. */
+    /** The promotion failed, or PostgreSQL failed to start after this member was elected. */
     FAILED
   }
 
@@ -583,7 +591,7 @@ public sealed interface Phase {
    * @param alone whether no other member can be elected meanwhile (S11)
    * @param ended whether PostgreSQL has ended, and this member's witness is recording the
    *     resignation
-   * @param until when a stopping node gives up waiting for that record
+   * @param until when a stopping node gives up waiting for its witness to record the resignation
    */
   record Demoting(
       DemotionReason reason,

@@ -5,22 +5,22 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
- * The attempts to make this member's copy follow the primary again: what was tried since it last
- * streamed, what failed, and when to try again.
+ * The attempts to make this member follow the primary again: what was tried since it last streamed,
+ * what failed, and when to try again.
  *
- * @param rewinds how many rewinds were begun; a copy that still cannot follow after a rewind is
- *     cloned
- * @param restarted whether PostgreSQL was restarted to repair replication; if that did not help,
- *     the copy is cloned
+ * @param rewinds how many rewinds were begun. If the member still cannot follow after a rewind, it
+ *     is cloned
+ * @param restarted whether PostgreSQL was restarted to repair replication. If the restart did not
+ *     help, the member is cloned
  * @param clones how many clones were begun
  * @param ofPrimary whether one of the clones was taken from the primary itself
  * @param failedStarts how many starts of PostgreSQL failed in a row
- * @param complaint PostgreSQL's message why it does not start or stream
- * @param failure why the last rewind or clone failed, or the creation of the first database
+ * @param complaint PostgreSQL's own error message about why it does not start or stream
+ * @param failure why the last rewind, clone or {@code initdb} failed
  * @param again the earliest time of the next rewind or clone
- * @param givenUp bytes of WAL that only this copy had, and that its replacement discarded; kept
- *     when everything else is reset
- * @param kept why the copy is not replaced although it cannot follow (S16)
+ * @param givenUp how many bytes of WAL existed only on this member and were discarded by a rewind
+ *     or clone. {@code reset} keeps this value
+ * @param kept why the data directory is not replaced although it cannot follow the primary (S16)
  */
 @RecordBuilder
 public record RejoinAttempts(
@@ -50,8 +50,8 @@ public record RejoinAttempts(
   private static final long FIRST_BACKOFF_NANOS = 1_000_000_000L;
 
   /**
-   * The longest delay between two attempts. Each clone causes a checkpoint on the primary, which
-   * makes one about this often anyway.
+   * The longest delay between two attempts. Each clone forces a checkpoint on the primary, and by
+   * default the primary runs a checkpoint about this often anyway.
    */
   private static final long LONGEST_BACKOFF_NANOS = 300_000_000_000L;
 
@@ -60,7 +60,7 @@ public record RejoinAttempts(
   /** After this many failed starts, a problem with the data is considered permanent. */
   private static final int FAILED_STARTS_BEFORE_CLONE = 3;
 
-  /** The maximum number of attempts at a rewind that fails before it has changed the copy. */
+  /** How often a rewind is attempted if it fails without changing the data directory. */
   private static final int MOST_REWINDS = 3;
 
   public RejoinAttempts rewinding() {
@@ -84,8 +84,8 @@ public record RejoinAttempts(
   }
 
   /**
-   * A new directory was made. If it does not help, a clone follows a rewind at once, but another
-   * clone only after a delay.
+   * Notes that a rewind or clone has completed. If the member still cannot follow after a rewind,
+   * it is cloned at once. If it still cannot follow after a clone, the next clone is delayed.
    */
   public RejoinAttempts made(long now) {
     return RejoinAttemptsBuilder.from(this)
@@ -123,8 +123,8 @@ public record RejoinAttempts(
   }
 
   /**
-   * Forgets all attempts, because the copy streams again or an operator ordered a new one. Only the
-   * amount of discarded WAL is kept.
+   * Forgets all attempts, because the standby streams again or an operator has requested a new
+   * clone. Only the amount of discarded WAL is kept.
    */
   public RejoinAttempts reset() {
     return new RejoinAttempts(
@@ -153,14 +153,14 @@ public record RejoinAttempts(
   }
 
   /**
-   * Whether PostgreSQL does not start because of its data. A clone would not help against a wrong
-   * setting, a port in use or a lack of memory.
+   * Whether PostgreSQL repeatedly fails to start because of its data directory. Other causes do not
+   * count, because a clone would not fix a wrong setting, a port in use or a lack of memory.
    */
   public boolean isBroken() {
     return failedStarts >= FAILED_STARTS_BEFORE_CLONE && isCopyAtFault() && !ofPrimary;
   }
 
-  /** Whether PostgreSQL reported that it cannot go on with this data. */
+  /** Whether PostgreSQL's last error blames the data directory. */
   public boolean isCopyAtFault() {
     return complaint.filter(ProcessFailure::ofData).isPresent();
   }
@@ -178,8 +178,8 @@ public record RejoinAttempts(
   }
 
   /**
-   * Whether to clone from a standby, to spare the primary. Only the first clone may; if that does
-   * not help, the next one is taken from the primary.
+   * Whether the next clone may be taken from a standby, to reduce the load on the primary. Only the
+   * first clone may be. Later clones are taken from the primary.
    */
   public boolean mayCloneStandby() {
     return clones == 0;

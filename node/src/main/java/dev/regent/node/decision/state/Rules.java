@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What decisions depend on besides events: the members and the configuration. Apart from {@code me}
- * they are the same on every member.
+ * The member list and the configuration, on which decisions depend in addition to events. Apart
+ * from {@code me}, the rules are the same on every member.
  */
 public final class Rules {
   /**
-   * How many promotions the cluster state keeps. They take about 20 kB and are sent with every
-   * vote. A copy that missed more promotions is cloned.
+   * How many promotions the history in the cluster state holds. They take about 20 kB and are sent
+   * with every vote. A standby that has missed more promotions than this must be cloned.
    */
   private static final int PROMOTIONS = 200;
 
@@ -69,13 +69,13 @@ public final class Rules {
   }
 
   /**
-   * What commits wait for.
+   * The settings for synchronous commits.
    *
    * @param acks how many standbys must confirm each commit; fewer if fewer are in sync
    * @param asynchronous whether commits do not wait for standbys ({@code synchronous_commit} is off
    *     or local); a standby that lags too far then leaves the in-sync set
-   * @param maximumLag bytes that a standby may lag before a switchover to it, and, if commits are
-   *     asynchronous, while it is in sync
+   * @param maximumLag the largest lag, in bytes, that the target of a switchover may have. With
+   *     asynchronous commits it is also the largest lag of an in-sync standby
    * @param strict whether clients are blocked while no standby can confirm their commits
    */
   public record Commits(int acks, boolean asynchronous, long maximumLag, boolean strict) {}
@@ -84,13 +84,14 @@ public final class Rules {
    * Durations that decisions depend on.
    *
    * @param lease how long clients are admitted after a heartbeat that a majority acknowledged (S10)
-   * @param dropAfter how long commits may wait for a standby before it is dropped (S7)
+   * @param dropAfter how long commits may wait for a standby before it is removed from the in-sync
+   *     set (S7)
    * @param goneAfter how long commits may wait for a standby whose connection is lost
-   * @param resignHold how long a standby that lacks WAL of a resigned primary cannot be elected
-   *     (S14)
+   * @param resignHold how long after a resignation a standby is not promoted if it lacks some of
+   *     the old primary's WAL (S14)
    * @param handover how long a planned stop may take to hand over
    * @param timeout how long a standby waits for WAL before it reconnects or is cloned
-   * @param witnessGone how long a voter may be silent before it loses its vote
+   * @param witnessGone how long a voter may be unreachable before it is removed from the voters
    * @param unresponsive how long PostgreSQL may fail to answer while its processes run
    */
   @RecordBuilder
@@ -105,8 +106,8 @@ public final class Rules {
       Duration unresponsive) {}
 
   /**
-   * Returns these rules with the members that the cluster state records, if it records any, and for
-   * the site of its primary.
+   * Returns these rules adapted to a cluster state. They use the member list of the cluster state,
+   * if it has one, and the site of its primary.
    */
   public Rules of(Optional<ClusterState> known) {
     MemberList members = known.flatMap(ClusterState::memberList).orElse(memberList);
@@ -129,10 +130,7 @@ public final class Rules {
         .orElse("");
   }
 
-  /**
-   * Returns these rules with what commits wait for, if an operator changed that since the node
-   * started.
-   */
+  /** Returns these rules with the reloaded settings for synchronous commits, if there are any. */
   public Rules with(Optional<Commits> reloaded) {
     return reloaded
         .filter(it -> !it.equals(commits))
@@ -194,8 +192,8 @@ public final class Rules {
   }
 
   /**
-   * Whether that member is in another site than the primary. It follows the primary, but does not
-   * vote or confirm commits, and is promoted only if an operator orders it.
+   * Whether the member is in a different site from the primary. Such a member follows the primary,
+   * but does not vote or confirm commits. It is promoted only at an operator's request.
    */
   public boolean isRemote(MemberId member) {
     return !memberList.siteOf(member).equals(site);
@@ -208,22 +206,19 @@ public final class Rules {
     return others;
   }
 
-  /** The voters of a cluster that has not recorded any yet (S1). */
+  /** The voters to use until the first cluster state exists: all members in the first site (S1). */
   public Voters initialVoters() {
     return Voters.of(members().stream().filter(member -> !isRemote(member)).toList());
   }
 
-  /**
-   * This member's position among the promotable members, by descending priority. Other members
-   * follow them.
-   */
+  /** This member's rank, as defined by {@code place(MemberId)}. */
   public int place() {
     return place(me);
   }
 
   /**
-   * The member's position among the promotable members, by descending priority. Other members
-   * follow them.
+   * The member's rank as a successor, where 0 is the promotable member with the highest priority.
+   * Members that are not promotable rank after all promotable members.
    */
   public int place(MemberId member) {
     return promotable.contains(member)
@@ -236,8 +231,8 @@ public final class Rules {
   }
 
   /**
-   * Whether this node is a member of the cluster. It is not before it is added, and after it was
-   * removed.
+   * Whether this node is in the member list. Returns false before the node has been added, and
+   * after it has been removed.
    */
   public boolean isMember() {
     return memberList.contains(me);

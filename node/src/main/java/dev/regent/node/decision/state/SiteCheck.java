@@ -5,11 +5,12 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What this member has learned since its start about a forced promotion in another site.
+ * The progress of the check, after this member's start, that no member in another site was promoted
+ * by force meanwhile.
  *
  * @param answered the members that have reported their cluster state
- * @param waived whether their answers are not needed, because this site was not down as a whole or
- *     an operator said so
+ * @param waived whether the check is skipped, because some member of this site stayed up or because
+ *     an operator ran {@code regent resume}
  */
 public record SiteCheck(Set<MemberId> answered, boolean waived) {
   static final SiteCheck NONE = new SiteCheck(Set.of(), false);

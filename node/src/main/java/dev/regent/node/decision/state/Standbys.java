@@ -13,45 +13,57 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The standbys as the primary observes them over time: which keep up, which are gone, and which may
- * become in sync again.
+ * The primary's view of its standbys over time: which ones keep up, which ones are disconnected,
+ * and which ones may rejoin the in-sync set.
  *
- * @param standbys the progress of each copy that was ever seen
+ * @param standbys the progress of each standby that this primary has seen, keyed by its data
+ *     directory
  * @param leaving members that asked to leave the in-sync set, and when
- * @param lsn how far the primary's own WAL reached at the last poll
+ * @param lsn the end of the primary's own WAL at the last poll
  * @param polledAt the time of the last poll
  */
 public record Standbys(
     Map<Copy, StandbyProgress> standbys, Map<MemberId, Long> leaving, Lsn lsn, long polledAt) {
   public static final Standbys NONE = new Standbys(Map.of(), Map.of(), Lsn.ZERO, 0);
 
-  /** The longest time for which a dropped standby is kept out of the in-sync set. */
+  /**
+   * The longest time for which a standby that was removed from the in-sync set cannot rejoin it.
+   */
   private static final long LONGEST_BACKOFF_NANOS = 30_000_000_000L;
 
-  /** The time for which a standby is kept out after it was dropped once. It doubles each time. */
+  /**
+   * How long a standby cannot rejoin the in-sync set after its first removal. The time doubles with
+   * each further removal.
+   */
   private static final long FIRST_BACKOFF_NANOS = 500_000_000L;
 
   /**
-   * A standby may join the in-sync set if it lags by at most this multiple of the limit. It catches
-   * up once commits wait for it.
+   * With synchronous commits, a standby may join the in-sync set if it lags by at most this factor
+   * times {@code Rules.Commits.maximumLag}. It catches up once commits wait for it.
    */
   private static final long JOIN_FACTOR = 16;
 
-  /** A leaving member that still streams after this time is treated as having returned. */
+  /**
+   * A request to leave the in-sync set expires after this time, so that a standby that is still
+   * streaming can rejoin.
+   */
   private static final long LEAVING_NANOS = 5_000_000_000L;
 
-  /** A standby that was in sync for this time is no longer penalized for earlier drops. */
+  /**
+   * After this time without another removal from the in-sync set, a standby's earlier removals no
+   * longer increase its delay.
+   */
   private static final long PENALTY_NANOS = 60_000_000_000L;
 
   /**
-   * The progress of one copy.
+   * The replication progress of one standby.
    *
    * @param streaming whether it has a streaming session now
    * @param seenAt when it last had a streaming session
-   * @param target the LSN that it has to confirm next, in time
+   * @param target the LSN that it must confirm next, within {@code Rules.Timing.dropAfter}
    * @param lateSince when a poll first showed that it had not confirmed the target; empty if it has
    * @param drops how often it was dropped from the in-sync set recently
-   * @param outUntil the earliest time at which it may join again
+   * @param outUntil the earliest time at which it may rejoin the in-sync set
    */
   @RecordBuilder
   public record StandbyProgress(
@@ -77,7 +89,8 @@ public record Standbys(
     }
 
     /**
-     * The session is gone. It counts as connected until now, because the last poll may be long ago.
+     * Marks the standby as disconnected. The timeout starts now, because the previous poll may be
+     * old.
      */
     public StandbyProgress gone(long now) {
       return StandbyProgressBuilder.from(this)
@@ -107,8 +120,9 @@ public record Standbys(
   }
 
   /**
-   * The standbys that a new primary expects. They may take as long to connect as a commit may wait
-   * for them.
+   * Returns the initial state for a new primary, whose in-sync standbys have not connected yet.
+   * Each standby has {@code Rules.Timing.dropAfter} to connect, which is as long as a commit may
+   * wait for it.
    */
   public static Standbys expecting(List<Copy> copies, Rules rules, long now) {
     Rules.Timing timing = rules.timing();
@@ -177,26 +191,26 @@ public record Standbys(
     return it != null && it.streaming();
   }
 
-  /** The copy of this member that streams. */
+  /** The data directory with which this member is streaming; empty if it is not streaming. */
   public Optional<Copy> streaming(MemberId member) {
     return standbys.keySet().stream()
         .filter(copy -> copy.member().equals(member) && streams(copy))
         .findFirst();
   }
 
-  /** Whether the copy streams, and had confirmed in time at the last poll. */
+  /** Whether the standby is streaming and, at the last poll, had confirmed its target LSN. */
   public boolean keepsUp(Copy copy) {
     StandbyProgress it = standbys.get(copy);
     return it != null && it.streaming() && it.lateSince().isEmpty();
   }
 
-  /** How far the copy has confirmed WAL; zero if it never connected. */
+  /** The LSN up to which the standby has confirmed WAL; zero if it never connected. */
   public Lsn confirmed(Copy copy) {
     StandbyProgress it = standbys.get(copy);
     return it == null ? Lsn.ZERO : it.confirmed();
   }
 
-  /** How much WAL the copy has yet to replay; all of it if it never connected. */
+  /** How many bytes of WAL the standby has yet to replay; the whole WAL if it never connected. */
   public long unreplayed(Copy copy) {
     StandbyProgress it = standbys.get(copy);
     return lsn.bytesAfter(it == null ? Lsn.ZERO : it.replayed());
@@ -230,7 +244,7 @@ public record Standbys(
       return Optional.of("it never connected to this primary");
     }
     if (!it.streaming() && hasBeenReplaced(copy)) {
-      return Optional.of("it has a new copy of the data");
+      return Optional.of("its data directory was replaced");
     }
     if (!it.streaming() && polledAt - it.seenAt() > timing.goneAfter().toNanos()) {
       return Optional.of("its replication connection is gone");
@@ -255,8 +269,8 @@ public record Standbys(
   }
 
   /**
-   * The copies that should be in sync: those that are and have no fault, and those that are fit to
-   * join.
+   * The standbys that should be in the in-sync set: its current standbys that have no {@code
+   * fault}, and other standbys that are fit to join.
    */
   public List<Copy> wanted(InSyncSet inSync, Rules rules, long now) {
     List<Copy> wanted = new ArrayList<>();
@@ -277,8 +291,8 @@ public record Standbys(
   }
 
   /**
-   * A standby that still has not confirmed the LSN for which it was dropped may not join, because
-   * it would be dropped again at once.
+   * Whether a standby may join the in-sync set. A standby that was removed for not confirming an
+   * LSN must confirm that LSN first, or it would be removed again at once.
    */
   private boolean isFitToJoin(Copy copy, StandbyProgress it, Rules rules, long now) {
     return it.streaming()

@@ -8,9 +8,10 @@ import java.util.Optional;
  * PostgreSQL's {@code synchronous_standby_names}, and the progress of the standbys.
  *
  * @param syncStandbys the list that was last known to be in force
- * @param pending the list that is being set; until that is confirmed, either list may be in force
+ * @param pending the list that is being set. Until PostgreSQL confirms the change, either the old
+ *     or the new list may be in force
  * @param effectiveAfter an LSN that was read after the list had come into force
- * @param again when a failed change is repeated; it may have taken effect all the same
+ * @param again when to retry a change that failed. The failed change may still have taken effect
  */
 public record SyncReplication(
     InSyncSet syncStandbys,
@@ -19,7 +20,7 @@ public record SyncReplication(
     Optional<Long> again,
     Standbys standbys) {
 
-  /** For a new primary, whose in-sync standbys still have to connect. */
+  /** Returns the initial state for a new primary, whose in-sync standbys have not connected yet. */
   public static SyncReplication unknown(InSyncSet list, Rules rules, long now) {
     return new SyncReplication(
         list,

@@ -36,7 +36,7 @@ public record VoteRound(
 
   public enum Stage {
     /**
-     * The witnesses are asked whether they would vote for this epoch, without a promise (pre-vote).
+     * The pre-vote: the witnesses say whether they would vote in this epoch, but promise nothing.
      */
     ASKING_WOULD_YOU,
     /** This member's own witness is asked to promise the epoch. */
@@ -51,16 +51,16 @@ public record VoteRound(
   private static final long STAGE_NANOS = 400_000_000;
 
   /**
-   * How long a candidate waits for witnesses while none has refused. An arbiter answers late when
-   * many clusters ask at once, and a new round would discard its answer.
+   * How long a candidate waits for answers if no witness has refused. A shared arbiter answers late
+   * when many clusters ask at once, and starting a new round would discard the late answer.
    */
   private static final long BUSY_NANOS = 3_000_000_000L;
 
   private static final long LONGEST_STAGE_NANOS = 10_000_000_000L;
 
   /**
-   * The delay before a witness that refused is asked again. It is short, because the lease that the
-   * witness granted may expire at any moment.
+   * The delay before a witness that refused is asked again. The delay is short, because the witness
+   * will vote as soon as the old primary's lease expires.
    */
   private static final long RETRY_NANOS = 25_000_000;
 
@@ -70,8 +70,8 @@ public record VoteRound(
   }
 
   /**
-   * Begins with the pre-vote. Just after a resignation the pre-vote is skipped, because there is no
-   * primary to protect, and clients wait.
+   * Starts a round with the pre-vote. Just after a resignation the pre-vote is skipped, because
+   * there is no primary that an election could disturb, and clients are waiting.
    */
   public static VoteRound begin(ClusterState known, DecisionContext context) {
     boolean vacant =
@@ -86,9 +86,10 @@ public record VoteRound(
   }
 
   /**
-   * S12: once a witness has promised a higher epoch, the primary's own epoch cannot be continued,
-   * although no other primary was elected. The primary then asks for re-election in a still higher
-   * epoch, without a pre-vote and without a change to PostgreSQL.
+   * Starts or continues the primary's re-election if one is needed (S12). Once a witness has
+   * promised a higher epoch, the primary cannot continue in its own epoch, even if no other primary
+   * was elected. The primary then requests votes for a still higher epoch. It skips the pre-vote
+   * and leaves PostgreSQL running as it is.
    *
    * @param before the votes collected so far; empty if no re-election has begun
    * @param own the newest cluster state that this primary wrote
@@ -111,8 +112,9 @@ public record VoteRound(
   }
 
   /**
-   * The cluster state of the new epoch, once the primary is re-elected. Its own last revision must
-   * be the newest among the votes; otherwise the primary is demoted (S12 in FailoverPolicy).
+   * Returns the cluster state of the new epoch once the primary is re-elected, and otherwise empty.
+   * The result is also empty if a vote carries a newer cluster state than the primary's own. In
+   * that case {@code FailoverPolicy} demotes the primary (S12).
    */
   public Optional<ClusterState> renewed(ClusterState own, DecisionContext context) {
     boolean elected =
@@ -172,7 +174,8 @@ public record VoteRound(
   }
 
   /**
-   * Repeats the pre-vote with the witnesses that refused. Nothing was promised, so that is safe.
+   * Repeats the pre-vote with the witnesses that have not agreed yet. That is safe, because a
+   * pre-vote makes no promises.
    */
   public VoteRound again(DecisionContext context) {
     boolean due = mayAskAgain(context) && context.now() < until;
@@ -234,8 +237,9 @@ public record VoteRound(
   }
 
   /**
-   * Whether a candidate gives this round up. It waits longer for silent witnesses, unless it has
-   * heard of a rival candidate or from the primary.
+   * Whether a candidate abandons this round. If witnesses are merely silent, the candidate waits
+   * beyond the normal timeout. It does not wait longer after a refusal, a promise to a rival
+   * candidate, or a heartbeat from the primary.
    */
   public boolean isGivenUp(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
@@ -252,7 +256,8 @@ public record VoteRound(
       case COLLECTING -> {
         Set<MemberId> left = context.rules().members();
         left.removeAll(refusals.keySet());
-        // After a refusal the vote may be split, and the silent witnesses may be down.
+        // After a refusal, wait only briefly: the vote may be split, and the witnesses that have
+        // not answered may be down.
         yield !hasMajority(left, context)
             || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
       }
@@ -261,9 +266,10 @@ public record VoteRound(
   }
 
   /**
-   * S1: whether these witnesses are a majority of the voters in the newest cluster state among the
-   * votes, whether or not that state is known to be in force. Voters of an older generation cannot
-   * elect a primary of a later one.
+   * Whether these witnesses are a majority of the voters (S1). The voters are taken from the newest
+   * cluster state among the votes, even if that state is not known to be in force. The result is
+   * false if that state belongs to an older generation than the requested epoch, because a forced
+   * promotion has replaced those voters.
    */
   private boolean hasMajority(Collection<MemberId> witnesses, DecisionContext context) {
     Optional<ClusterState> bound = newestClusterState();

@@ -8,17 +8,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the witnesses of all members are known to have recorded. Older records never replace newer
- * ones.
+ * The newest information that this member has received from the records of all witnesses. Older
+ * information never replaces newer information.
  *
  * @param clusterState the newest cluster state that any witness reported
  * @param promise the highest epoch that any witness reported to have promised
  * @param detached the highest epoch for which this member has detached
  * @param witnessed whether this member's own witness has a record
- * @param heardAt when this member's witness last acknowledged a heartbeat of the recorded primary
+ * @param heardAt when this member's witness last acknowledged a heartbeat of the primary named in
+ *     the cluster state
  * @param heardUnder the epoch of that heartbeat
  * @param lease the lease that this heartbeat asked for, in nanoseconds
- * @param resignedAt when the newest resignation was learned
+ * @param resignedAt when this member learned of the newest resignation
  */
 @RecordBuilder
 public record WitnessKnowledge(
@@ -60,8 +61,8 @@ public record WitnessKnowledge(
   }
 
   /**
-   * S13: whether the cluster state belongs to another database with the same cluster name. It is
-   * then ignored.
+   * Whether the reported cluster state belongs to another database that has the same cluster name
+   * (S13). Such a cluster state is ignored.
    */
   public boolean isForeign(Optional<ClusterState> told) {
     return clusterState.isPresent() && told.filter(clusterState.get()::isForeignTo).isPresent();
@@ -79,25 +80,26 @@ public record WitnessKnowledge(
   }
 
   /**
-   * Whether this member's witness acknowledged the recorded primary's heartbeat within its lease.
+   * Whether this member's witness has acknowledged a heartbeat of this cluster state's primary
+   * within the last lease period.
    */
   public boolean hears(ClusterState of, long now) {
     return heardUnder.equals(of.epoch()) && now - heardAt < lease;
   }
 
   /**
-   * Whether that acknowledgement is younger than half of the lease. After that the primary may soon
-   * be suspected.
+   * Like {@code hears}, but for the last half of a lease period. If the heartbeat is older, this
+   * member may soon suspect that the primary has failed.
    */
   public boolean hearsInTime(ClusterState of, long now) {
     return hears(of, now + lease / 2);
   }
 
   /**
-   * When the lease that the recorded primary may have expires.
+   * The time at which the current primary's lease expires, as far as this member knows.
    *
-   * @param own this member's configured lease, which counts until the first heartbeat of the
-   *     current epoch
+   * @param own this member's configured lease, which is assumed until the first heartbeat of the
+   *     current epoch arrives
    */
   public long leaseEnd(long own) {
     boolean isHeard = clusterState.filter(m -> m.epoch().equals(heardUnder)).isPresent();
