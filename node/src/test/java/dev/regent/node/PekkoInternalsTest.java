@@ -14,9 +14,9 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 
 /**
- * Confines Pekko's internal API to the classes that docs/architecture/pekko-internals.md lists. The Java
- * compiler does not see Scala's {@code private[pekko]}, so this test lists the public API instead:
- * any other Pekko class counts as internal until it has been checked and added here.
+ * Confines Pekko's internal API to the classes that docs/architecture/pekko-internals.md lists. The
+ * Java compiler does not see Scala's {@code private[pekko]}, so this test lists the public API
+ * instead: any other Pekko class counts as internal until it has been checked and added here.
  */
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class PekkoInternalsTest {

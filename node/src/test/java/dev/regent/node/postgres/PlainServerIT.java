@@ -2,10 +2,10 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.TemporaryServer;
 import dev.regent.protocol.FreePorts;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -2,11 +2,11 @@ package dev.regent.node.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;

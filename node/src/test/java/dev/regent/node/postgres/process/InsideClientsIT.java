@@ -2,9 +2,9 @@ package dev.regent.node.postgres.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package dev.regent.node.postgres.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.testing.NeedsPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
@@ -13,6 +12,7 @@ import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
