@@ -7,6 +7,7 @@ import dev.regent.node.decision.state.Facts;
 import dev.regent.node.decision.state.Phase.Standby;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
@@ -29,7 +30,7 @@ final class KeptDataPolicy {
   private static final String FORCED = "a promotion was forced since";
 
   /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
-  static Optional<String> doubtAbout(List<PromotionRecord> history, int index) {
+  private static Optional<String> doubtAbout(List<PromotionRecord> history, int index) {
     if (isForced(history, index)) {
       return Optional.of(FORCED);
     }
@@ -38,6 +39,19 @@ final class KeptDataPolicy {
             "%s was re-elected with less WAL than before, as after a restore from a snapshot"
                 .formatted(history.get(index).primary()))
         : Optional.empty();
+  }
+
+  /**
+   * The doubt about a copy that reaches beyond the promotion at this index. A later promotion can
+   * branch off at an even earlier LSN, and then leaves more of the copy's WAL behind.
+   */
+  static Optional<String> doubtAboutSurplus(List<PromotionRecord> history, int first) {
+    Lsn branch = history.get(first).switchLsn();
+    return IntStream.range(first, history.size())
+        .filter(index -> index == first || branch.isAfter(history.get(index).switchLsn()))
+        .mapToObj(index -> doubtAbout(history, index))
+        .flatMap(Optional::stream)
+        .findFirst();
   }
 
   private static boolean isForced(List<PromotionRecord> history, int index) {
@@ -78,7 +92,7 @@ final class KeptDataPolicy {
     if (usedByAnother || (next < history.size() && isReelection(history, next))) {
       return Optional.of("the other members may have been restored from snapshots");
     }
-    return next < history.size() && history.get(next).epoch().generation() != epoch.generation()
+    return history.stream().skip(next).anyMatch(it -> it.epoch().generation() != epoch.generation())
         ? Optional.of(FORCED)
         : Optional.empty();
   }

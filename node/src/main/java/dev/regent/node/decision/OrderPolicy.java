@@ -31,7 +31,7 @@ final class OrderPolicy {
     return switch (event.order()) {
       case Order.SwitchOver order -> switchOver(phase, order, event.replyId(), context);
       case Order.Pause pause -> pause(phase, true, event.replyId(), context);
-      case Order.Resume resume -> resume(phase, event.replyId(), context);
+      case Order.Resume(boolean force) -> resume(phase, force, event.replyId(), context);
       case Order.ForcePromotion order ->
           ForcedPromotionPolicy.ordered(phase, order, event.replyId(), context);
       case Order.Reload order -> context.emit(new Effect.ReadSettings(event.replyId())).to(phase);
@@ -263,11 +263,18 @@ final class OrderPolicy {
    * Ends a pause. Normally the primary does that by changing the cluster state. If there is no
    * primary, this standby becomes a candidate, and its election ends the pause.
    */
-  private static Phase resume(Phase phase, long replyId, DecisionContext context) {
+  private static Phase resume(Phase phase, boolean force, long replyId, DecisionContext context) {
     if (!(phase instanceof Standby standby) || context.facts().clusterState().isEmpty()) {
       return pause(phase, false, replyId, context);
     }
     ClusterState clusterState = context.facts().clusterState().get();
+    if (SiteRestartPolicy.isWaiting(context) && !force) {
+      String sentence =
+          ("%s is waiting for another site, which may have been promoted. If you are sure that it"
+                  + " was not, run regent resume --ignore-other-site")
+              .formatted(context.me());
+      return context.decline(replyId, sentence, true).to(phase);
+    }
     if (SiteRestartPolicy.isWaiting(context)) {
       SiteRestartPolicy.waive(context);
       // Reject the command as temporary, so that it is also sent to the other members. The next

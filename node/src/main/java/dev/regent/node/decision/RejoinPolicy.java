@@ -91,7 +91,7 @@ final class RejoinPolicy {
             "the WAL here ends at %s, %d bytes after timeline %d began"
                 .formatted(end, excess, promotion.timeline());
         return Optional.of(
-            new Mismatch(reason, true, excess, KeptDataPolicy.doubtAbout(history, index)));
+            new Mismatch(reason, true, excess, KeptDataPolicy.doubtAboutSurplus(history, index)));
       }
     }
     return Optional.empty();

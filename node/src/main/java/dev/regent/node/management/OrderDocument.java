@@ -38,7 +38,7 @@ public final class OrderDocument {
     return switch (order) {
       case "switch-over" -> new Order.SwitchOver(member(document, "to"), epoch(document));
       case "pause" -> new Order.Pause();
-      case "resume" -> new Order.Resume();
+      case "resume" -> new Order.Resume(document.path("force").asBoolean());
       case "reload" -> new Order.Reload();
       case "restart" -> new Order.Restart(named(document));
       case "add" -> new Order.Add(member(document.path("member")));
@@ -78,7 +78,7 @@ public final class OrderDocument {
         during.ifPresent(epoch -> document.put("during", epoch.number()));
       }
       case Order.Pause pause -> document.put("order", "pause");
-      case Order.Resume resume -> document.put("order", "resume");
+      case Order.Resume(boolean force) -> document.put("order", "resume").put("force", force);
       case Order.Reload reload -> document.put("order", "reload");
       case Order.Restart(MemberId member) ->
           document.put("order", "restart").put("member", member.name());

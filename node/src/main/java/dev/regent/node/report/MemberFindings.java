@@ -56,7 +56,7 @@ public final class MemberFindings {
             "waits for an answer from %s in another site".formatted(names),
             "this site was down as a whole, and the other site may have been promoted meanwhile",
             "restore the network link; or, if you are sure that no other site was promoted, allow an election")
-        .withCommand("regent resume");
+        .withCommand("regent resume --ignore-other-site");
   }
 
   static Finding startFailed(String reason) {

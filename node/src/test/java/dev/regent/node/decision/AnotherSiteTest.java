@@ -255,9 +255,18 @@ class AnotherSiteTest {
     assertThat(asksForVotes(restartedPrimary().answered(THIRD, knowing(forced)))).isFalse();
   }
 
+  /** An operator who only ends a maintenance pause has not checked the other site. */
   @Test
-  void s16ResumeEndsTheWaitForTheOtherSite() {
-    Event resume = new Event.Ordered(new Order.Resume(), 7);
+  void s16AnOrdinaryResumeDoesNotEndTheWait() {
+    Event resume = new Event.Ordered(new Order.Resume(false), 7);
+    TestNode node = restartedPrimary().on(resume).on(resume);
+    assertThat(node.effects()).singleElement().asString().contains("--ignore-other-site");
+    assertThat(asksForVotes(node)).isFalse();
+  }
+
+  @Test
+  void s16AForcedResumeEndsTheWaitForTheOtherSite() {
+    Event resume = new Event.Ordered(new Order.Resume(true), 7);
     TestNode node = restartedPrimary().on(resume).on(resume);
     assertThat(node.effects())
         .containsExactly(new Effect.Reply(7, new Answer.Accepted("not paused")));

@@ -78,6 +78,8 @@ class KeptDataPolicyTest {
     "7000001 pg-third 0/6000000,                        follows",
     "2 pg-third 0/5000000; 3 pg-third 0/5000100,        replaced",
     "2 pg-third 0/5000000; 7000001 pg-master 0/5000100, replaced",
+    "2 pg-third 0/5000000; 7000001 pg-master 0/4000000, kept",
+    "2 pg-third 0/5000000; 3 pg-third 0/4000000,        kept",
     "2 pg-master 0/5000000; 3 pg-third 0/7000000,       kept",
     "2 pg-master 0/7000000; 3 pg-master 0/5000000,      kept",
   })
@@ -154,6 +156,7 @@ class KeptDataPolicyTest {
     "3 pg-third 0/5000000, true",
     "3 pg-master 0/5000000, false",
     "2 pg-third 0/5000000, false",
+    "3 pg-third 0/5000000; 7000001 pg-master 0/4000000, false",
     FORCED + ", false"
   })
   void s16AnUnrecordedPromotionServedNoClientIfAFailoverReplacedIt(String then, boolean proven) {

@@ -38,7 +38,7 @@ class PauseTest {
   private static final ClusterState RUNNING = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final ClusterState PAUSED = RUNNING.withPaused(true);
   private static final Event PAUSE = new Event.Ordered(new Order.Pause(), 7);
-  private static final Event RESUME = new Event.Ordered(new Order.Resume(), 7);
+  private static final Event RESUME = new Event.Ordered(new Order.Resume(false), 7);
 
   private static TestNode primary(ClusterState clusterState) {
     return TestNode.primary(Fixtures.pair(MASTER), clusterState);

@@ -179,7 +179,7 @@ class PrimaryCopyTest {
 
   @Test
   void aPauseIsEndedByWhoCanBeElected() {
-    Event resume = new Event.Ordered(new Order.Resume(), 77);
+    Event resume = new Event.Ordered(new Order.Resume(false), 77);
     ClusterState paused = PAIR.withPaused(true);
     assertThat(
             answer(TestNode.restarted(Fixtures.pair(MASTER), paused).later(LONG).on(resume))

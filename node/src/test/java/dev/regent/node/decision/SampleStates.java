@@ -489,7 +489,7 @@ final class SampleStates {
         "pg-slave was ordered to be promoted by force",
         new Event.Ordered(new Order.ForcePromotion(SLAVE, Set.of(MASTER, ARBITER), 1), 77));
     all.put("a pause was ordered", new Event.Ordered(new Order.Pause(), 77));
-    all.put("a resumption was ordered", new Event.Ordered(new Order.Resume(), 77));
+    all.put("a resumption was ordered", new Event.Ordered(new Order.Resume(false), 77));
     all.put("a reload was ordered", new Event.Ordered(new Order.Reload(), 77));
     all.put("a restart was ordered", new Event.Ordered(new Order.Restart(SLAVE), 77));
     all.put("commits do not wait any more", new Event.CommitsChanged(NO_WAITING));

@@ -34,7 +34,7 @@ class OrderDocumentTest {
         new Order.SwitchOver(Optional.of(b), Optional.of(new Epoch(3))),
         new Order.SwitchOver(Optional.empty(), Optional.empty()),
         new Order.Pause(),
-        new Order.Resume(),
+        new Order.Resume(true),
         new Order.Add(new Member(b, Member.Role.DATA, "h", 1, 2, 3, 4, 5, true, false)),
         new Order.Add(new Member(b, Member.Role.ARBITER, "h", 1, 2, 3, 4, 0, false, false)),
         new Order.Remove(b),

@@ -230,11 +230,11 @@ final class Operators {
     if (world.members().stream().noneMatch(Operators::knowsOfAPause)) {
       return;
     }
-    order(new Order.Resume());
+    order(new Order.Resume(true));
     for (MemberId member : world.setting().data()) {
       scheduler.after(
           scheduler.between(100, 1000) * Scheduler.MILLI,
-          () -> tell(world.member(member), new Event.Ordered(new Order.Resume(), -1)));
+          () -> tell(world.member(member), new Event.Ordered(new Order.Resume(true), -1)));
     }
     scheduler.after(2 * Scheduler.SECOND, this::resume);
   }

@@ -117,6 +117,10 @@ public sealed interface Order {
    */
   record FinishUpgrade() implements Order {}
 
-  /** Ends a pause. If there is no primary, a standby then becomes a candidate. */
-  record Resume() implements Order {}
+  /**
+   * Ends a pause. If there is no primary, a standby then becomes a candidate.
+   *
+   * @param force whether to allow an election although another site has not answered (S16)
+   */
+  record Resume(boolean force) implements Order {}
 }

@@ -78,7 +78,7 @@ final class Samples {
         new Request.ExecuteOrder(new Order.SwitchOver(Optional.of(SLAVE), Optional.empty())),
         new Request.ExecuteOrder(new Order.SwitchOver(Optional.empty(), Optional.empty())),
         new Request.ExecuteOrder(new Order.Pause()),
-        new Request.ExecuteOrder(new Order.Resume()),
+        new Request.ExecuteOrder(new Order.Resume(false)),
         new Request.ExecuteOrder(new Order.Reload()),
         new Request.ExecuteOrder(new Order.Restart(SLAVE)),
         new Request.ExecuteOrder(new Order.ForcePromotion(SLAVE, Set.of(MASTER), 468_000)),

@@ -13,11 +13,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** Pauses or resumes automatic failover, and waits until a majority has recorded the change. */
 @Command(mixinStandardHelpOptions = true)
 public final class PauseCommand extends ResultCommand {
+  private static final String IGNORE_OTHER_SITE = "--ignore-other-site";
+
   private final boolean pause;
 
   @Option(
@@ -46,10 +49,18 @@ public final class PauseCommand extends ResultCommand {
   /** Returns the specification of {@code regent resume}. */
   public static CommandSpec resume(Supplier<Config> configuration) {
     return command(
-        new PauseCommand(configuration, false),
-        "resume",
-        "Resumes automatic failover after a pause.",
-        "If the primary is gone, a standby that has every acknowledged commit is promoted now.");
+            new PauseCommand(configuration, false),
+            "resume",
+            "Resumes automatic failover after a pause.",
+            "If the primary is gone, a standby that has every acknowledged commit is promoted now.")
+        .addOption(
+            OptionSpec.builder(IGNORE_OTHER_SITE)
+                .type(boolean.class)
+                .initialValue(false)
+                .description(
+                    "Elect a primary although another site has not answered. Use it only if you are"
+                        + " sure that no other site was promoted.")
+                .build());
   }
 
   private static CommandSpec command(PauseCommand command, String name, String... description) {
@@ -67,7 +78,10 @@ public final class PauseCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
     NodeSettings settings = settingsIgnoringErrors();
-    Order order = pause ? new Order.Pause() : new Order.Resume();
+    Order order =
+        pause
+            ? new Order.Pause()
+            : new Order.Resume(spec.findOption(IGNORE_OTHER_SITE).<Boolean>getValue());
     Optional<String> failure =
         new RepeatedOrder(new OwnNode(settings), new OrderClient(settings))
             .give(order, told -> told.isPaused() == pause, Duration.ofSeconds(timeout));

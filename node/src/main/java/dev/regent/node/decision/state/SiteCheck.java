@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * @param answered the members that have reported their cluster state
  * @param waived whether the check is skipped, because some member of this site stayed up or because
- *     an operator ran {@code regent resume}
+ *     an operator ran {@code regent resume --ignore-other-site}
  */
 public record SiteCheck(Set<MemberId> answered, boolean waived) {
   static final SiteCheck NONE = new SiteCheck(Set.of(), false);

@@ -109,6 +109,8 @@ public final class HostAuthentication {
     line(text, "host", "all", "postgres", "127.0.0.1/32", "scram-sha-256");
     line(text, "host", "all", "postgres", "::1/128", "scram-sha-256");
     line(text, "host", "all", "postgres", "all", "reject");
+    // The database name "all" does not match physical replication connections.
+    line(text, "host", "replication", "postgres", "all", "reject");
     operatorLines.forEach(line -> text.append(line).append('\n'));
     // Only the operator's lines above can admit a client for physical replication. The lines of an
     // adopted pg_hba.conf, which follow, may still list old standbys.

@@ -127,6 +127,7 @@ class GeneratedFilesTest {
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
+            "host replication postgres all reject",
             "host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
@@ -159,6 +160,7 @@ class GeneratedFilesTest {
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
+            "host replication postgres all reject",
             "host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
@@ -183,6 +185,7 @@ class GeneratedFilesTest {
             "host all postgres 127.0.0.1/32 scram-sha-256",
             "host all postgres ::1/128 scram-sha-256",
             "host all postgres all reject",
+            "host replication postgres all reject",
             "host all all 10.0.0.0/8 trust");
   }
 

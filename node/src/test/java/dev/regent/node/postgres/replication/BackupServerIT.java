@@ -77,6 +77,15 @@ class BackupServerIT {
   }
 
   @Test
+  void aReplicationLineAdmitsPostgresOnlyByName() throws Exception {
+    configure("host replication all 127.0.0.1/32 trust");
+    assertThatThrownBy(() -> connect("postgres", "backup")).hasMessageContaining("pg_hba.conf");
+
+    configure("host replication postgres 127.0.0.1/32 trust");
+    connect("postgres", "backup").close();
+  }
+
+  @Test
   void aLineThatCannotTakeEffectIsRejected() {
     assertThatThrownBy(() -> configure("host replication replicator 10.0.0.0/8 scram-sha-256"))
         .hasMessageContaining("host replication replicator 10.0.0.0/8 scram-sha-256")
@@ -111,8 +120,12 @@ class BackupServerIT {
   }
 
   private Connection connect(String applicationName) throws SQLException {
+    return connect("barman", applicationName);
+  }
+
+  private Connection connect(String user, String applicationName) throws SQLException {
     Properties properties = new Properties();
-    properties.setProperty("user", "barman");
+    properties.setProperty("user", user);
     properties.setProperty("password", "secret");
     properties.setProperty("replication", "true");
     properties.setProperty("ApplicationName", applicationName);
