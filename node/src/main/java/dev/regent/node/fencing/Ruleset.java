@@ -36,6 +36,20 @@ final class Ruleset {
       Pattern.compile(
           "(set (?:lease|may_open|readers|detached4|detached6) \\{[^}]*?)elements = \\{[^}]*\\}\\s*");
 
+  /**
+   * Turns an outgoing segment into a reset (S10). Some kernels silently ignore the first rule. The
+   * second writes only the byte with the flags. The third ensures that the segment never leaves
+   * unchanged.
+   */
+  private static final String TO_RESET =
+      """
+        chain to_reset {
+          tcp flags set rst
+          tcp flags & rst != rst @th,104,8 set 4
+          tcp flags & rst != rst drop
+        }
+      """;
+
   private static final String RESERVED_PORTS =
       """
         chain to_members {
@@ -142,7 +156,7 @@ final class Ruleset {
             ip6 daddr @peers6 tcp sport PORT tcp dport 512-1023 accept
             ip daddr @older4 tcp sport PORT accept
             ip6 daddr @older6 tcp sport PORT accept
-            tcp sport PORT tcp sport != @lease tcp sport != @readers tcp flags set rst
+            tcp sport PORT tcp sport != @lease tcp sport != @readers goto to_reset
           }
         """
             .formatted(
@@ -153,6 +167,7 @@ final class Ruleset {
                 elements(upstream, false),
                 elements(upstream, true));
     return ((owned ? OWNED : WITHOUT_OWNER)
+            + TO_RESET
             + rules
             + (reserving ? RESERVED_PORTS : "")
             + (primaryPort > 0 ? PRIMARY_PORT : "")
