@@ -23,6 +23,8 @@ public final class BoundedLines implements Closeable {
   private final byte[] piece = new byte[PIECE];
   private int at;
   private int end;
+  private byte[] last = new byte[0];
+  private long lastLength;
 
   public BoundedLines(InputStream in) {
     this(in, LONGEST);
@@ -64,8 +66,16 @@ public final class BoundedLines implements Closeable {
   }
 
   private String text(ByteArrayOutputStream line, long length) {
-    String text = line.toString(StandardCharsets.UTF_8);
-    return length > longest ? text + PlainText.cut(length - longest, "bytes") : text;
+    last = line.toByteArray();
+    lastLength = length;
+    return last(longest);
+  }
+
+  /** Returns the line that {@link #next} returned last, truncated to at most this many bytes. */
+  public String last(int bytes) {
+    int kept = Math.min(bytes, last.length);
+    String text = new String(last, 0, kept, StandardCharsets.UTF_8);
+    return lastLength > kept ? text + PlainText.cut(lastLength - kept, "bytes") : text;
   }
 
   @Override

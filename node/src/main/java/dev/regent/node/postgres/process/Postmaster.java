@@ -324,7 +324,7 @@ public final class Postmaster {
         if (!retries.isRepeated(line, System.nanoTime())) {
           SERVER_LOG.info("{}", line);
         }
-        onLogLine(line);
+        onLogLine(lines.last(BoundedLines.LONGEST));
         if (line.contains(COLLECTED)) {
           Thread.ofVirtual()
               .name("postgresql's log files")
@@ -342,8 +342,7 @@ public final class Postmaster {
     }
   }
 
-  private void onLogLine(String whole) {
-    String line = whole.substring(0, Math.min(whole.length(), BoundedLines.LONGEST));
+  private void onLogLine(String line) {
     lastLines.add(line);
     LogLine.parse(line).ifPresent(this::react);
   }
