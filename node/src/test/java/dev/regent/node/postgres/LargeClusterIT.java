@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * customers.
  */
 @NeedsPostgres
+@Isolated // It checks deadlines that other tests' load would break.
 class LargeClusterIT {
   private static final Logger LOG = LoggerFactory.getLogger(LargeClusterIT.class);
   private static final int CUSTOMERS = 10_000;

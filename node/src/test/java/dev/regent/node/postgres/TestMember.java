@@ -334,5 +334,6 @@ public final class TestMember implements AutoCloseable {
   @Override
   public void close() {
     ask("kill", postgres.kill());
+    postgres.admitInside(true); // Ends the thread and the shell that suspend the server's workers.
   }
 }

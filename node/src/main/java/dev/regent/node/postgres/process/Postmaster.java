@@ -190,7 +190,8 @@ public final class Postmaster {
   /** The running child processes. */
   public Stream<ProcessHandle> children() {
     Process current = process;
-    return current == null ? Stream.empty() : current.children();
+    // Listing children reads all of /proc, and the ID of an exited process may have been reused.
+    return current == null || !current.isAlive() ? Stream.empty() : current.children();
   }
 
   /**

@@ -97,7 +97,7 @@ class AdoptionIT {
       assertThat(look.obstacles()).isEmpty();
       assertThat(look.remarks())
           .contains("Regent overrides a setting: fsync = 'on', not 'off'")
-          .anyMatch(each -> each.startsWith("the replication slot capture stays"))
+          .anyMatch(each -> each.startsWith("the replication slot capture is kept"))
           .noneMatch(each -> each.contains("shared_buffers"));
       marking(one, true).mark();
       assertThat(one.ask("inspect", one.postgres.inspect()))
