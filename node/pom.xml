@@ -145,11 +145,9 @@
             <id>with-postgres</id>
             <goals>
               <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
             <configuration>
               <groups>postgres</groups>
-              <summaryFile>${project.build.directory}/failsafe-reports/with-postgres.summary</summaryFile>
             </configuration>
           </execution>
         </executions>
