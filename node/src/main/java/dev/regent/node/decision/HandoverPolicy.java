@@ -174,8 +174,8 @@ final class HandoverPolicy {
     Primary now = ServingPolicy.keepServing(before.before(), event, context);
     HandingOver phase = before.before(now);
     if (event instanceof Event.Checkpointed(Optional<String> hindrance)) {
-      // A full disk with synchronous commits does not cancel the handover: the standby has every
-      // acknowledged commit even if the shutdown fails.
+      // If the disk is full and commits are synchronous, the handover continues despite the
+      // problem: the standby has every acknowledged commit even if the shutdown fails.
       boolean full =
           context.facts().data().shortage().isPresent()
               && !context.rules().commits().asynchronous();

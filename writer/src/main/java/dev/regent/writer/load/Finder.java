@@ -30,7 +30,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class Finder extends AbstractMatchingBehavior<Finder.Command> {
   sealed interface Command {}
 
-  /** Requests the primary once. If {@code other} is set, that host is excluded. */
+  /**
+   * Asks which host is the primary. The finder sends one reply when it has found the primary, and
+   * never replies with the host in {@code other}.
+   */
   record Find(ActorRef<Primary> replyTo, Optional<Address> other) implements Command {}
 
   /** Withdraws a request. */

@@ -380,7 +380,8 @@ public record Facts(
     return switch (event.operation()) {
       case SET_SYNC_STANDBYS -> data.syncStandbys(Optional.empty());
       case START ->
-          // The start failed for lack of disk space, not because of the data.
+          // A failed start is not counted while the disk is full, because the data is probably not
+          // at fault.
           data.shortage().isPresent()
               ? data
               : data.rejoinAttempts(data.rejoinAttempts().failedToStart(event.reason()));

@@ -60,7 +60,10 @@ public final class CopyFile {
     write(copy, ANY_BOOT);
   }
 
-  /** Deletes the copy id. A new clone or backup still has the id of its source. */
+  /**
+   * Deletes the copy id. A clone or a restored backup inherits the id of its source, and must not
+   * keep it.
+   */
   public void forget() throws IOException {
     Durable.delete(file);
   }

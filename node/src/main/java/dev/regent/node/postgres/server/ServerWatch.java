@@ -94,7 +94,7 @@ public final class ServerWatch {
       // The WAL has not grown since the previous iteration, so the needed WAL is really missing.
       if (end.equals(before)) {
         throw new PostgresException(
-            "its WAL ends at %s, but its data files are as of %s: WAL is missing"
+            "WAL is missing: the local WAL ends at %s, but pg_control requires WAL up to %s"
                 .formatted(end, needed));
       }
     }

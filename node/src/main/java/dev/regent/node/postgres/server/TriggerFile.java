@@ -56,8 +56,8 @@ public final class TriggerFile {
   }
 
   /**
-   * Deletes the file. Returns false if it belonged to another user. A missing file counts as a
-   * valid request.
+   * Deletes the file. Returns false if it was not a regular file owned by this user, and true if it
+   * was or if it was already gone.
    */
   boolean consume() throws IOException {
     Path taken = unique();

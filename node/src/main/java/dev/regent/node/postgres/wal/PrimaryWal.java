@@ -40,8 +40,8 @@ public record PrimaryWal(
   private static final int WAL_MANAGER = 0;
 
   /**
-   * Fetches the WAL, beginning with the segment of the first position. Fails if the primary has
-   * removed it.
+   * Fetches the WAL from the start of the segment that contains {@code from} up to {@code to}.
+   * Fails if the primary has removed any of that WAL.
    */
   public void fetch(Position from, Lsn to) throws SQLException, IOException {
     clear(WalSegment.at(from.timeline(), from.lsn(), control.segmentSize()));
