@@ -25,7 +25,8 @@ class ClauseTest {
   /** So many seeds must pass while only one of two clauses is broken. */
   private static final long QUIET = 40;
 
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  /** Only ends a hang. The number of seeds decides the result, not the speed of the machine. */
+  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   static Stream<Clause> clauses() {
     return Stream.of(Clause.values()).filter(clause -> clause.firstLine().isEmpty());

@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Whatever one client does, others are answered. */
 @Timeout(120)
+@Isolated // It measures how long other clients wait.
 class HttpPortTest {
   /** An address of this machine's, too; clients are told apart by theirs. */
   private static final String STRANGER = "127.0.0.2";
