@@ -2,6 +2,7 @@ package dev.regent.node.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,18 +126,25 @@ class ServerChecksIT {
   /** An update of packages may have taken it away while PostgreSQL runs. */
   @Test
   void aPreloadedLibraryThatIsGoneIsNoticedBeforeTheNextStart() throws Exception {
-    try (TestMember one = TestMember.ofVersion(17, "one", folder, "pg_prewarm").asFirstPrimary()) {
+    // The test deletes a copy, because other tests share the installation.
+    Path library = Files.copy(installedLibrary("pg_prewarm.so"), folder.resolve("preloaded.so"));
+    try (TestMember one =
+        TestMember.ofVersion(17, "one", folder, "auto_explain, " + library).asFirstPrimary()) {
       PreloadedLibraries check = new PreloadedLibraries(one.postgres::ask);
       assertThat(check.findings()).isEmpty();
-      try (Session session = one.superuser()) {
-        String libraries = session.text("select setting from pg_config where name = 'PKGLIBDIR'");
-        Files.delete(Path.of(libraries, "pg_prewarm.so"));
-      }
+      Files.delete(library);
       assertThat(check.findings())
           .extracting(Finding::problem)
           .singleElement()
           .asString()
-          .endsWith("missing here: pg_prewarm");
+          .endsWith("missing here: " + library);
+    }
+  }
+
+  private static Path installedLibrary(String name) throws Exception {
+    Path lib = Binaries.of(17).resolveSibling("lib");
+    try (Stream<Path> found = Files.find(lib, 2, (file, attributes) -> file.endsWith(name))) {
+      return found.findFirst().orElseThrow();
     }
   }
 
