@@ -67,7 +67,8 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
 
   /** Runs all repeated tasks immediately. */
   public final void runRepeated() {
-    waiting.stream().filter(it -> it.repeated).forEach(Task::run);
+    // Take a snapshot, because each task adds its next run to the set.
+    waiting.stream().filter(it -> it.repeated).toList().forEach(Task::run);
   }
 
   /** Runs a task once. */
