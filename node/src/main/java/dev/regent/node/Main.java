@@ -1,13 +1,15 @@
 package dev.regent.node;
 
+import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.cli.NodeEntry;
 import dev.regent.node.cli.Regent;
-import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.runtime.WithoutManifests;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.wiring.Fleet;
+import dev.regent.node.wiring.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

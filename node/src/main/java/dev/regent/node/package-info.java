@@ -1,4 +1,4 @@
-/** Assembles a node from its parts, starts them in order, and stops them. */
+/** The program's entry point. */
 @NullMarked
 package dev.regent.node;
 

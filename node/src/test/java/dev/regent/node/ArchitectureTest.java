@@ -40,7 +40,7 @@ import java.util.function.Function;
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   private static final List<String> SENSORS_AND_ACTUATORS =
-      List.of("membership", "heartbeat", "fencing", "database");
+      List.of("network.gossip", "core.heartbeat", "fencing", "postgres.actors");
 
   /** The classes that decide how a witness answers. */
   private static final DescribedPredicate<JavaClass> OF_THE_VOTER =
@@ -49,7 +49,7 @@ class ArchitectureTest {
           it ->
               it.getName()
                   .matches(
-                      "dev\\.regent\\.node\\.witness\\.(Voter|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
+                      "dev\\.regent\\.node\\.core\\.witness\\.(Voter|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
 
   /** What runs in the guard's own process. */
   private static final DescribedPredicate<JavaClass> OF_THE_GUARD =
@@ -75,10 +75,15 @@ class ArchitectureTest {
           SignalShell.class, // The guard's, to suspend PostgreSQL.
           Processes.class); // The guard's, to kill it.
 
+  /** The code that works with PostgreSQL and blocks. The actors call it through its interface. */
+  private static final DescribedPredicate<JavaClass> POSTGRES_IMPLEMENTATION =
+      JavaClass.Predicates.resideInAPackage("..node.postgres..")
+          .and(not(JavaClass.Predicates.resideInAPackage("..node.postgres.actors..")));
+
   private static final DescribedPredicate<JavaClass> PURE =
       OF_THE_VOTER.or(
           JavaClass.Predicates.resideInAnyPackage(
-              "..node.decision..", "..node.values..", "..node.report.."));
+              "..node.core.decision..", "..node.core.values..", "..node.observation.report.."));
 
   private static SliceAssignment each(String kind, Function<JavaClass, String> name) {
     return new SliceAssignment() {
@@ -108,11 +113,12 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theDecisionStandsAlone =
-      knowsTheDecisionOnly("..node.decision..").because("the very same code runs in the simulator");
+      knowsTheDecisionOnly("..node.core.decision..")
+          .because("the very same code runs in the simulator");
 
   @ArchTest
   static final ArchRule reportsKnowTheDecisionOnly =
-      knowsTheDecisionOnly("..node.report..")
+      knowsTheDecisionOnly("..node.observation.report..")
           .because("members of the simulator report their status by the same code");
 
   private static ClassesShouldConjunction knowsTheDecisionOnly(String own) {
@@ -125,8 +131,8 @@ class ArchitectureTest {
             "java..",
             "org.jspecify.annotations",
             "dev.regent.protocol..",
-            "dev.regent.node.values..",
-            "dev.regent.node.decision..",
+            "dev.regent.node.core.values..",
+            "dev.regent.node.core.decision..",
             own);
   }
 
@@ -176,8 +182,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule onlyPostgresKnowsJdbc =
       noClasses()
-          .that()
-          .resideOutsideOfPackage("..node.postgres..")
+          .that(are(not(POSTGRES_IMPLEMENTATION)))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..")
@@ -186,11 +191,10 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule othersSeeTheInterfaceOfPostgres =
       noClasses()
-          .that()
-          .resideOutsideOfPackage("..node.postgres..")
+          .that(are(not(POSTGRES_IMPLEMENTATION)))
           .should()
           .dependOnClassesThat(
-              JavaClass.Predicates.resideInAPackage("..node.postgres..")
+              POSTGRES_IMPLEMENTATION
                   .and(not(JavaClass.Predicates.resideInAPackage("..node.postgres.api..")))
                   .and(not(ENTRY_POINTS)))
           .because("how a server is run may change without those who give it orders");
@@ -216,7 +220,10 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "..node.postgres..", "..node.fencing..", "..node.hooks..", "..node.pooler..")
+              "..node.postgres..",
+              "..node.fencing..",
+              "..node.observation.hooks..",
+              "..node.addon.pooler..")
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(ProcessBuilder.class)
@@ -245,7 +252,7 @@ class ArchitectureTest {
   static final ArchRule onlyMembershipAndTheWiringKnowTheRing =
       noClasses()
           .that()
-          .resideOutsideOfPackages("..node.membership..", "dev.regent.node")
+          .resideOutsideOfPackages("..node.network.gossip..", "..node.wiring..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.pekko.cluster..")
@@ -276,11 +283,11 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.regent.node.certificates..", // They are good for some years.
+              "dev.regent.node.network.certificates..", // They are good for some years.
               "dev.regent.node.cli..",
-              "dev.regent.node.doctor..", // It compares the members' clocks.
-              "dev.regent.node.history..",
-              "dev.regent.node.tls..") // Certificates expire by that clock.
+              "dev.regent.node.observation.doctor..", // It compares the members' clocks.
+              "dev.regent.node.observation.history..",
+              "dev.regent.node.network.tls..") // Certificates expire by that clock.
           .and()
           .doNotHaveFullyQualifiedName(
               "dev.regent.node.fencing.GuardMain") // In the lines of its log.
@@ -298,16 +305,19 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "..node.decision..",
-              "..node.coordinator..",
-              "..node.witness..",
-              "..node.heartbeat..",
+              "..node.core.decision..",
+              "..node.core.coordinator..",
+              "..node.core.witness..",
+              "..node.core.heartbeat..",
               "..node.fencing..",
-              "..node.database..")
+              "..node.postgres.actors..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              "..node.history..", "..node.hooks..", "..node.metrics..", "..node.doctor..")
+              "..node.observation.history..",
+              "..node.observation.hooks..",
+              "..node.observation.metrics..",
+              "..node.observation.doctor..")
           .because(
               "history, hooks, metrics and the doctor may fail, and nothing may depend on them");
 

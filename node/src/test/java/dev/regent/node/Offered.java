@@ -113,7 +113,11 @@ final class Offered {
   /** The interface for programs that start a node, and that of the programs outside this module. */
   private void programs() throws IOException {
     for (String source :
-        List.of("Node", "Guardian", "decision/StartPolicy", "cli/command/ExitStatus")) {
+        List.of(
+            "wiring/Node",
+            "wiring/Guardian",
+            "core/decision/StartPolicy",
+            "cli/command/ExitStatus")) {
       add(
           "regent node exits",
           find(
@@ -138,7 +142,7 @@ final class Offered {
           "metrics",
           find(
               "\"(regent_\\w+)\"",
-              read(NODE + "java/dev/regent/node/metrics/" + source + ".java")));
+              read(NODE + "java/dev/regent/node/observation/metrics/" + source + ".java")));
     }
   }
 
@@ -152,9 +156,7 @@ final class Offered {
       }
     }
     add("get at port 7626", FormerNames.PATHS.keySet());
-    find(
-            "pathPrefix\\(\\s*\"(\\w+)\"",
-            read(NODE + "java/dev/regent/node/management/RingRoutes.java"))
+    find("pathPrefix\\(\\s*\"(\\w+)\"", read(NODE + "java/dev/regent/node/http/RingRoutes.java"))
         .forEach(ring -> add("get at port 7626", "/" + ring + "/members"));
     document
         .path("components")

@@ -25,16 +25,16 @@ class PekkoInternalsTest {
 
   private static final Set<String> MAY_USE_INTERNALS =
       Set.of(
-          "membership.GossipFilter",
-          "membership.GossipSensor",
-          "membership.LivenessDetector",
-          "membership.ReachabilityTable",
-          "membership.RingProvider",
-          "tls.UnprovenConnections",
-          "transport.ControlProvider",
-          "transport.FrameReader",
-          "transport.SharedCbor",
-          "transport.SharedTransport");
+          "network.gossip.GossipFilter",
+          "network.gossip.GossipSensor",
+          "network.gossip.LivenessDetector",
+          "network.gossip.ReachabilityTable",
+          "network.gossip.RingProvider",
+          "network.tls.UnprovenConnections",
+          "addon.fleet.transport.ControlProvider",
+          "addon.fleet.transport.FrameReader",
+          "addon.fleet.transport.SharedCbor",
+          "addon.fleet.transport.SharedTransport");
 
   private static final DescribedPredicate<JavaClass> PUBLIC_PACKAGES =
       resideInAnyPackage(

@@ -1,11 +1,11 @@
 package dev.regent.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.regent.node.addon.fleet.Bundle;
+import dev.regent.node.addon.fleet.ClusterFile;
+import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
-import dev.regent.node.fleet.Bundle;
-import dev.regent.node.fleet.ClusterFile;
-import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedInputStream;

@@ -1,9 +1,9 @@
 package dev.regent.node.cli;
 
+import dev.regent.node.addon.fleet.Arrivals;
+import dev.regent.node.addon.fleet.ClusterFolder;
+import dev.regent.node.addon.fleet.RemoteDestination;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.fleet.Arrivals;
-import dev.regent.node.fleet.ClusterFolder;
-import dev.regent.node.fleet.RemoteDestination;
 import dev.regent.node.runtime.Failures;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.regent.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.regent.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.node.certificates.Authority;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
+import dev.regent.node.network.certificates.Authority;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;

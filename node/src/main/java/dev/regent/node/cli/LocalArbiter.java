@@ -1,10 +1,10 @@
 package dev.regent.node.cli;
 
+import dev.regent.node.addon.fleet.Arrivals;
+import dev.regent.node.addon.fleet.ClusterFile;
+import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.OwnNode;
-import dev.regent.node.fleet.Arrivals;
-import dev.regent.node.fleet.ClusterFile;
-import dev.regent.node.fleet.ClusterFolder;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.FleetStatus;

@@ -1,10 +1,10 @@
 package dev.regent.node.cli;
 
+import dev.regent.node.addon.pooler.Follower;
+import dev.regent.node.addon.pooler.MemberSource;
+import dev.regent.node.addon.pooler.PoolerSettings;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Printed;
-import dev.regent.node.pooler.Follower;
-import dev.regent.node.pooler.MemberSource;
-import dev.regent.node.pooler.PoolerSettings;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;

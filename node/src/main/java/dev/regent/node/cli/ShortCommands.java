@@ -2,7 +2,7 @@ package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.management.CommandRoutes;
+import dev.regent.node.http.CommandRoutes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

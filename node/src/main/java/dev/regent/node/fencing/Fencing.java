@@ -1,7 +1,7 @@
 package dev.regent.node.fencing;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.ArrayDeque;

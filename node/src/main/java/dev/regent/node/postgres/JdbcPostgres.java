@@ -1,5 +1,8 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.core.values.Health;
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Postgres;
@@ -13,9 +16,6 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.node.postgres.wal.WalBeginning;
 import dev.regent.node.settings.PostgresSettings;
-import dev.regent.node.values.Health;
-import dev.regent.node.values.ProcessFailure;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Copy;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.node.management.ApiDocument;
+import dev.regent.node.http.ApiDocument;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.regent.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.messaging.MessagingFixture;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.network.messaging.MessagingFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,14 +3,14 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.core.values.Health;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.WalTail;
-import dev.regent.node.values.Health;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

@@ -3,6 +3,8 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
@@ -14,8 +16,6 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
-import dev.regent.node.tls.TestCertificates;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Copy;

@@ -3,7 +3,7 @@ package dev.regent.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.tls.ControlSystems;
+import dev.regent.node.network.tls.ControlSystems;
 import dev.regent.protocol.values.Member;
 import java.time.Duration;
 import java.util.Optional;

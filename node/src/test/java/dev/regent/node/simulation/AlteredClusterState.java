@@ -1,7 +1,7 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Event.Answered;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Answered;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.KnownBuilder;
 import dev.regent.protocol.values.ClusterState;

@@ -1,12 +1,12 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Event.Answered;
-import dev.regent.node.decision.state.Phase;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.State;
-import dev.regent.node.values.Health;
-import dev.regent.node.values.ReplicationView;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Answered;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.values.Health;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.KnownBuilder;
 import dev.regent.protocol.values.ClusterState;

@@ -1,11 +1,11 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Phase;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.State;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;

@@ -1,10 +1,10 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.FailoverPolicy;
+import dev.regent.node.core.decision.FailoverPolicy;
+import dev.regent.node.core.witness.SimulatedWitness;
+import dev.regent.node.core.witness.SimulatedWitness.Ballot;
 import dev.regent.node.simulation.member.Environment.Core;
 import dev.regent.node.simulation.member.ShellClause;
-import dev.regent.node.witness.SimulatedWitness;
-import dev.regent.node.witness.SimulatedWitness.Ballot;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Optional;

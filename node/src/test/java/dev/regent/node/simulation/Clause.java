@@ -7,10 +7,10 @@ import static dev.regent.node.simulation.Cores.disobeying;
 import static dev.regent.node.simulation.Cores.forging;
 import static dev.regent.node.simulation.Cores.lying;
 
-import dev.regent.node.decision.MutatedVoters;
+import dev.regent.node.core.decision.MutatedVoters;
+import dev.regent.node.core.witness.MutatedVoter;
 import dev.regent.node.simulation.member.ShellClause;
 import dev.regent.node.simulation.scenario.Scenario;
-import dev.regent.node.witness.MutatedVoter;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.MutatedRenewal;
-import dev.regent.node.decision.MutatedVoters;
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.State;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.MutatedRenewal;
+import dev.regent.node.core.decision.MutatedVoters;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.simulation.member.Environment.Core;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Rules;
+import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.simulation.engine.Links;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;

@@ -1,7 +1,7 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.simulation.FaultMix.Kind;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;

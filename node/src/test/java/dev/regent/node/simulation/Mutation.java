@@ -1,9 +1,9 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.FailoverPolicy;
+import dev.regent.node.core.decision.FailoverPolicy;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.member.Environment;
 import dev.regent.node.simulation.member.ShellClause;
-import dev.regent.node.witness.SimulatedWitness;
 
 /** The rules as a run plays them: all of them, or with one clause broken. */
 public record Mutation(

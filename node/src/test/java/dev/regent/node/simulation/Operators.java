@@ -1,13 +1,13 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.State;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
-import dev.regent.node.witness.SimulatedWitness;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;

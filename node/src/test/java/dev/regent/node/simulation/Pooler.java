@@ -1,9 +1,9 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Phase.HandingOver;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase.HandingOver;
+import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;

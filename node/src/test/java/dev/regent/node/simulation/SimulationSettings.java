@@ -2,8 +2,8 @@ package dev.regent.node.simulation;
 
 import static dev.regent.node.simulation.scenario.Scenario.CHANGEABLE;
 
-import dev.regent.node.decision.MemberLists;
-import dev.regent.node.decision.state.Rules;
+import dev.regent.node.core.decision.MemberLists;
+import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.simulation.engine.Pace;
 import dev.regent.node.simulation.model.Level;
 import dev.regent.node.simulation.scenario.Scenario;

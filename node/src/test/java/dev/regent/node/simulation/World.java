@@ -1,8 +1,9 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Transition;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Clock;
 import dev.regent.node.simulation.engine.Links;
 import dev.regent.node.simulation.engine.Pace;
@@ -19,7 +20,6 @@ import dev.regent.node.simulation.model.Point;
 import dev.regent.node.simulation.model.Server;
 import dev.regent.node.simulation.model.Watch;
 import dev.regent.node.simulation.scenario.Scenario;
-import dev.regent.node.witness.SimulatedWitness;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;

@@ -1,10 +1,10 @@
 package dev.regent.node.cli.command;
 
-import dev.regent.node.management.OperatorToken;
+import dev.regent.node.http.OperatorToken;
+import dev.regent.node.network.tls.CredentialsFolder;
+import dev.regent.node.network.tls.HttpTls;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Management.Reading;
-import dev.regent.node.tls.CredentialsFolder;
-import dev.regent.node.tls.HttpTls;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;

@@ -1,9 +1,9 @@
 package dev.regent.node.cli.order;
 
+import dev.regent.node.addon.upgrade.RollbackReport;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.node.upgrade.RollbackReport;
 import dev.regent.protocol.MemberClient;
 import java.time.Duration;
 import java.util.ArrayList;

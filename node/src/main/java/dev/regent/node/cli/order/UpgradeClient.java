@@ -1,9 +1,9 @@
 package dev.regent.node.cli.order;
 
+import dev.regent.node.addon.upgrade.UpgradeReport;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.node.upgrade.UpgradeReport;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.messages.Order;
 import dev.regent.protocol.status.ClusterStatus;

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.api;
 
+import dev.regent.node.core.values.Health;
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.settings.PostgresSettings;
-import dev.regent.node.values.Health;
-import dev.regent.node.values.ProcessFailure;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;

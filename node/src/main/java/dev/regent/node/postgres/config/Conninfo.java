@@ -2,9 +2,9 @@ package dev.regent.node.postgres.config;
 
 import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
 
+import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.settings.Tls;
-import dev.regent.node.tls.Credentials;
 import java.io.IOException;
 
 /**

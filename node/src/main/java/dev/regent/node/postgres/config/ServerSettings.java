@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.config;
 
+import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.settings.PostgresSettings;
-import dev.regent.node.tls.Credentials;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.util.HashMap;

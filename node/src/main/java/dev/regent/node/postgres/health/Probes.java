@@ -1,12 +1,12 @@
 package dev.regent.node.postgres.health;
 
+import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.ConnectionCheck.Outcome;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.values.Health;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.inspection;
 
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.values.BegunPromotion;
 import dev.regent.protocol.values.Epoch;
 import java.io.IOException;
 import java.nio.file.Files;

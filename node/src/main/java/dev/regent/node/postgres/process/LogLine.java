@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.process;
 
-import dev.regent.node.values.ProcessFailure;
+import dev.regent.node.core.values.ProcessFailure;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

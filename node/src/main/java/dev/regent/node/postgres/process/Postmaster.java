@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.values.ProcessFailure;
 import dev.regent.protocol.text.BoundedLines;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package dev.regent.node.postgres.replication;
 
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.sql.ResultSet;

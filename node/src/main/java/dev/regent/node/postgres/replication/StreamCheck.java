@@ -1,12 +1,12 @@
 package dev.regent.node.postgres.replication;
 
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.values.ProcessFailure;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.replication;
 
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.Configuration;
@@ -14,7 +15,6 @@ import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.node.settings.PostgresSettings;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.settings.Tls;
-import dev.regent.node.tls.Credentials;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;

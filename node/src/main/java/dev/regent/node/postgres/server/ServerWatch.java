@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.DataFolder;
@@ -8,7 +9,6 @@ import dev.regent.node.postgres.process.ProcessWatch;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.node.postgres.wal.WalTail;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

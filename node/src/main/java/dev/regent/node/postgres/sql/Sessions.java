@@ -1,12 +1,12 @@
 package dev.regent.node.postgres.sql;
 
+import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
-import dev.regent.node.tls.Credentials;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;

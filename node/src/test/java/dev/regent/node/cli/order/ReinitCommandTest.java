@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.node.cli.OrderedMember;
 import dev.regent.node.cli.TypedCommand;
-import dev.regent.node.management.ApiDocument;
+import dev.regent.node.http.ApiDocument;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.addon.upgrade.UpgradeReport;
 import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
-import dev.regent.node.management.ApiDocument;
-import dev.regent.node.upgrade.UpgradeReport;
+import dev.regent.node.http.ApiDocument;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

@@ -2,7 +2,7 @@ package dev.regent.node.cli.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.fleet.Lines;
+import dev.regent.node.addon.fleet.Lines;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;

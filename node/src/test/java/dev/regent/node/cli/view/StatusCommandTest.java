@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
-import dev.regent.node.status.Statuses;
+import dev.regent.node.observation.status.Statuses;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.config.HostAuthentication;
@@ -11,7 +12,6 @@ import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.values.ProcessFailure;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.NeedsPostgres;
 import java.io.RandomAccessFile;

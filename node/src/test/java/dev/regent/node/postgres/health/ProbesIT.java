@@ -2,13 +2,13 @@ package dev.regent.node.postgres.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.WalWrite;
-import dev.regent.node.values.Health;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -3,9 +3,9 @@ package dev.regent.node.postgres.roles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.values.Health;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;

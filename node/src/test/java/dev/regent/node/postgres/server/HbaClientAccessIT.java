@@ -3,13 +3,13 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.values.Health;
 import dev.regent.testing.NeedsPostgres;
 import java.io.DataOutputStream;
 import java.io.IOException;

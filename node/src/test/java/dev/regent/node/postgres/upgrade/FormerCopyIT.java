@@ -2,10 +2,10 @@ package dev.regent.node.postgres.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.addon.upgrade.RollbackReport;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.upgrade.RollbackReport;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.Copy;

@@ -1,14 +1,14 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Event.Operation;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.simulation.exhaustive.Host.Firewall;
 import dev.regent.node.simulation.exhaustive.Host.Folder;
 import dev.regent.node.simulation.exhaustive.Host.Server;
 import dev.regent.node.simulation.member.ShellClause;
 import dev.regent.node.simulation.model.Point;
-import dev.regent.node.values.BegunPromotion;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

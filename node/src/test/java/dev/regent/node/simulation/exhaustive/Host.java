@@ -1,11 +1,11 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.State;
-import dev.regent.node.values.BegunPromotion;
-import dev.regent.node.witness.SimulatedWitness.OnDisk;
-import dev.regent.node.witness.StillWitness;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.values.BegunPromotion;
+import dev.regent.node.core.witness.SimulatedWitness.OnDisk;
+import dev.regent.node.core.witness.StillWitness;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

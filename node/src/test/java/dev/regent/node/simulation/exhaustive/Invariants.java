@@ -1,9 +1,9 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.witness.SimulatedWitness.OnDisk;
 import dev.regent.node.simulation.exhaustive.Cluster.Ledger;
 import dev.regent.node.simulation.invariants.Violation;
-import dev.regent.node.witness.SimulatedWitness.OnDisk;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

@@ -1,11 +1,11 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.witness.SimulatedWitness.OnDisk;
+import dev.regent.node.core.witness.StillWitness;
 import dev.regent.node.simulation.exhaustive.Cluster.Message;
 import dev.regent.node.simulation.member.ShellClause;
-import dev.regent.node.witness.SimulatedWitness.OnDisk;
-import dev.regent.node.witness.StillWitness;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;

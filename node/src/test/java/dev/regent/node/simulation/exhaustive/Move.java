@@ -1,8 +1,8 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Phase;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.simulation.exhaustive.Cluster.Link;
 import dev.regent.node.simulation.exhaustive.Cluster.Message;
 import dev.regent.protocol.messages.Order;

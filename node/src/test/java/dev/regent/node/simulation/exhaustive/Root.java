@@ -1,10 +1,10 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.witness.StillWitness;
 import dev.regent.node.simulation.exhaustive.Cluster.World;
 import dev.regent.node.simulation.exhaustive.Host.Firewall;
 import dev.regent.node.simulation.exhaustive.Move.Kind;
-import dev.regent.node.witness.StillWitness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

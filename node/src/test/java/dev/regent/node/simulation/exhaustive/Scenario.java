@@ -1,8 +1,8 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.MemberLists;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.State;
+import dev.regent.node.core.decision.MemberLists;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
 import dev.regent.node.simulation.Mutation;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;

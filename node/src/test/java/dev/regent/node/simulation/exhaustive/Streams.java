@@ -1,10 +1,10 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Event;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.simulation.exhaustive.Host.Folder;
 import dev.regent.node.simulation.exhaustive.Host.Server;
 import dev.regent.node.simulation.model.Point;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;

@@ -1,9 +1,9 @@
 package dev.regent.node.simulation.exhaustive;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.simulation.exhaustive.Cluster.Ledger;
 import dev.regent.node.simulation.exhaustive.Cluster.Link;
 import dev.regent.node.simulation.exhaustive.Cluster.World;

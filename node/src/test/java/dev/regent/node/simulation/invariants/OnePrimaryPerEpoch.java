@@ -1,8 +1,8 @@
 package dev.regent.node.simulation.invariants;
 
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.model.Server;
-import dev.regent.node.witness.SimulatedWitness;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;

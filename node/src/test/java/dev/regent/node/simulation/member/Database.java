@@ -1,14 +1,14 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Event.Operation;
-import dev.regent.node.decision.state.Pace;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.node.core.decision.state.Pace;
+import dev.regent.node.core.values.Health;
+import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.model.Server;
-import dev.regent.node.values.Health;
-import dev.regent.node.values.ProcessFailure;
 import dev.regent.protocol.values.Copy;
 import java.time.Duration;
 import java.util.Optional;

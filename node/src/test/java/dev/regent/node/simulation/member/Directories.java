@@ -1,7 +1,7 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Event.Operation;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Operation;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.model.DataDirectory;

@@ -1,15 +1,15 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Rules;
-import dev.regent.node.decision.state.State;
-import dev.regent.node.decision.state.Transition;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Links;
 import dev.regent.node.simulation.engine.Pace;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.model.Server;
-import dev.regent.node.witness.SimulatedWitness;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.MemberId;

@@ -1,7 +1,7 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.simulation.engine.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;

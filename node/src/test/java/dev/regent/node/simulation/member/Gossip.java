@@ -1,6 +1,6 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Event;
+import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.values.MemberId;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.heartbeat.SimulatedHeartbeat;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.heartbeat.SimulatedHeartbeat;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;

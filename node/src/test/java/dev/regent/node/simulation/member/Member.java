@@ -1,11 +1,11 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Rules;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Clock;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.model.Kernel;
 import dev.regent.node.simulation.model.Server;
-import dev.regent.node.witness.SimulatedWitness;
 import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
 import java.util.function.IntFunction;

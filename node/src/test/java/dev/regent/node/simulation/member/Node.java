@@ -1,11 +1,11 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Pace;
-import dev.regent.node.decision.state.State;
-import dev.regent.node.decision.state.Transition;
-import dev.regent.node.report.StatusBuilder;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Pace;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
+import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.messages.Answer;

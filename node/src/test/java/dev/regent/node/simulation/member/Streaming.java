@@ -1,14 +1,14 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.decision.state.Event.Operation;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.model.Point;
 import dev.regent.node.simulation.model.Server;
 import dev.regent.node.simulation.model.Timeline;
 import dev.regent.node.simulation.model.Walsender;
-import dev.regent.node.values.BegunPromotion;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;

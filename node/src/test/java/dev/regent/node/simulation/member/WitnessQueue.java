@@ -1,8 +1,8 @@
 package dev.regent.node.simulation.member;
 
-import dev.regent.node.decision.state.Event;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Scheduler;
-import dev.regent.node.witness.SimulatedWitness;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;

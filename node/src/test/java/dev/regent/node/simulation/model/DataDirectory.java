@@ -1,7 +1,7 @@
 package dev.regent.node.simulation.model;
 
-import dev.regent.node.decision.state.Event;
-import dev.regent.node.values.BegunPromotion;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

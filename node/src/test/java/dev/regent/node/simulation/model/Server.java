@@ -1,10 +1,10 @@
 package dev.regent.node.simulation.model;
 
-import dev.regent.node.decision.state.Event.ReplicationSeen;
+import dev.regent.node.core.decision.state.Event.ReplicationSeen;
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Links;
 import dev.regent.node.simulation.engine.Scheduler;
-import dev.regent.node.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

@@ -1,6 +1,6 @@
 package dev.regent.node.simulation.scenario;
 
-import dev.regent.node.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
 import dev.regent.protocol.values.ClusterState;

@@ -1,6 +1,6 @@
 package dev.regent.node.simulation.scenario;
 
-import dev.regent.node.decision.state.Effect;
+import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;
 

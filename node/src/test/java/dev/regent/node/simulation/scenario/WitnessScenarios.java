@@ -1,7 +1,7 @@
 package dev.regent.node.simulation.scenario;
 
-import dev.regent.node.decision.state.Effect;
-import dev.regent.node.decision.state.Phase;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.protocol.messages.Request;

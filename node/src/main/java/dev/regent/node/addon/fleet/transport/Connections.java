@@ -1,0 +1,216 @@
+package dev.regent.node.addon.fleet.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.resolver.NoopAddressResolverGroup;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pekko.actor.Address;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An actor system's outgoing connections, one per remote address, opened on demand. A message that
+ * cannot be sent promptly is dropped. Only the network thread accesses the state.
+ */
+final class Connections {
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * The shortest interval between two handshake requests on a connection. The interval grows: it is
+   * this value plus the connection's age at the previous request, so it roughly doubles each time.
+   */
+  private static final Duration MIN_HANDSHAKE_INTERVAL = Duration.ofSeconds(1);
+
+  /** The limit on bytes queued for a connection that is not open yet. */
+  private static final int MAX_QUEUED_BYTES = 1 << 15;
+
+  private static final int HIGHEST_PORT = 65_535;
+
+  /**
+   * Each DNS lookup gets its own thread, so an unresponsive name server delays only the connections
+   * that need it.
+   */
+  private static final Executor DNS_LOOKUPS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("look-up").factory());
+
+  private final Network network;
+  private final byte[] header;
+  private final Function<Address, byte[]> handshake;
+  private final Map<Address, Connection> all = new HashMap<>();
+  private boolean closed;
+
+  /**
+   * Creates the connection table. No connection is opened yet.
+   *
+   * <p>Each connection repeats its handshake request at growing intervals. A single request is not
+   * enough: the peer ignores it if the peer is still discarding its state for an earlier actor
+   * system that had our address.
+   *
+   * @param header the bytes that start every connection
+   * @param handshake creates the handshake request for a remote address, which is sent after the
+   *     header
+   */
+  Connections(Network network, byte[] header, Function<Address, byte[]> handshake) {
+    this.network = network;
+    this.header = header;
+    this.handshake = handshake;
+  }
+
+  /** Sends a length-prefixed frame. Thread-safe. */
+  void send(Address to, byte[] frame) {
+    if (to.getHost().isEmpty()
+        || to.getPort().filter(it -> it > 0 && it <= HIGHEST_PORT).isEmpty()) {
+      return;
+    }
+    Network.THREAD.execute(
+        () -> {
+          if (!closed && (all.containsKey(to) || all.size() < Network.MAX_CONNECTIONS)) {
+            all.computeIfAbsent(to, Connection::new).send(frame);
+          }
+        });
+  }
+
+  /** Closes the current connection to an address. Thread-safe. */
+  void abort(Address to) {
+    Network.THREAD.execute(() -> Optional.ofNullable(all.get(to)).ifPresent(Connection::abort));
+  }
+
+  /** Closes all connections and prevents new ones. */
+  void close() {
+    closed = true;
+    List.copyOf(all.values()).forEach(Connection::abort);
+  }
+
+  /** The link to one address. It reconnects as long as there are frames to send. */
+  private final class Connection {
+    private final Address to;
+    private final List<byte[]> waiting = new ArrayList<>();
+    private @Nullable Channel open;
+    private boolean due;
+    private long openedAt;
+    private long handshakeAt;
+
+    Connection(Address to) {
+      this.to = to;
+    }
+
+    void send(byte[] frame) {
+      if (open != null) {
+        if (System.nanoTime() - handshakeAt
+            > handshakeAt - openedAt + MIN_HANDSHAKE_INTERVAL.toNanos()) {
+          sendHandshake(open);
+        }
+        write(open, frame);
+      } else if (waiting.stream().mapToInt(it -> it.length).sum() < MAX_QUEUED_BYTES) {
+        waiting.add(frame);
+        if (!due) {
+          lookUp();
+        }
+      }
+    }
+
+    private void sendHandshake(Channel channel) {
+      handshakeAt = System.nanoTime();
+      write(channel, handshake.apply(to));
+    }
+
+    private static void write(Channel channel, byte[] bytes) {
+      if (channel.isWritable()) {
+        var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
+      }
+    }
+
+    void abort() {
+      if (open != null) {
+        Network.abort(open);
+      }
+    }
+
+    private void lookUp() {
+      due = true;
+      DNS_LOOKUPS.execute(
+          () -> {
+            InetSocketAddress address = new InetSocketAddress(host(), port());
+            Network.THREAD.execute(() -> connect(address));
+          });
+    }
+
+    private String host() {
+      return to.getHost().orElseThrow();
+    }
+
+    private int port() {
+      return to.getPort().orElseThrow();
+    }
+
+    private void connect(InetSocketAddress address) {
+      ChannelFuture connecting =
+          new Bootstrap()
+              .group(Network.THREAD)
+              .channel(NioSocketChannel.class)
+              .resolver(NoopAddressResolverGroup.INSTANCE)
+              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
+              .handler(
+                  new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                      network.prepare(channel, tls -> tls.createClientSSLEngine(host(), port()));
+                    }
+                  })
+              .connect(address);
+      connecting.addListener(
+          done -> {
+            if (done.isSuccess()) {
+              opened(connecting.channel());
+            } else {
+              // If no socket could be created, this listener runs on another thread.
+              Network.THREAD.execute(this::ended);
+            }
+          });
+    }
+
+    private void opened(Channel channel) {
+      open = channel;
+      channel.closeFuture().addListener(done -> ended());
+      openedAt = System.nanoTime();
+      write(channel, header);
+      sendHandshake(channel);
+      List.copyOf(waiting).forEach(frame -> write(channel, frame));
+      waiting.clear();
+      if (closed) {
+        abort();
+      }
+    }
+
+    private void ended() {
+      open = null;
+      waiting.clear();
+      var unused =
+          Network.THREAD.schedule(this::reconnect, RECONNECT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void reconnect() {
+      if (closed || waiting.isEmpty()) {
+        all.remove(to);
+      } else {
+        lookUp();
+      }
+    }
+  }
+}

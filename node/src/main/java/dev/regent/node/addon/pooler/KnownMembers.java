@@ -1,0 +1,62 @@
+package dev.regent.node.addon.pooler;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The members to watch: the operator's list, corrected by the member list that the primary reports.
+ * This is an immutable value.
+ *
+ * @param named the members that the operator has listed. The operator may use a different address
+ *     for a member than the member itself reports
+ * @param own maps the address at which a member was reached to the address that the member reports
+ *     for itself
+ * @param current all data members, as last reported by the primary; empty before the first report
+ */
+record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endpoint> current) {
+  KnownMembers {
+    named = List.copyOf(named);
+    own = Map.copyOf(own);
+    current = List.copyOf(current);
+  }
+
+  /** Starts with the operator's list, which applies until the primary reports its own. */
+  static KnownMembers of(List<Endpoint> named) {
+    return new KnownMembers(named, Map.of(), List.of());
+  }
+
+  /** Records the address that a member has reported for itself. */
+  KnownMembers withOwnAddress(Endpoint member, Endpoint ownAddress) {
+    if (ownAddress.equals(own.get(member))) {
+      return this;
+    }
+    Map<Endpoint, Endpoint> more = new HashMap<>(own);
+    more.put(member, ownAddress);
+    return new KnownMembers(named, more, current);
+  }
+
+  /** Records the member list that the primary has reported. */
+  KnownMembers withReported(List<Endpoint> members) {
+    return members.isEmpty() || members.equals(current)
+        ? this
+        : new KnownMembers(named, own, members);
+  }
+
+  /**
+   * Returns each member once. If the operator has listed a member, the operator's address for that
+   * member is used.
+   */
+  List<Endpoint> watched() {
+    if (current.isEmpty()) {
+      return named;
+    }
+    List<Endpoint> watched = new ArrayList<>(named);
+    watched.removeIf(member -> own.containsKey(member) && !current.contains(own.get(member)));
+    List<Endpoint> reached =
+        watched.stream().map(member -> own.getOrDefault(member, member)).toList();
+    current.stream().filter(member -> !reached.contains(member)).forEach(watched::add);
+    return List.copyOf(watched);
+  }
+}

@@ -1,0 +1,254 @@
+package dev.regent.node.addon.pooler;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Controls a running PgBouncer. PgBouncer survives a crash of this process, and the next {@code
+ * regent pooler} process takes it over without disconnecting clients. Only {@link #stop} may be
+ * called from another thread.
+ */
+final class PgBouncer {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+  /**
+   * Limits how long to wait for server logins to finish before sending PAUSE. PAUSE aborts a login
+   * that is in progress, and PgBouncer treats that login as failed.
+   */
+  private static final int MAX_LOGIN_POLLS = 20;
+
+  private final PgBouncerProgram program;
+  private final PoolerSettings settings;
+  private final PoolerFiles files;
+  private final PauseListener listener;
+
+  private @Nullable Process process;
+  private @Nullable Console console;
+
+  /** The server that was last set through the current console session; null if none was. */
+  private @Nullable Endpoint server;
+
+  /** Whether PgBouncer was last told to pause; null if its state is unknown. */
+  private @Nullable Boolean paused;
+
+  private boolean hasReconnectedForUpgrade;
+  private volatile boolean isStopped;
+
+  /** The console session that runs PAUSE, which blocks until all open transactions have ended. */
+  private @Nullable Console pauseSession;
+
+  /**
+   * Is notified when a pause takes full effect, with no transaction left open, and when the pause
+   * ends. Must not block.
+   */
+  @FunctionalInterface
+  interface PauseListener {
+    void changed(boolean paused);
+  }
+
+  PgBouncer(
+      PgBouncerProgram program,
+      PoolerSettings settings,
+      PoolerFiles files,
+      PauseListener listener) {
+    this.program = program;
+    this.settings = settings;
+    this.files = files;
+    this.listener = listener;
+  }
+
+  /** Applies the route. After a failure, the next call reconnects and applies all of it again. */
+  void follow(Route route, boolean upgrading) throws IOException, InterruptedException {
+    try {
+      Console open = console(route);
+      boolean hasMoved = !route.server().equals(server);
+      boolean isNewPrimary = hasMoved && files.pointsElsewhereThan(route.server());
+      if (hasMoved) {
+        files.writeServer(route.server());
+        // Reload before RESUME, so that the first login goes to the new server and succeeds.
+        open.execute("RELOAD", TIMEOUT);
+        server = route.server();
+      }
+      if (paused == null || paused != route.paused()) {
+        if (route.paused()) {
+          pause(open);
+        } else {
+          resume(open);
+        }
+        paused = route.paused();
+      }
+      if (isNewPrimary && !route.paused()) {
+        StaleSessions.disconnect(open, TIMEOUT);
+      }
+      boolean waitsForUpgrade = upgrading && route.paused();
+      if (waitsForUpgrade && !hasReconnectedForUpgrade) {
+        forgetServerVersion(open); // New clients must now wait for the new version.
+      }
+      hasReconnectedForUpgrade = waitsForUpgrade;
+    } catch (IOException e) {
+      disconnect();
+      throw e;
+    }
+  }
+
+  /**
+   * Makes PgBouncer read its files again. If there is no console session, the next {@link #follow}
+   * reloads them.
+   */
+  void reload() {
+    executeOrDisconnect("RELOAD");
+  }
+
+  /** Notices if PgBouncer has exited, so that the next {@link #follow} restarts it. */
+  void checkAlive() {
+    executeOrDisconnect("SHOW VERSION");
+  }
+
+  /** Stops PgBouncer, which disconnects all clients. */
+  void stop() {
+    isStopped = true;
+    try (Console last = Console.open(settings.socket(), TIMEOUT)) {
+      last.execute("SHUTDOWN", TIMEOUT);
+    } catch (IOException e) {
+      // PgBouncer closes the session when it exits.
+    }
+  }
+
+  private void executeOrDisconnect(String command) {
+    try {
+      if (console != null) {
+        console.execute(command, TIMEOUT);
+      }
+    } catch (IOException e) {
+      disconnect();
+    }
+  }
+
+  private Console console(Route route) throws IOException, InterruptedException {
+    Console open = console;
+    if (open == null) {
+      open = connectOrStart(route);
+      console = open;
+    }
+    return open;
+  }
+
+  private Console connectOrStart(Route route) throws IOException, InterruptedException {
+    try {
+      return Console.open(settings.socket(), TIMEOUT);
+    } catch (IOException e) {
+      if (isStopped || (process != null && process.isAlive())) {
+        throw e;
+      }
+    }
+    files.writeServer(route.server());
+    Process started = program.start(settings.configuration());
+    process = started;
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        Console open = Console.open(settings.socket(), TIMEOUT);
+        server = route.server();
+        paused = false;
+        return open;
+      } catch (IOException e) {
+        if (!started.isAlive() || System.nanoTime() > deadline) {
+          throw new IOException("PgBouncer did not start: see its messages above", e);
+        }
+      }
+      started.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void pause(Console open) throws IOException, InterruptedException {
+    for (int i = 0; i < MAX_LOGIN_POLLS && hasLogins(open); i++) {
+      Thread.sleep(POLL_INTERVAL);
+    }
+    Console session = Console.open(settings.socket(), TIMEOUT);
+    session.send("PAUSE");
+    synchronized (this) {
+      pauseSession = session;
+    }
+    Thread.ofPlatform()
+        .daemon()
+        .name("pgbouncer-pause")
+        .start(
+            () -> {
+              try {
+                session.awaitResult(Route.MAX_PAUSE.multipliedBy(2));
+              } catch (Console.RejectedException e) {
+                // PgBouncer was already paused.
+              } catch (IOException e) {
+                return;
+              }
+              pauseCompleted(session);
+            });
+  }
+
+  private synchronized void pauseCompleted(Console session) {
+    if (session == pauseSession) {
+      listener.changed(true);
+    }
+  }
+
+  private synchronized boolean isPausing() {
+    return pauseSession != null;
+  }
+
+  private static boolean hasLogins(Console open) throws IOException {
+    return open.show("POOLS", TIMEOUT).stream()
+        .anyMatch(pool -> !pool.getOrDefault("sv_login", "0").equals("0"));
+  }
+
+  /**
+   * Makes PgBouncer forget the server version. PgBouncer sends new clients the parameters of the
+   * first server that it logged in to, and pg_dump relies on the {@code server_version} among them.
+   * RECONNECT clears these parameters. It also aborts server logins, so it is sent only during a
+   * pause, when no login is in progress.
+   */
+  private static void forgetServerVersion(Console open) throws IOException {
+    open.execute("RECONNECT", TIMEOUT);
+  }
+
+  /**
+   * Lets clients continue. PAUSE was sent in another session, so PgBouncer may read it after this
+   * RESUME. RESUME is therefore repeated until it has ended that pause.
+   */
+  private void resume(Console open) throws IOException, InterruptedException {
+    if (isPausing()) {
+      forgetServerVersion(open); // The server may have been restarted with another version.
+    }
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      try {
+        open.execute("RESUME", TIMEOUT);
+        break;
+      } catch (Console.RejectedException e) {
+        if (!isPausing() || System.nanoTime() > deadline) {
+          break; // PgBouncer was not paused.
+        }
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+    endPause();
+  }
+
+  private synchronized void endPause() {
+    Stream.ofNullable(pauseSession).forEach(Console::close);
+    pauseSession = null;
+    listener.changed(false);
+  }
+
+  private void disconnect() {
+    endPause();
+    Stream.ofNullable(console).forEach(Console::close);
+    console = null;
+    server = null;
+    paused = null;
+  }
+}

@@ -1,0 +1,194 @@
+package dev.regent.node.addon.pooler;
+
+import dev.regent.node.runtime.Failures;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Forwards TCP connections to the primary. Connections to an optional second port are forwarded to
+ * a standby. The proxy does not interpret the traffic, so sessions, authentication and TLS work as
+ * on a direct connection.
+ */
+public final class Proxy implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+  private static final Duration FILE_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final int BACKLOG = 1024;
+
+  private final MemberSource members;
+  private final Settings settings;
+  private final Consumer<String> log;
+  private final List<ServerSocket> listeners = new ArrayList<>();
+  private final Set<ProxySession> sessions = ConcurrentHashMap.newKeySet();
+
+  private volatile Optional<Endpoint> primary = Optional.empty();
+  private volatile List<Endpoint> standbys = List.of();
+
+  /**
+   * Where the proxy listens.
+   *
+   * @param listen a host name, an IP address, or {@code *} for all addresses
+   * @param readPort the port that leads to a standby; 0 for none
+   * @param maxWait how long a new connection waits for a server
+   */
+  public record Settings(String listen, int port, int readPort, Duration maxWait) {}
+
+  /** Prepares a proxy without starting it. The log receives one message for each change. */
+  public Proxy(MemberSource members, Settings settings, Consumer<String> log) {
+    this.members = members;
+    this.settings = settings;
+    this.log = log;
+  }
+
+  /** Opens the ports. Connections wait until {@link #run} has found a server. */
+  public void listen() throws IOException {
+    listen(settings.port(), false);
+    if (settings.readPort() > 0) {
+      listen(settings.readPort(), true);
+    }
+  }
+
+  /** Follows the primary until the thread is interrupted. */
+  public void run() throws IOException, InterruptedException {
+    ChangeLog routeLog = new ChangeLog(log);
+    ChangeLog fileLog = new ChangeLog(log);
+    try (MemberWatch primaries = MemberWatch.forPrimary();
+        MemberWatch replicas = MemberWatch.forStandbys()) {
+      primaries.watch(members.read());
+      long lastFileCheck = System.nanoTime();
+      while (true) {
+        follow(primaries.admitting(POLL_INTERVAL));
+        routeLog.log(
+            primary
+                .map(server -> "routing clients to " + server)
+                .orElse("no primary is accepting connections: new connections are waiting"));
+        if (settings.readPort() > 0) {
+          replicas.watch(primaries.watched());
+          standbys = List.copyOf(replicas.admitting(Duration.ZERO));
+        }
+        if (System.nanoTime() - lastFileCheck >= FILE_CHECK_INTERVAL.toNanos()) {
+          lastFileCheck = System.nanoTime();
+          fileLog.log(rereadMembers(primaries));
+        }
+      }
+    }
+  }
+
+  private String rereadMembers(MemberWatch watch) {
+    try {
+      watch.watch(members.read());
+      return "";
+    } catch (IOException | IllegalArgumentException e) {
+      return "keeping the previous members: " + Failures.describe(e);
+    }
+  }
+
+  /**
+   * Updates the primary, and closes the sessions to a previous primary. Sessions are closed only
+   * when another member has become primary, never because a health check failed. The old primary is
+   * fenced by then, but if its machine is down, it cannot close the connections itself.
+   */
+  private void follow(Set<Endpoint> admitting) {
+    Optional<Endpoint> next =
+        primary.filter(admitting::contains).or(() -> admitting.stream().findFirst());
+    primary = next;
+    next.ifPresent(server -> sessions.forEach(session -> session.closeUnlessPrimaryIs(server)));
+  }
+
+  private void listen(int port, boolean readOnly) throws IOException {
+    List<InetSocketAddress> addresses = new ArrayList<>();
+    if (settings.listen().equals("*")) {
+      addresses.add(new InetSocketAddress(port));
+    } else {
+      for (InetAddress address : InetAddress.getAllByName(settings.listen())) {
+        addresses.add(new InetSocketAddress(address, port));
+      }
+    }
+    for (InetSocketAddress address : addresses) {
+      ServerSocket listener = new ServerSocket();
+      listeners.add(listener);
+      try {
+        listener.setReuseAddress(true);
+        listener.bind(address, BACKLOG);
+        Thread.startVirtualThread(() -> accept(listener, readOnly));
+      } catch (IOException e) {
+        // localhost also resolves to ::1 on machines that have IPv6 disabled.
+        if (addresses.size() == 1 || !(address.getAddress() instanceof Inet6Address)) {
+          throw new IOException(
+              "cannot listen on %s port %d: %s".formatted(settings.listen(), port, e.getMessage()),
+              e);
+        }
+      }
+    }
+  }
+
+  private void accept(ServerSocket listener, boolean readOnly) {
+    ChangeLog errors = new ChangeLog(log);
+    while (!listener.isClosed()) {
+      try {
+        Socket client = listener.accept();
+        Thread.startVirtualThread(() -> serve(new ProxySession(client), readOnly));
+      } catch (IOException e) { // The process may have run out of file descriptors.
+        errors.log(listener.isClosed() ? "" : "cannot accept a connection: " + e.getMessage());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    }
+  }
+
+  private void serve(ProxySession session, boolean readOnly) {
+    sessions.add(session);
+    try (session) {
+      long deadline = System.nanoTime() + settings.maxWait().toNanos();
+      while (!connect(session, readOnly)) {
+        if (System.nanoTime() - deadline > 0) {
+          session.reject(
+              "regent proxy found no server that accepts connections: run regent status on a member");
+          return;
+        }
+        Thread.sleep(RETRY_INTERVAL);
+      }
+      session.forward();
+    } catch (IOException | InterruptedException e) {
+      // One side has disconnected. Closing the session tells the other side.
+    } finally {
+      sessions.remove(session);
+    }
+  }
+
+  /**
+   * Connects the session to a server. The read port falls back to the primary, so that reads still
+   * work when no standby is available.
+   */
+  private boolean connect(ProxySession session, boolean readOnly) {
+    List<Endpoint> candidates = readOnly ? standbys : List.of();
+    if (!candidates.isEmpty()
+        && session.connect(
+            candidates.get(ThreadLocalRandom.current().nextInt(candidates.size())), false)) {
+      return true;
+    }
+    Optional<Endpoint> server = primary;
+    return server.isPresent() && session.connect(server.get(), true);
+  }
+
+  /** Closes the ports and all sessions. */
+  @Override
+  public void close() throws IOException {
+    for (ServerSocket listener : listeners) {
+      listener.close();
+    }
+    sessions.forEach(ProxySession::close);
+  }
+}

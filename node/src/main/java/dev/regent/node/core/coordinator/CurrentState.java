@@ -1,0 +1,45 @@
+package dev.regent.node.core.coordinator;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase.HandingOver;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.observation.report.Observation;
+import dev.regent.protocol.values.ClusterState;
+
+/** The coordinator's newest state, for health checks and metrics. Thread-safe and never blocks. */
+public final class CurrentState implements Coordinator.Observer {
+  private final Rules rules;
+  private volatile State state = State.initial(System.nanoTime());
+
+  public CurrentState(Rules rules) {
+    this.rules = rules;
+  }
+
+  @Override
+  public void decided(State before, Event event, State after, long now) {
+    state = after;
+  }
+
+  /**
+   * Whether poolers may send clients here: the member accepts clients and is not about to hand
+   * over.
+   */
+  public boolean admitsPoolers() {
+    boolean pause = state.phase() instanceof HandingOver handover && handover.asksPoolersToPause();
+    return !pause && observe().serves();
+  }
+
+  /** Whether the primary is upgrading PostgreSQL, as far as this member knows. */
+  public boolean isUpgrading() {
+    return state.facts().clusterState().filter(ClusterState::isUpgrading).isPresent();
+  }
+
+  /**
+   * Describes the member's current state. An expired lease counts as expired even if the
+   * coordinator has not processed that yet.
+   */
+  public Observation observe() {
+    return Observation.of(rules, state, System.nanoTime());
+  }
+}

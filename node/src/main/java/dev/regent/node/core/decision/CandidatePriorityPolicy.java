@@ -1,0 +1,159 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.WitnessKnowledge;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Resignation;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Decides which of the electable members becomes a candidate first. The successor named in a
+ * resignation comes first, then the other members by priority, and a member with a full disk comes
+ * last. A member yields to the others only for a limited time, and then becomes a candidate itself.
+ */
+final class CandidatePriorityPolicy {
+  private CandidatePriorityPolicy() {}
+
+  /**
+   * How long a member waits for each member that ranks above it. The time is longer than a normal
+   * election takes, including the time for the standbys to detach.
+   */
+  private static final long HEAD_START_NANOS = 100_000_000;
+
+  /**
+   * How long this member waits after its start before it becomes a candidate. The primary named in
+   * the cluster state does not wait.
+   */
+  static long startDelay(ClusterState clusterState, Rules rules) {
+    return clusterState.primary().equals(rules.me()) ? 0 : (1 + rules.place()) * rules.lease() / 4;
+  }
+
+  /** Whether this member lets another one become a candidate first. */
+  static boolean yieldsToAnother(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    return yieldsToTarget(clusterState, context)
+        || yieldsToHigherPriority(phase, clusterState, context)
+        || yieldsForDiskSpace(phase, clusterState, context);
+  }
+
+  /**
+   * Whether this member yields because of a resignation. For one lease after a resignation, only
+   * the named successor may be a candidate. A successor in another site gets more time. If no
+   * successor was named, the resigned primary yields to the other members.
+   */
+  private static boolean yieldsToTarget(ClusterState clusterState, DecisionContext context) {
+    boolean first =
+        target(clusterState, context)
+            .map(context.me()::equals)
+            .orElse(
+                !clusterState.primary().equals(context.me()) || clusterState.inSync().isEmpty());
+    return context.facts().hasResigned(clusterState.epoch())
+        && !first
+        && context.now() - context.facts().witnesses().resignedAt()
+            < headStart(clusterState, context);
+  }
+
+  private static long headStart(ClusterState clusterState, DecisionContext context) {
+    return target(clusterState, context).filter(context.rules()::isRemote).isPresent()
+        ? context.rules().timing().timeout().toNanos()
+        : context.rules().lease();
+  }
+
+  /** A reachable in-sync member with a higher priority has a head start. */
+  private static boolean yieldsToHigherPriority(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    boolean another =
+        context.rules().promotable().stream()
+            .limit(context.rules().place())
+            .filter(successor -> !successor.equals(clusterState.primary()))
+            .filter(successor -> clusterState.inSync().copyOf(successor).isPresent())
+            .anyMatch(successor -> !context.facts().lost().contains(successor));
+    return another
+        && !isDesignated(phase, clusterState, context)
+        && context.now()
+            < earliestElection(clusterState, context) + context.rules().place() * HEAD_START_NANOS;
+  }
+
+  /** A promotion needs disk space for WAL, so a member that is short of it yields. */
+  private static boolean yieldsForDiskSpace(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    boolean another =
+        Stream.concat(
+                Stream.of(clusterState.primary()),
+                clusterState.inSync().copies().stream().map(Copy::member))
+            .filter(member -> !member.equals(context.me()))
+            .anyMatch(member -> !context.facts().lost().contains(member));
+    return context.facts().data().shortage().isPresent()
+        && another
+        && !clusterState.primary().equals(context.me())
+        && !isOrderedByOperator(phase)
+        && context.now()
+            < earliestElection(clusterState, context)
+                + context.rules().timing().timeout().toNanos();
+  }
+
+  private static boolean isOrderedByOperator(Standby phase) {
+    return phase.candidacyRequest().filter(Phase.CandidacyRequest::ordered).isPresent();
+  }
+
+  /**
+   * Chooses the member to promote: the one with the most WAL (S4). In a tie the higher priority
+   * wins, with two exceptions in which this member wins. Either this member was asked to become
+   * primary, or the election has already taken one lease, so the preferred member may be unable to
+   * win.
+   */
+  static Answer.Detached winner(
+      Collection<Answer.Detached> told,
+      Standby phase,
+      ClusterState newest,
+      DecisionContext context) {
+    boolean mine =
+        isDesignated(phase, newest, context)
+            || context.now() >= earliestElection(newest, context) + context.rules().lease();
+    ToIntFunction<MemberId> place =
+        member -> mine && member.equals(context.me()) ? -1 : context.rules().place(member);
+    return told.stream()
+        .min(
+            Comparator.comparing(Answer.Detached::position, Comparator.reverseOrder())
+                .thenComparingInt(each -> place.applyAsInt(each.copy().member())))
+        .orElseThrow();
+  }
+
+  /**
+   * Whether this member was asked to become a candidate, was named as the successor, or is the
+   * primary in the cluster state.
+   */
+  private static boolean isDesignated(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    return phase.isCandidacyRequested(context.now())
+        // An operator's request counts for a whole vote round, even if it expires earlier.
+        || isOrderedByOperator(phase)
+        || clusterState.primary().equals(context.me())
+        || target(clusterState, context).filter(context.me()::equals).isPresent();
+  }
+
+  /** The earliest time at which witnesses vote for a standby. */
+  private static long earliestElection(ClusterState clusterState, DecisionContext context) {
+    WitnessKnowledge witnesses = context.facts().witnesses();
+    if (!context.facts().hasResigned(clusterState.epoch())) {
+      return witnesses.leaseEnd(context.rules().lease());
+    }
+    return witnesses.resignedAt()
+        + (target(clusterState, context).isPresent() ? context.rules().lease() : 0);
+  }
+
+  /** The successor that the resigned primary named. */
+  private static Optional<MemberId> target(ClusterState clusterState, DecisionContext context) {
+    return context.facts().resignation(clusterState.epoch()).flatMap(Resignation::target);
+  }
+}

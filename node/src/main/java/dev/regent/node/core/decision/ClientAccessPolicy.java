@@ -1,0 +1,78 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.ClientAccess;
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase.Primary;
+import dev.regent.node.core.decision.state.SyncReplication;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+
+/** Decides whether the primary admits clients, and until when (S9, S10, S11). */
+final class ClientAccessPolicy {
+  private ClientAccessPolicy() {}
+
+  static Primary updated(Primary before, Event event, DecisionContext context) {
+    Primary phase =
+        before.access().shown() || !mayShow(before, context)
+            ? before
+            : before.access(before.access().shownNow());
+    if (!phase.access().shown()) {
+      return phase;
+    }
+    long lease = context.rules().lease();
+    ClientAccess access = phase.access();
+    if (phase.isAlone()) {
+      boolean due = access.ordered() - context.now() < lease * 4 / 5 || !access.open();
+      boolean looks = event instanceof Event.Ticked || isNewlyShown(before, phase);
+      return due && looks ? open(phase, context.now() + lease, context) : phase;
+    }
+    boolean extended = access.lease() > access.ordered() && access.lease() > context.now();
+    return extended || isNewlyShown(before, phase) ? open(phase, access.lease(), context) : phase;
+  }
+
+  private static boolean isNewlyShown(Primary before, Primary phase) {
+    return !before.access().shown() && phase.access().shown();
+  }
+
+  static Primary open(Primary phase, long until, DecisionContext context) {
+    context.emit(new Effect.OpenClientAccess(until));
+    return phase.access(phase.access().ordered(until));
+  }
+
+  /**
+   * Whether the new primary may start to admit clients (S9). After a promotion, clients are blocked
+   * until the required number of standbys has confirmed WAL beyond the end of recovery. A primary
+   * without in-sync standbys needs no confirmation, but with {@code replication.strict} it keeps
+   * clients blocked.
+   */
+  private static boolean mayShow(Primary phase, DecisionContext context) {
+    InSyncSet set = phase.committed().inSync();
+    SyncReplication replication = phase.replication();
+    Lsn end = phase.promotion().switchLsn();
+    return set.isEmpty()
+        ? !context.rules().commits().strict()
+        : (replication.effectiveAfter().isPresent()
+            && replication
+                    .standbys()
+                    .confirmedPast(set.copies(), Lsn.max(end, replication.effectiveAfter().get()))
+                >= set.acks());
+  }
+
+  /**
+   * Ends the self-renewed lease of a lone primary (S11) when the primary proposes its first in-sync
+   * standby. From then on, clients are admitted only under a lease that a majority has granted
+   * (S10).
+   */
+  static Primary endLoneLease(Primary phase, InSyncSet next, DecisionContext context) {
+    if (!phase.isAlone() || next.isEmpty() || !phase.access().shown()) {
+      return phase;
+    }
+    if (phase.access().lease() > context.now()) {
+      return open(phase, phase.access().lease(), context);
+    }
+    context.emit(new Effect.BlockClientAccess());
+    return phase.access(phase.access().ordered(context.now()));
+  }
+}

@@ -1,0 +1,165 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.Crashes;
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.Demoting;
+import dev.regent.node.core.decision.state.Phase.DemotionReason;
+import dev.regent.node.core.decision.state.Phase.ServerState;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.Phase.Stopping;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Resignation;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * How a primary steps down: it blocks clients, kills PostgreSQL, resigns, and restarts as a
+ * standby.
+ */
+final class DemotionPolicy {
+  /**
+   * The delay before {@code initdb} is tried again. It is long, because the cause of a failure
+   * rarely goes away by itself.
+   */
+  private static final long INITDB_RETRY_NANOS = 10_000_000_000L;
+
+  private DemotionPolicy() {}
+
+  /** Blocks clients first, then kills every process of PostgreSQL. */
+  static Phase demote(DemotionReason reason, ClusterState own, DecisionContext context) {
+    return demote(reason, own, false, context);
+  }
+
+  /**
+   * Blocks clients first, then kills every process of PostgreSQL.
+   *
+   * @param withoutStandby whether no standby is in sync, neither in the cluster state in force nor
+   *     in a newer revision (S11)
+   */
+  static Phase demote(
+      DemotionReason reason, ClusterState own, boolean withoutStandby, DecisionContext context) {
+    boolean alone = withoutStandby && isUnchallenged(own, context);
+    context.emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false));
+    return context
+        .emit(new Effect.StopHeartbeats(), new Effect.Kill())
+        .to(new Demoting(reason, own, alone, false, 0, Long.MAX_VALUE));
+  }
+
+  static Phase demoting(Demoting phase, Event event, DecisionContext context) {
+    ClusterState own = phase.clusterState();
+    if (event instanceof Event.Stopped && !phase.ended()) {
+      boolean resigns =
+          phase.reason() == DemotionReason.CRASHED
+              && !phase.alone()
+              && !context.facts().hasSuccessor(own)
+              && !context.facts().hasResigned(own.epoch());
+      // Every backend has exited. Resign, so that the other members need not wait for the lease to
+      // expire.
+      if (resigns) {
+        Resignation resignation =
+            new Resignation(own.epoch(), context.me(), Optional.empty(), Optional.empty());
+        long round = context.ask(Set.of(context.me()), new Request.Resign(resignation));
+        return new Demoting(phase.reason(), own, false, true, round, deadline(context));
+      }
+      return restartAsStandby(phase.alone() ? 0 : context.rules().lease(), context);
+    }
+    if (phase.ended() && event instanceof Event.Answered said && said.round() == phase.round()) {
+      if (said.answer() instanceof Answer.ResignationRecorded) {
+        context.ask(
+            context.rules().others(),
+            new Request.Resign(context.facts().witnesses().resignation().orElseThrow()));
+      }
+      // If the witness refused, another primary was elected, so the resignation is not sent on.
+      return restartAsStandby(context.rules().lease(), context);
+    }
+    boolean late = context.facts().stopping() && context.now() > phase.until();
+    // This member's witness does not answer, for example because its disk hangs.
+    return late ? stop(false, context) : phase;
+  }
+
+  /**
+   * Restarts PostgreSQL as a standby, which may become a candidate after {@code timeout}. A lone
+   * primary has not resigned and becomes a candidate at once (S11). Any other former primary waits
+   * for one lease.
+   */
+  private static Phase restartAsStandby(long timeout, DecisionContext context) {
+    if (context.facts().stopping()) {
+      return stop(false, context);
+    }
+    long candidateAt = context.now() + timeout;
+    if (context.facts().copy().isEmpty()) {
+      return context
+          .warn("no cluster was created; next attempt in %d s", INITDB_RETRY_NANOS / 1_000_000_000)
+          .to(Standby.begin(ServerState.ABSENT, context.now(), context.now() + INITDB_RETRY_NANOS));
+    }
+    if (context.facts().paused() && context.facts().health().exitedUnexpectedly()) {
+      return context
+          .warn(
+              "PostgreSQL exited and stays down while the cluster is paused: regent resume starts it")
+          .to(Standby.begin(ServerState.LEFT, context.now(), candidateAt));
+    }
+    Crashes crashes = context.facts().health().crashes();
+    if (crashes.isRestartDelayed(context.now())) {
+      return context
+          .warn(
+              "PostgreSQL exited %d times in a row; restarting in %d s",
+              crashes.inARow(), crashes.delaySeconds())
+          .to(Standby.begin(ServerState.FAILED, context.now(), candidateAt));
+    }
+    return context
+        .emit(new Effect.Start())
+        .to(Standby.begin(ServerState.STARTING, context.now(), candidateAt));
+  }
+
+  /** The time at which a stopping node gives up waiting for an answer. */
+  static long deadline(DecisionContext context) {
+    return context.now() + context.rules().timing().handover().toNanos();
+  }
+
+  private static boolean isUnchallenged(ClusterState own, DecisionContext context) {
+    Facts facts = context.facts();
+    return facts.clusterState().filter(newest -> newest.isNewerThan(own)).isEmpty()
+        && !facts.witnesses().promise().isAfter(own.epoch())
+        && !facts.hasResigned(own.epoch());
+  }
+
+  /**
+   * Stops PostgreSQL if it may be running, and then the node. If the primary has just resigned,
+   * this member tells the primary that it is stopping, so that the primary does not wait for it to
+   * take over.
+   */
+  static Phase stop(boolean running, DecisionContext context) {
+    Facts facts = context.facts();
+    facts
+        .clusterState()
+        .filter(known -> facts.hasResigned(known.epoch()))
+        .map(ClusterState::primary)
+        .filter(old -> !old.equals(context.me()))
+        .ifPresent(old -> context.ask(Set.of(old), new Request.Leave()));
+    context.emit(
+        new Effect.BlockClientAccess(),
+        new Effect.AdmitReaders(false),
+        new Effect.StopHeartbeats());
+    return running
+        ? context.emit(new Effect.Stop()).to(new Stopping(false))
+        : context.emit(new Effect.Exit(0, "stopped")).to(new Stopping(false));
+  }
+
+  static Phase stopping(Stopping phase, Event event, DecisionContext context) {
+    if (event instanceof Event.Failed(Event.Operation operation, String reason)
+        && operation == Event.Operation.STOP
+        && !phase.killing()) { // Kill only once: the actuator itself retries a failed kill.
+      context.warn("PostgreSQL does not shut down, killing it: %s", reason);
+      return context.emit(new Effect.Kill()).to(new Stopping(true));
+    }
+    return event instanceof Event.Stopped
+        ? context.emit(new Effect.Exit(0, "stopped")).to(phase)
+        : phase;
+  }
+}

@@ -1,0 +1,135 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.Arbiter;
+import dev.regent.node.core.decision.state.Phase.Candidate;
+import dev.regent.node.core.decision.state.Phase.Demoting;
+import dev.regent.node.core.decision.state.Phase.DemotionReason;
+import dev.regent.node.core.decision.state.Phase.Detaching;
+import dev.regent.node.core.decision.state.Phase.Elected;
+import dev.regent.node.core.decision.state.Phase.HandingOver;
+import dev.regent.node.core.decision.state.Phase.InRecovery;
+import dev.regent.node.core.decision.state.Phase.Primary;
+import dev.regent.node.core.decision.state.Phase.Promoting;
+import dev.regent.node.core.decision.state.Phase.Rejoining;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.Phase.Starting;
+import dev.regent.node.core.decision.state.Phase.Stopping;
+import dev.regent.node.core.decision.state.Phase.Upgrading;
+import dev.regent.node.core.decision.state.Phase.Writable;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.MemberList;
+import java.util.Optional;
+
+/**
+ * The failover decision: what a member does next. It is a pure function, so the same arguments
+ * always give the same transition.
+ *
+ * <p>This class has the rules that hold in every phase. Each phase also has its own policy class.
+ * An event that a policy does not mention changes nothing. The test file {@code
+ * golden/decisions.txt} shows the outcome of each event in each phase.
+ */
+public final class FailoverPolicy {
+  private FailoverPolicy() {}
+
+  /**
+   * Decides what the member does next.
+   *
+   * @param now monotonic nanoseconds
+   */
+  public static Transition decide(Rules rules, State state, Event event, long now) {
+    Facts facts = state.facts().learn(event, now);
+    Optional<MemberList> memberList = facts.clusterState().flatMap(ClusterState::memberList);
+    DecisionContext context =
+        new DecisionContext(rules.of(facts.clusterState()).with(facts.commits()), facts, now);
+    if (!memberList.equals(state.facts().clusterState().flatMap(ClusterState::memberList))) {
+      context.emit(new Effect.SetMembers(context.rules().memberList()));
+    }
+    if (isFormerSystemGivenUp(state.facts().clusterState(), facts.clusterState())
+        && !context.rules().isArbiter()) {
+      context.emit(new Effect.DropFormer());
+    }
+    SiteRestartPolicy.learn(state.phase(), event, context);
+    Phase next = next(state, event, context);
+    return new Transition(new State(context.facts(), next), context.effects());
+  }
+
+  /**
+   * Whether an operator has just finished an upgrade, so that the data of the old version is no
+   * longer needed for a rollback.
+   */
+  private static boolean isFormerSystemGivenUp(
+      Optional<ClusterState> before, Optional<ClusterState> now) {
+    return before.flatMap(ClusterState::formerSystem).isPresent()
+        && now.filter(it -> it.formerSystem().isEmpty())
+            .filter(it -> it.systemId().equals(before.get().systemId()))
+            .isPresent();
+  }
+
+  private static Phase next(State before, Event event, DecisionContext context) {
+    // S12: a cluster state with a higher epoch proves that another primary was elected. Block
+    // clients before anything else.
+    if (before.phase() instanceof Writable writable) {
+      Optional<ClusterState> successor = successorOf(writable.clusterState(), context);
+      if (successor.isPresent()) {
+        context.warn(
+            "%s was elected primary for epoch %s: blocking clients and stopping PostgreSQL here",
+            successor.get().primary(), successor.get().epoch());
+        return DemotionPolicy.demote(DemotionReason.REPLACED, writable.clusterState(), context);
+      }
+    } else {
+      PrimaryCopy.logTroubleOnce(before.facts(), context);
+    }
+    if (isStrayPrimary(before.phase(), event)) {
+      context.warn("PostgreSQL was promoted without an election: stopping it");
+      return DemotionPolicy.demote(
+          DemotionReason.FAILED, context.facts().clusterState().orElseThrow(), context);
+    }
+    if (event instanceof Event.Ordered order) {
+      return OrderPolicy.ordered(before.phase(), order, context);
+    }
+    return switch (before.phase()) {
+      case Starting phase -> StartPolicy.starting(phase, event, context);
+      case Arbiter phase -> StartPolicy.arbiter(phase, context);
+      case Standby phase -> StandbyPolicy.standby(phase, event, context);
+      case Rejoining phase -> RejoinPolicy.rejoining(phase, event, context);
+      case Candidate phase -> ElectionPolicy.candidate(phase, event, context);
+      case Elected phase -> ElectionPolicy.elected(phase, event, context);
+      case Detaching phase -> ElectionPolicy.detaching(phase, event, context);
+      case Promoting phase -> PromotionPolicy.promoting(phase, event, context);
+      case Primary phase when event instanceof Event.LookedForWrites looked ->
+          UpgradePolicy.looked(phase, looked, context);
+      case Primary phase -> PrimaryPolicy.primary(phase, event, context);
+      case HandingOver phase when UpgradePolicy.isToBegin(phase, event, context) ->
+          UpgradePolicy.begin(phase, event, context);
+      case HandingOver phase -> HandoverPolicy.handingOver(phase, event, context);
+      case Upgrading phase -> UpgradePolicy.upgrading(phase, event, context);
+      case Demoting phase -> DemotionPolicy.demoting(phase, event, context);
+      case Stopping phase -> DemotionPolicy.stopping(phase, event, context);
+    };
+  }
+
+  /** S8: whether PostgreSQL accepts writes although this member was not elected. */
+  private static boolean isStrayPrimary(Phase phase, Event event) {
+    return phase instanceof InRecovery standby
+        && standby.isRunning()
+        && event instanceof Event.ReplicationSeen(ReplicationView view)
+        && !view.inRecovery();
+  }
+
+  private static Optional<ClusterState> successorOf(ClusterState own, DecisionContext context) {
+    return context
+        .facts()
+        .clusterState()
+        .filter(newest -> newest.epoch().isAfter(own.epoch()))
+        .filter(newest -> !newest.primary().equals(context.me()));
+  }
+}

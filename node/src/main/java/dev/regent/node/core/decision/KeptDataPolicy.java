@@ -1,0 +1,156 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Detects when this member's data directory may hold acknowledged commits that the primary lacks,
+ * and keeps the directory until an operator discards it (S16).
+ *
+ * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
+ * only proof of that is a regular failover, in which another member of the in-sync set was elected
+ * (S4). Each {@code doubt} method returns empty if that proof exists. Otherwise it returns the
+ * reason to keep the data, as a clause for a message to the operator.
+ */
+final class KeptDataPolicy {
+  private KeptDataPolicy() {}
+
+  private static final String FORCED = "a promotion was forced since";
+
+  /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
+  private static Optional<String> doubtAbout(List<PromotionRecord> history, int index) {
+    if (isForced(history, index)) {
+      return Optional.of(FORCED);
+    }
+    return isReelection(history, index)
+        ? Optional.of(
+            "%s was re-elected with less WAL than before, as after a restore from a snapshot"
+                .formatted(history.get(index).primary()))
+        : Optional.empty();
+  }
+
+  /**
+   * The doubt about a copy that reaches beyond the promotion at this index. A later promotion can
+   * branch off at an even earlier LSN, and then leaves more of the copy's WAL behind.
+   */
+  static Optional<String> doubtAboutSurplus(List<PromotionRecord> history, int first) {
+    Lsn branch = history.get(first).switchLsn();
+    return IntStream.range(first, history.size())
+        .filter(index -> index == first || branch.isAfter(history.get(index).switchLsn()))
+        .mapToObj(index -> doubtAbout(history, index))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static boolean isForced(List<PromotionRecord> history, int index) {
+    return index > 0
+        && history.get(index).epoch().generation() != history.get(index - 1).epoch().generation();
+  }
+
+  /**
+   * Whether this promotion re-elected the previous primary. A primary sends only WAL that it has
+   * flushed, so a standby can be ahead of a re-elected primary only if the primary has lost data.
+   */
+  private static boolean isReelection(List<PromotionRecord> history, int index) {
+    return index > 0 && history.get(index).primary().equals(history.get(index - 1).primary());
+  }
+
+  /** The reason to keep the data if any promotion to a later timeline was forced. */
+  static Optional<String> doubtIfForcedAfter(int timeline, List<PromotionRecord> history) {
+    return after(timeline, history).anyMatch(index -> isForced(history, index))
+        ? Optional.of(FORCED)
+        : Optional.empty();
+  }
+
+  private static IntStream after(int timeline, List<PromotionRecord> history) {
+    return IntStream.range(0, history.size()).filter(i -> history.get(i).timeline() > timeline);
+  }
+
+  /**
+   * The reason to keep the data if this member was promoted in an epoch that is missing from the
+   * history. Clients are admitted only after a promotion has been added to the history (S13). So if
+   * a regular election of the same generation came next, this member never served clients in that
+   * epoch, and its data may be discarded.
+   */
+  static Optional<String> doubtAboutOwnPromotion(
+      Epoch epoch, MemberId me, List<PromotionRecord> history) {
+    boolean usedByAnother =
+        history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));
+    int next = (int) history.stream().filter(it -> !it.epoch().isAfter(epoch)).count();
+    if (usedByAnother || (next < history.size() && isReelection(history, next))) {
+      return Optional.of("the other members may have been restored from snapshots");
+    }
+    return history.stream().skip(next).anyMatch(it -> it.epoch().generation() != epoch.generation())
+        ? Optional.of(FORCED)
+        : Optional.empty();
+  }
+
+  /** The reason to keep data whose timeline is missing from the history. */
+  static Optional<String> doubtAboutTimeline(int timeline, ClusterState clusterState) {
+    if (clusterState.history().stream().allMatch(it -> it.timeline() > timeline)) {
+      return Optional.of("the promotions since then are no longer known");
+    }
+    return clusterState.epoch().generation() > 0
+        ? Optional.of("it may have followed a primary that a forced promotion replaced")
+        : Optional.empty();
+  }
+
+  /**
+   * The reason to keep a data directory with which PostgreSQL cannot start or stream. If PostgreSQL
+   * has never reported its WAL position, the WAL may extend beyond any promotion to a later
+   * timeline, so all of those promotions are checked.
+   */
+  static Optional<String> doubtAboutBrokenCopy(
+      Facts.Data data, List<PromotionRecord> history, Optional<String> doubtAboutMismatch) {
+    if (!data.position().equals(Position.NONE)) {
+      return doubtAboutMismatch.or(() -> doubtIfForcedAfter(data.position().timeline(), history));
+    }
+    int timeline =
+        data.directory().orElse(Directory.ABSENT).past().keySet().stream().reduce(0, Integer::max);
+    return doubtIfForcedAfter(timeline, history)
+        .or(
+            () ->
+                after(timeline, history).anyMatch(index -> isReelection(history, index))
+                    ? Optional.of("it cannot be compared with a primary that was re-elected since")
+                    : Optional.empty());
+  }
+
+  /**
+   * Keeps a diverged data directory, disconnects the standby from the primary, and blocks read-only
+   * clients.
+   */
+  static Standby isolate(
+      Standby phase, String problem, String doubt, Epoch epoch, DecisionContext context) {
+    report(problem, doubt, context);
+    if (context.facts().data().readers()) {
+      context.emit(new Effect.AdmitReaders(false));
+    }
+    return phase.upstream().isPresent()
+        ? context.emit(new Effect.Detach(epoch)).to(phase.cut(context.now()))
+        : phase;
+  }
+
+  /** Reports in the status, and once in the log, why the data directory is not replaced. */
+  static void report(String problem, String doubt, DecisionContext context) {
+    String reason = "%s, and %s".formatted(problem, doubt);
+    if (context.facts().data().rejoinAttempts().kept().isEmpty()) {
+      context.warn(
+          "%s. The data here may contain acknowledged commits that the primary lacks, so it is"
+              + " kept. Save what you need, then discard it with regent reinit %s",
+          reason, context.me());
+    }
+    context.recordKeptData(Optional.of(reason));
+  }
+}

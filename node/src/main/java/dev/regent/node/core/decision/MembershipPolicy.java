@@ -1,0 +1,211 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.ClusterStateUpdate;
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Phase.Primary;
+import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.Member.Role;
+import dev.regent.protocol.values.MemberBuilder;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.Voters;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which nodes are members. Members do not automatically vote or confirm commits: {@link
+ * VoterPolicy} and {@link InSyncPolicy} decide that. A member is removed in three steps: it is
+ * marked as leaving, it is removed from the voters and the in-sync set, and finally it is removed
+ * from the member list.
+ */
+final class MembershipPolicy {
+  private MembershipPolicy() {}
+
+  private static final int FEWEST_WITH_DATA = 2;
+
+  /** The member list with the added member; the current list if there is nothing to do. */
+  static MemberList wanted(Order.Add order, DecisionContext context) {
+    return context.rules().memberList().with(order.member());
+  }
+
+  /**
+   * The member list in which the member is marked as leaving; the current list if there is nothing
+   * to do.
+   */
+  static MemberList wanted(Order.Remove order, DecisionContext context) {
+    MemberList now = context.rules().memberList();
+    return now.member(order.member())
+        .map(configured -> now.with(configured.asLeaving()))
+        .orElse(now);
+  }
+
+  /** The member list with the arbiter's new address. */
+  static MemberList wanted(Order.Move order, DecisionContext context) {
+    MemberList now = context.rules().memberList();
+    return now.member(order.member())
+        .map(before -> now.with(MemberBuilder.from(before).host(order.host()).build()))
+        .orElse(now);
+  }
+
+  /**
+   * Why the arbiter cannot be moved; empty if it can. An arbiter does not vote while it is being
+   * moved, so the other voters must form a majority without it.
+   */
+  static Optional<String> objection(Order.Move order, Primary primary, DecisionContext context) {
+    MemberId member = order.member();
+    Optional<Member> before = context.rules().memberList().member(member);
+    if (before.isEmpty() || before.get().leaving()) {
+      return Optional.of("%s is not a member, or is being removed".formatted(member));
+    }
+    if (before.get().role() != Role.ARBITER) {
+      return Optional.of(
+          "%s is not an arbiter and cannot be moved: add the new machine with regent add"
+              .formatted(member));
+    }
+    Member after = MemberBuilder.from(before.get()).host(order.host()).build();
+    Optional<String> taken = takenBy(after, context);
+    if (taken.isPresent()) {
+      return taken;
+    }
+    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
+    answering.add(context.me());
+    answering.remove(member);
+    Voters voters = primary.committed().voters();
+    if (!voters.contains(member) || voters.hasMajority(answering)) {
+      return Optional.empty();
+    }
+    List<MemberId> silent =
+        voters.members().stream()
+            .filter(voter -> !voter.equals(member) && !answering.contains(voter))
+            .toList();
+    return Optional.of(
+        "the vote of %s is needed now, because %s do not answer".formatted(member, silent));
+  }
+
+  /**
+   * Why the member cannot be added; empty if it can. A member that is being removed may be added
+   * again.
+   */
+  static Optional<String> objection(Order.Add order, DecisionContext context) {
+    Member configured = order.member();
+    Optional<Member> before = context.rules().memberList().member(configured.name());
+    if (before.filter(it -> it.role() != configured.role()).isPresent()) {
+      return Optional.of(
+          "%s is a member with another role: remove it first".formatted(configured.name()));
+    }
+    if (before
+        .filter(it -> !it.isWhere(configured))
+        .isPresent()) { // Otherwise two nodes would vote under one name.
+      return Optional.of(
+          "%s is a member at another address: remove it first".formatted(configured.name()));
+    }
+    if (before.filter(it -> !it.site().equals(configured.site())).isPresent()) {
+      // A standby has to reconnect to the primary before it may confirm commits (S4).
+      return Optional.of(
+          "%s is a member in another site: remove it first".formatted(configured.name()));
+    }
+    return takenBy(configured, context);
+  }
+
+  private static Optional<String> takenBy(Member configured, DecisionContext context) {
+    return context.rules().memberList().members().stream()
+        .filter(other -> !other.name().equals(configured.name()) && other.meets(configured))
+        .map(other -> "%s is at that address".formatted(other.name()))
+        .findFirst();
+  }
+
+  /** Why the member cannot be removed; empty if it can. */
+  static Optional<String> objection(Order.Remove order, Primary primary, DecisionContext context) {
+    MemberId member = order.member();
+    if (member.equals(context.me())) {
+      return Optional.of("%s is the primary: run regent switchover first".formatted(member));
+    }
+    if (context.rules().isLeaving(member)
+        || !context.rules().memberList().contains(member)
+        // A member in another site neither votes nor confirms commits.
+        || context.rules().isRemote(member)) {
+      return Optional.empty();
+    }
+    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
+    answering.add(context.me());
+    answering.remove(member);
+    List<Member> rest =
+        context.rules().memberList().members().stream()
+            .filter(configured -> !configured.leaving() && answering.contains(configured.name()))
+            .filter(configured -> !context.rules().isRemote(configured.name()))
+            .toList();
+    long promotable = rest.stream().filter(Member::promotable).count();
+    if (rest.size() < VoterPolicy.FEWEST || promotable < FEWEST_WITH_DATA) {
+      return Optional.of(
+          ("without %s only %s answer, which is too few to survive a failure: add a"
+                  + " replacement first")
+              .formatted(member, new MemberList(rest)));
+    }
+    List<Copy> inSync = primary.committed().inSync().copies();
+    if (!inSync.isEmpty() && inSync.stream().allMatch(copy -> copy.member().equals(member))) {
+      return Optional.of("%s is the only standby in sync".formatted(member));
+    }
+    Voters counted = primary.committed().voters();
+    return counted.hasMajority(answering)
+        ? Optional.empty()
+        : Optional.of(
+            "without %2$s, too few of the voters %1$s are reachable to form a majority"
+                .formatted(counted, member));
+  }
+
+  /**
+   * Returns the member list without one leaving member that is no longer a voter or in sync.
+   * Returns empty if there is no such member, or if the voters changed within the last lease
+   * period.
+   */
+  static Optional<MemberList> next(Primary phase, DecisionContext context) {
+    if (context.now() - phase.votersSince() <= context.rules().lease()) {
+      return Optional.empty();
+    }
+    return context.rules().memberList().members().stream()
+        .filter(Member::leaving)
+        .map(Member::name)
+        .filter(member -> !member.equals(context.me()) && isOut(member, phase))
+        .findFirst()
+        .map(context.rules().memberList()::without);
+  }
+
+  private static boolean isOut(MemberId member, Primary phase) {
+    return !isVoterOrInSync(member, phase.committed())
+        && phase.replication().syncStandbys().copyOf(member).isEmpty();
+  }
+
+  /**
+   * Whether the member is a voter or is in sync. An in-sync member may be the only one that has a
+   * commit.
+   */
+  private static boolean isVoterOrInSync(MemberId member, ClusterState clusterState) {
+    return clusterState.voters().contains(member)
+        || clusterState.inSync().copyOf(member).isPresent();
+  }
+
+  static Primary change(Primary phase, MemberList next, DecisionContext context) {
+    context.log("changing the members to %s", next);
+    return phase.update(ClusterStateUpdate.begin(phase.committed().withMemberList(next), context));
+  }
+
+  /**
+   * Whether this node was removed from the cluster, and is neither a voter nor in sync any more.
+   */
+  static boolean isOut(DecisionContext context) {
+    boolean marked = !context.rules().isMember() || context.rules().isLeaving(context.me());
+    return marked
+        && context
+            .facts()
+            .clusterState()
+            .filter(m -> m.memberList().isPresent())
+            .filter(m -> !m.primary().equals(context.me()))
+            .filter(m -> !isVoterOrInSync(context.me(), m))
+            .isPresent();
+  }
+}

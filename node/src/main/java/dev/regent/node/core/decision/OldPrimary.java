@@ -1,0 +1,116 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What an elected candidate knows about the old primary: whether the old primary's PostgreSQL has
+ * exited, and whether this member has all of its WAL.
+ */
+final class OldPrimary {
+  private OldPrimary() {}
+
+  /** The time that a primary grants PostgreSQL for each stage of a shutdown. */
+  private static final Duration SHUTDOWN_STAGE = Duration.ofSeconds(2);
+
+  /**
+   * How long a candidate waits for a poll to show that it has received all of the old primary's
+   * WAL. Waiting for that poll is faster than detaching.
+   */
+  private static final Duration WAL_CHECK = Duration.ofMillis(100);
+
+  /**
+   * Whether the candidate waits for the old primary, which is shutting down or has just stopped
+   * (S14). If the old primary never reports the end of its WAL, the wait ends and the standbys
+   * detach. The wait lasts at least until any lease that the old primary held at its resignation
+   * has expired.
+   */
+  static boolean isAwaited(ClusterState newest, DecisionContext context) {
+    Facts facts = context.facts();
+    Optional<Resignation> resignation = facts.resignation(newest.epoch());
+    long since = context.now() - facts.witnesses().resignedAt();
+    if (newest.primary().equals(context.me()) || resignation.isEmpty()) {
+      return false;
+    }
+    if (resignation.get().isAhead()) {
+      long lease = Math.max(facts.witnesses().lease(), context.rules().lease());
+      return since < Request.Heartbeat.hold(Math.max(SHUTDOWN_STAGE.toNanos(), lease));
+    }
+    return wasShutDown(newest, context)
+        && isOnlyInSync(newest, context)
+        && !hasEnded(newest, context)
+        && since < WAL_CHECK.toNanos();
+  }
+
+  /**
+   * Whether the successor may have stopped waiting for the shutdown. The old primary calls this
+   * method. A successor that has stopped waiting receives no more WAL, so the old primary must not
+   * announce a final position that the successor can never reach.
+   */
+  static boolean mayBeGivenUp(DecisionContext context) {
+    return context.now() - context.facts().witnesses().resignedAt() >= SHUTDOWN_STAGE.toNanos();
+  }
+
+  /** Whether the old primary was shut down cleanly. */
+  static boolean wasShutDown(ClusterState newest, DecisionContext context) {
+    return context
+        .facts()
+        .resignation(newest.epoch())
+        .flatMap(Resignation::finalPosition)
+        .isPresent();
+  }
+
+  /**
+   * Whether the detach step can be skipped (S5). That is the case if the old primary's PostgreSQL
+   * has exited and this member was the only in-sync standby. After a clean shutdown, this member
+   * must also have the WAL up to the reported end. After a crash, commits must have been
+   * synchronous, so that this member has every acknowledged commit. A switchover to another site
+   * also skips the step: see {@code hasLeftAllToThis}.
+   */
+  static boolean hasEnded(ClusterState newest, DecisionContext context) {
+    if (hasLeftAllToThis(newest, context)) {
+      return true;
+    }
+    Position mine = context.facts().data().position();
+    boolean waited = !context.rules().commits().asynchronous();
+    return isOnlyInSync(newest, context)
+        && context
+            .facts()
+            .resignation(newest.epoch())
+            .filter(resignation -> !resignation.isAhead())
+            .filter(
+                resigned ->
+                    resigned
+                        .finalPosition()
+                        .map(end -> end.timeline() == mine.timeline() && !end.isAfter(mine))
+                        .orElse(waited))
+            .isPresent();
+  }
+
+  /**
+   * Whether a switchover to this member in another site can complete (S14): the old primary was
+   * shut down cleanly and named this member as its successor, and this member has all of its WAL.
+   * This member then has every commit, although it was never in sync.
+   */
+  static boolean hasLeftAllToThis(ClusterState newest, DecisionContext context) {
+    Position mine = context.facts().data().position();
+    return context.rules().isRemote(context.me())
+        && context
+            .facts()
+            .resignation(newest.epoch())
+            .filter(resigned -> resigned.target().filter(context.me()::equals).isPresent())
+            .flatMap(Resignation::finalPosition)
+            .filter(end -> end.timeline() == mine.timeline() && !end.isAfter(mine))
+            .isPresent();
+  }
+
+  private static boolean isOnlyInSync(ClusterState newest, DecisionContext context) {
+    return newest.inSync().copies().size() == 1 && context.facts().isNamedIn(newest);
+  }
+}

@@ -1,0 +1,362 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.RejoinStep;
+import dev.regent.node.core.decision.state.Phase.Rejoining;
+import dev.regent.node.core.decision.state.Phase.ServerState;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Repairs a data directory that cannot follow the primary. The directory is rewound if that is
+ * safe, and otherwise cloned again.
+ */
+final class RejoinPolicy {
+  private RejoinPolicy() {}
+
+  /**
+   * A mismatch between the local data directory and the history of promotions in the cluster state.
+   *
+   * @param reason a description of the mismatch, for the log
+   * @param rewindable whether the history shows where the local WAL diverged
+   * @param excess how many bytes of local WAL follow the point of divergence; 0 if unknown
+   * @param doubt why the directory may hold acknowledged commits that the primary lacks; empty if
+   *     it is proven to hold none (S16)
+   */
+  record Mismatch(String reason, boolean rewindable, long excess, Optional<String> doubt) {
+    static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
+      return Optional.of(new Mismatch(reason, false, 0, doubt));
+    }
+  }
+
+  /**
+   * Compares the local data directory with the history of promotions (S13). Returns empty if they
+   * match.
+   */
+  static Optional<Mismatch> mismatch(Facts.Data data, ClusterState clusterState, MemberId me) {
+    List<PromotionRecord> history = clusterState.history();
+    if (isOfAnotherSystem(data, clusterState)) {
+      return Mismatch.needingClone(
+          "the cluster was upgraded, and the data here is of another major version",
+          KeptDataPolicy.doubtIfForcedAfter(0, history));
+    }
+    if (hasUnknownPromotion(data, clusterState, me)) {
+      Epoch begun = data.directory().flatMap(Directory::promotion).orElseThrow().epoch();
+      return Mismatch.needingClone(
+          "the data here had a promotion that the cluster never recorded",
+          KeptDataPolicy.doubtAboutOwnPromotion(begun, me, history));
+    }
+    Optional<Mismatch> another = divergedTimeline(data, clusterState);
+    if (another.isPresent()) {
+      return another;
+    }
+    Position end = data.position();
+    if (isOfUnrecordedPromotion(end.timeline(), clusterState)) {
+      return Optional.empty();
+    }
+    if (history.stream().noneMatch(r -> r.timeline() == end.timeline())) {
+      return Mismatch.needingClone(
+          unrecordedTimeline(end.timeline(), clusterState),
+          KeptDataPolicy.doubtAboutTimeline(end.timeline(), clusterState));
+    }
+    return surplus(end, history);
+  }
+
+  /**
+   * Finds the first promotion to a later timeline that branched off before the end of the local
+   * WAL.
+   */
+  private static Optional<Mismatch> surplus(Position end, List<PromotionRecord> history) {
+    for (int index = 0; index < history.size(); index++) {
+      PromotionRecord promotion = history.get(index);
+      if (promotion.timeline() > end.timeline() && end.lsn().isAfter(promotion.switchLsn())) {
+        long excess = end.lsn().bytesAfter(promotion.switchLsn());
+        String reason =
+            "the WAL here ends at %s, %d bytes after timeline %d began"
+                .formatted(end, excess, promotion.timeline());
+        return Optional.of(
+            new Mismatch(reason, true, excess, KeptDataPolicy.doubtAboutSurplus(history, index)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isOfAnotherSystem(Facts.Data data, ClusterState clusterState) {
+    return data.directory()
+        .flatMap(Directory::systemId)
+        .filter(here -> clusterState.systemId().filter(system -> !system.equals(here)).isPresent())
+        .isPresent();
+  }
+
+  /**
+   * Whether an upgrade is being rolled back, and this member must switch to the data directory that
+   * it kept from before the upgrade.
+   */
+  static boolean isFormerWanted(ClusterState clusterState, DecisionContext context) {
+    return isOfAnotherSystem(context.facts().data(), clusterState)
+        && context.facts().data().rejoinAttempts().isDue(context.now())
+        && clusterState.inSync().copyOf(context.me()).isPresent();
+  }
+
+  static Phase goBack(DecisionContext context) {
+    context.warn("using the data of the version before the upgrade again");
+    return stop(RejoinStep.ENDING_TO_GO_BACK, context);
+  }
+
+  /**
+   * Whether this timeline belongs to the current epoch's promotion, and that promotion is not in
+   * the history yet. A new primary may send WAL of its timeline just before the witnesses record
+   * the promotion.
+   */
+  private static boolean isOfUnrecordedPromotion(int timeline, ClusterState clusterState) {
+    if (clusterState.history().isEmpty()) {
+      return false;
+    }
+    PromotionRecord last = clusterState.history().getLast();
+    return clusterState.epoch().isAfter(last.epoch())
+        && timeline == PromotionRecord.timelineOf(clusterState.epoch(), last.timeline());
+  }
+
+  private static String unrecordedTimeline(int timeline, ClusterState clusterState) {
+    boolean forgotten = clusterState.history().stream().allMatch(r -> r.timeline() > timeline);
+    return "the data here is on timeline %d, which %s"
+        .formatted(
+            timeline,
+            forgotten && !clusterState.history().isEmpty()
+                ? "is older than the %d recorded promotions"
+                    .formatted(clusterState.history().size())
+                : "the cluster never recorded");
+  }
+
+  /**
+   * Finds a timeline that begins at one LSN in the local data directory and at another LSN in the
+   * cluster state. This is the only sign that a standby has followed a promotion that the witnesses
+   * never recorded.
+   */
+  private static Optional<Mismatch> divergedTimeline(Facts.Data data, ClusterState clusterState) {
+    Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).past();
+    return clusterState.history().stream()
+        .filter(r -> !past.getOrDefault(r.timeline(), r.switchLsn()).equals(r.switchLsn()))
+        .findFirst()
+        .map(
+            promotion ->
+                "timeline %d began at %s here, and at %s in the cluster"
+                    .formatted(
+                        promotion.timeline(),
+                        past.get(promotion.timeline()),
+                        promotion.switchLsn()))
+        .flatMap(
+            reason ->
+                Mismatch.needingClone(
+                    reason, Optional.of("another primary may have served clients on it")));
+  }
+
+  /**
+   * Whether this data directory has begun a promotion that is missing from the history in the
+   * cluster state. A promotion that is older than the whole history is ignored here, because the
+   * directory is then detected by its old timeline.
+   */
+  private static boolean hasUnknownPromotion(
+      Facts.Data data, ClusterState clusterState, MemberId me) {
+    return data.directory()
+        .flatMap(Directory::promotion)
+        .filter(
+            begun ->
+                clusterState.history().isEmpty()
+                    || !clusterState.history().getFirst().epoch().isAfter(begun.epoch()))
+        .filter(
+            begun ->
+                clusterState.history().stream()
+                    .noneMatch(
+                        promotion ->
+                            promotion.primary().equals(me)
+                                && promotion.epoch().equals(begun.epoch())
+                                && promotion.timeline() == begun.timeline()))
+        .isPresent();
+  }
+
+  /**
+   * Rewinds the data directory if the history shows where it diverged, and otherwise clones it
+   * again (S13). A rewind would be unsafe in the other cases, because {@code pg_rewind} cannot
+   * distinguish two promotions that created the same timeline number.
+   */
+  static Phase replace(Mismatch mismatch, MemberId primary, DecisionContext context) {
+    boolean rewind =
+        mismatch.rewindable() && !context.facts().data().rejoinAttempts().areRewindsUsedUp();
+    context.warn(
+        "%s: %s", mismatch.reason(), rewind ? "rewinding to " + primary : "cloning the data again");
+    context.recordDiscardedWal(mismatch.excess());
+    return stop(rewind ? RejoinStep.ENDING_TO_REWIND : RejoinStep.ENDING_TO_CLONE, context);
+  }
+
+  /**
+   * Replaces a data directory that matches the history, but with which PostgreSQL does not start or
+   * stream.
+   */
+  static Phase replace(String reason, DecisionContext context) {
+    context.warn("%s: cloning the data again", reason);
+    return stop(RejoinStep.ENDING_TO_CLONE, context);
+  }
+
+  /** Replaces a healthy data directory at an operator's request. */
+  static Phase replaceOnOrder(DecisionContext context) {
+    context.log("cloning the data again, at an operator's request");
+    context.forgetRejoinAttempts();
+    return stop(RejoinStep.ENDING_AS_ORDERED, context);
+  }
+
+  private static Phase stop(RejoinStep step, DecisionContext context) {
+    return context
+        .emit(new Effect.AdmitReaders(false), new Effect.Kill())
+        .to(new Rejoining(step, context.now()));
+  }
+
+  static Phase rejoining(Rejoining phase, Event event, DecisionContext context) {
+    if (context.facts().stopping()) {
+      return DemotionPolicy.stop(true, context);
+    }
+    return switch (event) {
+      case Event.Stopped e when phase.step() == RejoinStep.ENDING_TO_REWIND -> rewind(context);
+      case Event.Stopped e when phase.step() == RejoinStep.ENDING_TO_CLONE -> copy(context);
+      case Event.Stopped e when phase.step() == RejoinStep.ENDING_AS_ORDERED ->
+          copyOfPrimary(context);
+      case Event.Stopped e when phase.step() == RejoinStep.ENDING_TO_GO_BACK ->
+          context
+              .emit(new Effect.UseFormer())
+              .to(new Rejoining(RejoinStep.GOING_BACK, context.now()));
+      case Event.DirectoryMade e -> {
+        context.log(
+            switch (phase.step()) {
+              case REWINDING -> "rewind complete, starting PostgreSQL";
+              case GOING_BACK -> "starting PostgreSQL of the version before the upgrade";
+              case CLONING,
+                  ENDING_TO_REWIND,
+                  ENDING_TO_CLONE,
+                  ENDING_AS_ORDERED,
+                  ENDING_TO_GO_BACK ->
+                  "clone complete, starting PostgreSQL";
+            });
+        yield context
+            .emit(new Effect.Start())
+            .to(Standby.begin(ServerState.STARTING, context.now(), context.now()));
+      }
+      case Event.Failed(Operation operation, String reason)
+          when phase.step() == RejoinStep.REWINDING && operation == Operation.REWIND -> {
+        Facts facts = context.facts();
+        if (facts.copy().isPresent() && !facts.data().rejoinAttempts().areRewindsUsedUp()) {
+          context.warn("the copy could not be rewound yet, trying again: %s", reason);
+          yield retryLater(context);
+        }
+        context.warn("rewind failed, cloning instead: %s", reason);
+        yield copy(context);
+      }
+      case Event.Failed(Operation operation, String reason)
+          when phase.step() == RejoinStep.CLONING && operation == Operation.CLONE -> {
+        context.warn("cloning failed, trying again: %s", reason);
+        yield retryLater(context);
+      }
+      case Event.Failed(Operation operation, String reason)
+          when phase.step() == RejoinStep.GOING_BACK && operation == Operation.CLONE -> {
+        context.warn("the data of the version before the upgrade cannot be used: %s", reason);
+        yield retryLater(context);
+      }
+      case Event.Ticked due -> phase;
+      case Event.FromMembers other -> phase;
+      case Event.FromDatabase other -> phase;
+      case Event.FromOperator other -> phase;
+    };
+  }
+
+  private static Phase rewind(DecisionContext context) {
+    Optional<MemberId> primary = confirmed(context);
+    return primary.isEmpty()
+        ? retryLater(context)
+        : context.rewind(primary.get()).to(new Rejoining(RejoinStep.REWINDING, context.now()));
+  }
+
+  /** Clones another standby if possible, otherwise the primary. */
+  static Phase copy(DecisionContext context) {
+    return confirmed(context)
+        .map(primary -> copy(primary, standbyToClone(primary, context), context))
+        .orElseGet(() -> retryLater(context));
+  }
+
+  /**
+   * Clones the primary. If this standby has joined the in-sync set meanwhile, its data is kept
+   * instead, because it may be the only standby that has some commits (S4).
+   */
+  private static Phase copyOfPrimary(DecisionContext context) {
+    return confirmed(context)
+        .filter(primary -> !context.facts().isNamed())
+        .map(primary -> copy(primary, Optional.empty(), context))
+        .orElseGet(() -> retryLater(context));
+  }
+
+  /**
+   * Starts the clone. The new data directory gets a new copy id, so it does not count as in sync
+   * (S4).
+   */
+  private static Phase copy(MemberId primary, Optional<MemberId> standby, DecisionContext context) {
+    return context
+        .log(
+            "cloning the data of %s%s",
+            standby.orElse(primary),
+            standby.isPresent() ? ", a standby, to reduce the load on " + primary : "")
+        .copy(standby.orElse(primary), standby.isEmpty())
+        .to(new Rejoining(RejoinStep.CLONING, context.now()));
+  }
+
+  /**
+   * A reachable in-sync standby to clone instead of the primary. Returns empty if the local
+   * database is to be adopted, because it must then be compared with the primary itself.
+   */
+  private static Optional<MemberId> standbyToClone(MemberId primary, DecisionContext context) {
+    Facts facts = context.facts();
+    boolean adopting = facts.data().directory().flatMap(Directory::toAdopt).isPresent();
+    if (adopting || !facts.data().rejoinAttempts().mayCloneStandby()) {
+      return Optional.empty();
+    }
+    return facts.clusterState().map(ClusterState::inSync).orElse(InSyncSet.EMPTY).copies().stream()
+        .map(Copy::member)
+        .filter(member -> !member.equals(context.me()) && !member.equals(primary))
+        .filter(member -> !facts.lost().contains(member))
+        .findFirst();
+  }
+
+  /** Becomes a standby again, with the old data directory or without one, and retries later. */
+  private static Phase retryLater(DecisionContext context) {
+    boolean hasData = context.facts().copy().isPresent();
+    return Standby.begin(
+        hasData ? ServerState.FAILED : ServerState.ABSENT, context.now(), context.now());
+  }
+
+  /**
+   * The primary named in the cluster state, if its heartbeats arrive and its promotion is in the
+   * history (S13).
+   */
+  static Optional<MemberId> confirmed(DecisionContext context) {
+    return context
+        .facts()
+        .clusterState()
+        .filter(m -> !m.primary().equals(context.me()))
+        .filter(m -> context.facts().witnesses().hears(m, context.now()))
+        .filter(m -> !m.history().isEmpty() && m.history().getLast().primary().equals(m.primary()))
+        .map(ClusterState::primary);
+  }
+}

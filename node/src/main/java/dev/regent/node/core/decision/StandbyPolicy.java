@@ -1,0 +1,327 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.Crashes;
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.CandidacyRequest;
+import dev.regent.node.core.decision.state.Phase.Candidate;
+import dev.regent.node.core.decision.state.Phase.Detaching;
+import dev.regent.node.core.decision.state.Phase.ServerState;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Refusal;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a standby does: it follows the primary named in the cluster state, and becomes a candidate
+ * when that primary is lost.
+ */
+public final class StandbyPolicy {
+  private StandbyPolicy() {}
+
+  private static final long FULL_DISK_RETRY_NANOS = 10_000_000_000L;
+  private static final long INQUIRY_NANOS = 500_000_000;
+  private static final long LEAVING_NANOS = 1_000_000_000;
+
+  /**
+   * The lifetime of a candidacy request from a trigger file. It allows only a single round of
+   * votes, so that a healthy primary is not challenged repeatedly.
+   */
+  private static final long SINGLE_ROUND_NANOS = 1;
+
+  static Phase standby(Standby before, Event event, DecisionContext context) {
+    long now = context.now();
+    Standby phase =
+        switch (event) {
+          case Event.Started e -> before.server(ServerState.RUNNING, now);
+          case Event.Stopped e when before.server() == ServerState.ENDING ->
+              before.server(ServerState.FAILED, now);
+          case Event.Followed e -> before.moved(true, now);
+          case Event.Failed(var operation, String reason) ->
+              failed(before, operation, reason, context);
+          case Event.Exited e -> {
+            Crashes crashes = context.facts().health().crashes();
+            context.warn(
+                isLeftDown(before, context)
+                    ? "PostgreSQL exited and stays down while the cluster is paused: regent resume starts it"
+                    : "PostgreSQL exited; restarting in %d s, attempt %d"
+                        .formatted(Math.max(1, crashes.delaySeconds()), crashes.inARow()));
+            yield before.server(
+                isLeftDown(before, context) ? ServerState.LEFT : ServerState.FAILED, now);
+          }
+          case Event.CandidacyRequested e
+              when context
+                  .facts()
+                  .clusterState()
+                  .filter(m -> !e.epoch().isAfter(m.epoch()))
+                  .isEmpty() ->
+              requested(before, context);
+          case Event.PromotionRequested e when context.facts().paused() -> {
+            context.log("promotion requested, but the cluster is paused: run regent resume first");
+            yield before;
+          }
+          case Event.PromotionRequested e -> {
+            context.log("promotion requested: asking the witnesses for their votes");
+            yield before.candidacyRequest(
+                now, new CandidacyRequest(now + SINGLE_ROUND_NANOS, true));
+          }
+          case Event.Ticked due -> before;
+          case Event.FromMembers other -> before;
+          case Event.FromDatabase other -> before;
+          case Event.FromOperator other -> before;
+        };
+    FullDiskPolicy.askNotToWait(phase, event, context);
+    boolean out = MembershipPolicy.isOut(context);
+    boolean ends = context.facts().stopping() || out;
+    if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
+      context.log("PostgreSQL is not restarted: this standby may have to take over");
+      phase = phase.staying();
+    }
+    if (event instanceof Event.DetachRequested asked) {
+      return detachFor(phase, asked, context);
+    }
+    if (out) {
+      context.warn("this member was removed from the cluster: stopping");
+    }
+    return ends || phase.leaving().isPresent() ? leave(phase, context) : next(phase, context);
+  }
+
+  /** Whether this standby may have to take over, so that it must not restart now. */
+  private static boolean isNeeded(Standby phase, Event event, DecisionContext context) {
+    return event instanceof Event.DetachRequested
+        || context
+            .facts()
+            .clusterState()
+            .filter(known -> context.facts().witnesses().hears(known, context.now()))
+            .filter(known -> !isSuspected(known, phase, context))
+            .isEmpty();
+  }
+
+  private static Standby failed(
+      Standby phase, Event.Operation operation, String reason, DecisionContext context) {
+    if (operation == Event.Operation.START) {
+      context.warn(
+          "PostgreSQL does not start, next attempt in %d s: %s",
+          rest(context.facts()) / 1_000_000_000, reason);
+      return phase.server(ServerState.FAILED, context.now());
+    }
+    context.warn("%s failed: %s", operation.inWords(), reason);
+    return switch (operation) {
+      case FOLLOW -> phase.moved(false, context.now());
+      case INITIALIZE, START, DETACH, SET_SYNC_STANDBYS, PROMOTE, STOP, REWIND, CLONE, UPGRADE ->
+          phase;
+    };
+  }
+
+  /**
+   * How long to wait before the next start of PostgreSQL. With a full disk a start usually fails,
+   * but it is still tried occasionally, because starting PostgreSQL may free disk space.
+   */
+  private static long rest(Facts facts) {
+    return facts.data().shortage().isPresent()
+        ? FULL_DISK_RETRY_NANOS
+        : facts.data().rejoinAttempts().rest();
+  }
+
+  /**
+   * Whether Regent leaves PostgreSQL alone because the cluster is paused. A request to become a
+   * candidate overrides the pause.
+   */
+  private static boolean isPaused(Standby phase, DecisionContext context) {
+    return context.facts().paused() && !phase.isCandidacyRequested(context.now());
+  }
+
+  /**
+   * Whether PostgreSQL stays down because it exited by itself during a pause. A server that Regent
+   * stopped is restarted even then.
+   */
+  private static boolean isLeftDown(Standby phase, DecisionContext context) {
+    return isPaused(phase, context) && context.facts().health().exitedUnexpectedly();
+  }
+
+  private static Phase next(Standby before, DecisionContext context) {
+    Facts facts = context.facts();
+    long now = context.now();
+    Standby phase = before.isCandidacyRequested(now) ? before : before.withoutCandidacyRequest();
+    boolean left = isLeftDown(phase, context);
+    boolean ended =
+        phase.server() == ServerState.FAILED || (phase.server() == ServerState.LEFT && !left);
+    boolean rests = facts.health().crashes().isRestartDelayed(now);
+    if (ended && now - phase.since() > rest(facts) && !rests) {
+      return context.emit(new Effect.Start()).to(phase.server(ServerState.STARTING, now));
+    }
+    boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
+    if (phase.server() == ServerState.RUNNING && unhealthy && !isPaused(phase, context)) {
+      context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
+      return context
+          .emit(new Effect.AdmitReaders(false), new Effect.Kill())
+          .to(phase.server(ServerState.ENDING, now));
+    }
+    Optional<ClusterState> clusterState = facts.clusterState();
+    if (clusterState.isEmpty()) {
+      return phase;
+    }
+    if (RejoinPolicy.isFormerWanted(clusterState.get(), context)
+        && phase.server() != ServerState.ENDING
+        && !phase.moving()) {
+      return RejoinPolicy.goBack(context);
+    }
+    if (isSuspected(clusterState.get(), phase, context)) {
+      return suspect(phase, clusterState.get(), context);
+    }
+    return clusterState.get().primary().equals(context.me())
+        ? phase
+        : StreamingPolicy.follow(phase, clusterState.get(), context);
+  }
+
+  /**
+   * S3: whether the primary seems lost: gossip cannot reach it, its heartbeats are missing, or it
+   * has resigned.
+   */
+  private static boolean isSuspected(
+      ClusterState clusterState, Standby phase, DecisionContext context) {
+    Facts facts = context.facts();
+    return clusterState.primary().equals(context.me())
+        || phase.isCandidacyRequested(context.now())
+        || facts.hasResigned(clusterState.epoch())
+        || facts.lost().contains(clusterState.primary())
+        || context.now() > facts.witnesses().leaseEnd(context.rules().lease());
+  }
+
+  private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
+    long now = context.now();
+    boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
+    if (!waits && mayBeCandidate(phase, clusterState, context)) {
+      if (now < phase.candidateAt()
+          || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)) {
+        return phase;
+      }
+      return new Candidate(phase, VoteRound.begin(clusterState, context));
+    }
+    Standby idle = phase;
+    if (phase.isCandidacyRequested(now)) {
+      context.log(
+          "not a candidate: this standby is not ready, or not in sync in cluster state %s",
+          clusterState.version());
+      idle = idle.withoutCandidacyRequest();
+    }
+    if (now - idle.inquiredAt() > INQUIRY_NANOS) { // This member's cluster state may be outdated.
+      context.ask(context.rules().others(), new Request.Inquire());
+      idle = idle.inquiredAt(now);
+    }
+    return clusterState.primary().equals(context.me())
+        ? idle
+        : StreamingPolicy.follow(idle, clusterState, context);
+  }
+
+  /**
+   * Whether this cluster state allows this standby to become a candidate (S4). After the election
+   * the check is repeated with the newest cluster state among the votes. During a pause only the
+   * primary named in the cluster state may be a candidate, unless an election was requested.
+   */
+  public static boolean mayBeCandidate(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    boolean ready =
+        phase.server() == ServerState.RUNNING
+            || (phase.server() == ServerState.ABSENT && clusterState.systemId().isEmpty());
+    boolean recorded =
+        context.facts().isNamedIn(clusterState)
+            || OldPrimary.hasLeftAllToThis(clusterState, context);
+    boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
+    return ready && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
+  }
+
+  /**
+   * Stops or restarts PostgreSQL as planned. The standby first leaves the in-sync set, so that no
+   * commit waits for it.
+   */
+  static Phase leave(Standby phase, DecisionContext context) {
+    Optional<ClusterState> waitedFor =
+        context
+            .facts()
+            .clusterState()
+            .filter(context.facts()::isNamedIn)
+            .filter(m -> context.facts().witnesses().hears(m, context.now()));
+    if (phase.server() != ServerState.RUNNING || waitedFor.isEmpty()) {
+      return stopPostgres(phase, context);
+    }
+    if (phase.leaving().isEmpty()) {
+      context.log(
+          "about to stop: asking primary %s not to wait for this standby",
+          waitedFor.get().primary());
+      context.ask(Set.of(waitedFor.get().primary()), new Request.Leave());
+      return phase.leavingSince(context.now());
+    }
+    return context.now() - phase.leaving().get() > LEAVING_NANOS
+        ? stopPostgres(phase, context)
+        : phase;
+  }
+
+  /** Stops PostgreSQL, and starts it again unless the node is stopping. */
+  private static Phase stopPostgres(Standby phase, DecisionContext context) {
+    boolean mayRun =
+        switch (phase.server()) {
+          case ABSENT, FAILED, LEFT -> false;
+          case STARTING, RUNNING, ENDING -> true;
+        };
+    if (context.facts().stopping() || MembershipPolicy.isOut(context)) {
+      return DemotionPolicy.stop(mayRun, context);
+    }
+    Standby staying = phase.staying();
+    if (phase.server() != ServerState.RUNNING) {
+      // PostgreSQL has already exited, and the normal handling starts it again.
+      return next(staying, context);
+    }
+    return context
+        .log("restarting PostgreSQL, at an operator's request")
+        .emit(new Effect.AdmitReaders(false), new Effect.Stop())
+        .to(staying.server(ServerState.ENDING, context.now()));
+  }
+
+  /** Becomes a candidate soon, because another member asked for it. */
+  static Standby requested(Standby phase, DecisionContext context) {
+    long now = context.now();
+    return phase.candidacyRequest(now, new CandidacyRequest(now + context.rules().lease(), false));
+  }
+
+  static Phase detachFor(Standby phase, Event.DetachRequested asked, DecisionContext context) {
+    Facts facts = context.facts();
+    boolean stale =
+        facts.witnesses().detached().isAfter(asked.epoch())
+            || facts.clusterState().filter(m -> !asked.epoch().isAfter(m.epoch())).isPresent();
+    if (stale || phase.server() != ServerState.RUNNING || facts.copy().isEmpty()) {
+      return context
+          .emit(
+              new Effect.Reply(
+                  asked.replyId(),
+                  new Answer.Refused(
+                      facts.witnesses().promise(),
+                      facts.clusterState(),
+                      facts.witnesses().resignation(),
+                      Refusal.UNABLE)))
+          .to(phase);
+    }
+    return context
+        .log(
+            "%s was elected for epoch %s: disconnecting from the old primary",
+            asked.from(), asked.epoch())
+        .emit(
+            new Effect.BlockUpstream(facts.clusterState().map(ClusterState::primary)),
+            new Effect.Detach(asked.epoch()))
+        .to(
+            new Detaching(
+                phase.cut(context.now()),
+                asked.epoch(),
+                asked.replyId(),
+                Optional.empty(),
+                false,
+                context.now() + 5 * context.rules().lease()));
+  }
+}

@@ -1,0 +1,177 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.RejoinPolicy.Mismatch;
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.ServerState;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.Phase.UpstreamChange;
+import dev.regent.node.core.decision.state.RejoinAttempts;
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Makes a standby stream from the primary, and decides what to do if it cannot. */
+final class StreamingPolicy {
+  private StreamingPolicy() {}
+
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  static Phase follow(Standby phase, ClusterState clusterState, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    if (RejoinPolicy.confirmed(context).isEmpty() || phase.moving()) {
+      return phase;
+    }
+    boolean due =
+        data.rejoinAttempts().isDue(context.now())
+            && !clusterState.paused()
+            && data.shortage().isEmpty();
+    if (phase.server() == ServerState.ABSENT) {
+      return due ? RejoinPolicy.copy(context) : phase;
+    }
+    boolean named = context.facts().isNamedIn(clusterState);
+    if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && !named) {
+      return replaceBroken(
+          phase, "PostgreSQL does not start: " + complaint(context), clusterState, context);
+    }
+    if (phase.server() != ServerState.RUNNING
+        || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
+      return phase;
+    }
+    Optional<Mismatch> mismatch = RejoinPolicy.mismatch(data, clusterState, context.me());
+    Optional<String> doubt = mismatch.flatMap(Mismatch::doubt);
+    if (doubt.isPresent() && hasDiverged(mismatch.orElseThrow(), named, data)) {
+      return KeptDataPolicy.isolate(
+          phase, mismatch.orElseThrow().reason(), doubt.get(), clusterState.epoch(), context);
+    }
+    if (mismatch.isPresent() && doubt.isEmpty() && !named) {
+      return due ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context) : phase;
+    }
+    return stream(phase, clusterState, due && !named, context);
+  }
+
+  /**
+   * Whether the mismatch is certain to keep this standby from following the primary. Extra WAL that
+   * has not been replayed is not proof: it may be the first part of a record that the old primary
+   * never completed, and PostgreSQL overwrites such WAL by itself. If the server cannot be queried,
+   * its replayed position is zero, and the extra WAL is assumed to be replayed.
+   */
+  private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
+    if (!mismatch.rewindable()) {
+      return !inSync;
+    }
+    boolean replayed =
+        data.replayed().equals(Lsn.ZERO)
+            || data.position().lsn().bytesAfter(data.replayed()) < mismatch.excess();
+    return replayed && !(inSync && data.receiving());
+  }
+
+  /**
+   * Replaces a data directory that PostgreSQL reports as unusable, unless it has to be kept (S16).
+   */
+  private static Phase replaceBroken(
+      Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    Optional<String> doubt =
+        KeptDataPolicy.doubtAboutBrokenCopy(
+            data,
+            clusterState.history(),
+            RejoinPolicy.mismatch(data, clusterState, context.me()).flatMap(Mismatch::doubt));
+    if (doubt.isEmpty()) {
+      return RejoinPolicy.replace(problem, context);
+    }
+    KeptDataPolicy.report(problem, doubt.get(), context);
+    return phase;
+  }
+
+  private static String complaint(DecisionContext context) {
+    return context
+        .facts()
+        .data()
+        .rejoinAttempts()
+        .complaint()
+        .map(ProcessFailure::sentence)
+        .orElse("its log does not say why");
+  }
+
+  private static Phase stream(
+      Standby phase, ClusterState clusterState, boolean mayBeReplaced, DecisionContext context) {
+    long now = context.now();
+    MemberId primary = clusterState.primary();
+    if (!phase.upstream().equals(Optional.of(primary))) {
+      boolean held =
+          context.facts().data().shortage().isPresent()
+              || (phase.upstreamChange() == UpstreamChange.FAILED
+                  && now - phase.since() <= RETRY_NANOS);
+      if (held) {
+        return phase;
+      }
+      context.recordKeptData(Optional.empty());
+      return context
+          .log(
+              "following primary %s, epoch %s (each new primary has a higher one)",
+              primary, clusterState.epoch())
+          .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Follow(primary))
+          .to(phase.movingTo(primary, now));
+    }
+    if (context.facts().data().receiving()) {
+      boolean isDelayed = !context.facts().data().remote().delay().isZero();
+      if (!context.facts().data().readers() && !isDelayed) {
+        // S9: read-only clients are admitted only while the standby streams from the primary named
+        // in the cluster state.
+        context.admitReaders();
+      } else if (context.facts().data().readers() && isDelayed) {
+        // Readers of a delayed standby would see old rows.
+        context.emit(new Effect.AdmitReaders(false));
+      }
+      setSyncStandbysAhead(clusterState, context);
+      return phase.moved(true, now);
+    }
+    if (context.facts().data().shortage().isPresent() && now - phase.since() > RETRY_NANOS) {
+      // With a full disk, the WAL receiver would fetch the same WAL ten times a second without
+      // reporting anything.
+      return context
+          .warn(
+              "the disk is full: disconnected from primary %s until there is space for" + " WAL",
+              primary)
+          .emit(new Effect.BlockUpstream(Optional.of(primary)))
+          .to(phase.cut(now));
+    }
+    Duration timeout = context.rules().timing().timeout();
+    if (now - phase.since() <= timeout.toNanos() || clusterState.isUpgrading()) {
+      return phase;
+    }
+    String reason =
+        "no WAL from primary %s for %d s: %s"
+            .formatted(primary, timeout.toSeconds(), complaint(context));
+    RejoinAttempts rejoinAttempts = context.facts().data().rejoinAttempts();
+    if (mayBeReplaced && rejoinAttempts.mayRestartHelp()) {
+      return context
+          .restart(
+              "%s; restarting PostgreSQL, which then reads WAL from the archive".formatted(reason))
+          .to(phase.server(ServerState.ENDING, now));
+    }
+    if (rejoinAttempts.isCopyAtFault()) {
+      return mayBeReplaced ? replaceBroken(phase, reason, clusterState, context) : phase;
+    }
+    return context.warn("%s; reconnecting", reason).to(phase.cut(now));
+  }
+
+  /**
+   * Sets {@code synchronous_standby_names} in advance to the list that this standby would need as
+   * primary (S7). A failure is not retried, because the promotion sets the list if necessary.
+   */
+  private static void setSyncStandbysAhead(ClusterState clusterState, DecisionContext context) {
+    InSyncSet needed =
+        context.facts().copy().map(clusterState.inSync()::without).orElse(InSyncSet.EMPTY);
+    if (!context.facts().data().syncStandbysAhead().equals(Optional.of(needed))) {
+      context.setSyncStandbysAhead(needed);
+    }
+  }
+}

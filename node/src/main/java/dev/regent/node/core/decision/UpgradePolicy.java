@@ -1,0 +1,326 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.ClusterStateUpdate;
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.DemotionReason;
+import dev.regent.node.core.decision.state.Phase.HandingOver;
+import dev.regent.node.core.decision.state.Phase.HandingOver.Expected;
+import dev.regent.node.core.decision.state.Phase.HandoverStep;
+import dev.regent.node.core.decision.state.Phase.Primary;
+import dev.regent.node.core.decision.state.Phase.UpgradeOrder;
+import dev.regent.node.core.decision.state.Phase.UpgradeStep;
+import dev.regent.node.core.decision.state.Phase.Upgrading;
+import dev.regent.node.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.DatabaseSystem;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Upgrades the cluster to another major version of PostgreSQL, or rolls the upgrade back (S15). The
+ * primary upgrades its own data directory. If that fails, a standby that has received all WAL takes
+ * over with the old version.
+ */
+final class UpgradePolicy {
+  /**
+   * The reply id of the final check for writes, which runs after PostgreSQL has shut down and
+   * belongs to no command.
+   */
+  private static final long FINAL_CHECK_ID = 0;
+
+  private UpgradePolicy() {}
+
+  /** Begins to prepare an upgrade, while clients are served. */
+  static Phase ordered(Primary phase, Order.Upgrade order, long replyId, DecisionContext context) {
+    Optional<String> refusal = refusal(phase);
+    if (refusal.isPresent()) {
+      return context.decline(replyId, refusal.get(), false).to(phase);
+    }
+    Optional<MemberId> target = SuccessorPolicy.target(phase, context);
+    Optional<String> objection =
+        target.isEmpty()
+            ? Optional.of("no standby is in sync, so a failed upgrade could not be rolled back")
+            : SuccessorPolicy.objection(target.get(), phase, context);
+    if (objection.isPresent()) {
+      boolean passing = target.filter(it -> SuccessorPolicy.mayPass(it, context)).isPresent();
+      return context.decline(replyId, objection.get(), passing).to(phase);
+    }
+    context.accept(
+        replyId,
+        "%s prepares the upgrade to PostgreSQL %d; %s keeps the present version"
+            .formatted(context.me(), order.version(), target.get()));
+    UpgradeOrder upgrade =
+        new UpgradeOrder(order.version(), Duration.ofMillis(order.limitMillis()).toNanos());
+    return HandoverPolicy.upgrade(phase, target.get(), upgrade, context);
+  }
+
+  private static Optional<String> refusal(Primary phase) {
+    if (phase.committed().paused()) {
+      return Optional.of("the cluster is paused: run regent resume first");
+    }
+    return phase
+        .committed()
+        .formerSystem()
+        .map(
+            former ->
+                "the data from before the last upgrade is still kept: run regent upgrade --finish first");
+  }
+
+  /**
+   * Whether PostgreSQL has shut down cleanly for an upgrade, so that {@code pg_upgrade} can begin.
+   */
+  static boolean isToBegin(HandingOver phase, Event event, DecisionContext context) {
+    return phase.upgrade().isPresent()
+        && phase.step() == HandoverStep.STOPPING
+        && event instanceof Event.Stopped stopped
+        && stopped.end().isPresent()
+        && phase.target().isPresent()
+        && !context.facts().stopping()
+        && !context.facts().hasSuccessor(phase.clusterState());
+  }
+
+  static Phase begin(HandingOver phase, Event event, DecisionContext context) {
+    UpgradeOrder order = phase.upgrade().orElseThrow();
+    ClusterState next = phase.clusterState().upgradingTo(order.version());
+    return context
+        .log("PostgreSQL has stopped: upgrading it to version %d", order.version())
+        .emit(new Effect.Upgrade(order.version()))
+        .to(
+            new Upgrading(
+                UpgradeStep.UPGRADING,
+                phase.before(),
+                order.version(),
+                phase.target(),
+                ((Event.Stopped) event).end(),
+                ClusterStateUpdate.begin(next, context),
+                Optional.empty(),
+                Optional.empty(),
+                context.now() + order.limit()));
+  }
+
+  static Phase upgrading(Upgrading phase, Event event, DecisionContext context) {
+    if (phase.end().isEmpty()) {
+      return goingBack(phase, event, context);
+    }
+    if (context.facts().stopping() || context.now() > phase.until()) {
+      context.warn(
+          "the upgrade to PostgreSQL %d is cancelled: %s",
+          phase.version(),
+          context.facts().stopping()
+              ? "this member was asked to stop"
+              : "clients have waited too long");
+      HandingOver ending = handingOver(phase).expecting(Expected.EXIT);
+      return context
+          .emit(new Effect.Kill())
+          .to(HandoverPolicy.stopped(ending, context).until(Long.MAX_VALUE));
+    }
+    return switch (event) {
+      case Event.Failed(Operation operation, String reason) when operation == Operation.UPGRADE -> {
+        context.warn(
+            "the upgrade failed, and %s takes over with the present version: %s",
+            phase.successor().orElseThrow(), reason);
+        yield HandoverPolicy.resign(handingOver(phase), phase.end(), context);
+      }
+      case Event.Upgraded(Directory made) -> {
+        context.log("PostgreSQL is upgraded: asking for re-election, in a new epoch");
+        yield phase.electing(made, VoteRound.reelection(context));
+      }
+      case Event.Answered answer -> {
+        Optional<VoteRound> votes = phase.votes().map(it -> it.answered(answer, context));
+        yield votes.isPresent()
+            ? elected(phase.votes(votes), context)
+            : phase.update(phase.update().answered(answer, context).orElse(phase.update()));
+      }
+      case Event.Ticked due -> askAgain(phase, context);
+      case Event.FromMembers other -> phase;
+      case Event.FromDatabase other -> phase;
+      case Event.FromOperator other -> phase;
+    };
+  }
+
+  private static Upgrading askAgain(Upgrading phase, DecisionContext context) {
+    return phase.votes().isPresent()
+        ? phase.votes(VoteRound.renewal(phase.votes(), phase.clusterState(), context))
+        : phase.update(phase.update().again(context));
+  }
+
+  /**
+   * Promotes the upgraded database once this member is re-elected (S15). Before the upgraded data
+   * directory is used, it is added to the cluster state next to the old one. Before clients are
+   * admitted, it replaces the old one in the cluster state.
+   */
+  private static Phase elected(Upgrading phase, DecisionContext context) {
+    Directory made = phase.made().orElseThrow();
+    Optional<ClusterState> next =
+        phase.votes().flatMap(votes -> votes.renewed(phase.clusterState(), context));
+    return next.<Phase>map(
+            state ->
+                PromotionPolicy.begin(
+                    state.withNextSystem(
+                        new DatabaseSystem(
+                            made.systemId().orElseThrow(),
+                            made.copy(),
+                            InSyncSet.EMPTY,
+                            List.of())),
+                    context))
+        .orElse(phase);
+  }
+
+  private static HandingOver handingOver(Upgrading phase) {
+    return HandingOver.begin(phase.before(), phase.successor())
+        .at(HandoverStep.STOPPING, 0)
+        .expecting(Expected.NOTHING);
+  }
+
+  /**
+   * Rolls back to the old version. Unless the rollback is forced, the WAL is first checked for
+   * writes since the upgrade. The check is needed even if this primary has admitted no clients: an
+   * earlier primary may have admitted some, and a logical replication subscription writes without a
+   * client connection.
+   */
+  static Phase goBack(
+      Primary phase, Order.UndoUpgrade order, long replyId, DecisionContext context) {
+    if (keeper(phase).isEmpty()) {
+      return context.decline(replyId, "no data from before an upgrade is kept", false).to(phase);
+    }
+    return order.force()
+        ? leave(phase, UpgradeStep.GOING_BACK, replyId, context)
+        : context.emit(new Effect.LookForWrites(replyId)).to(phase);
+  }
+
+  /** The member that has kept a data directory of the old version. */
+  private static Optional<MemberId> keeper(Primary phase) {
+    return phase
+        .committed()
+        .formerSystem()
+        .flatMap(former -> former.inSync().copies().stream().findFirst())
+        .map(Copy::member);
+  }
+
+  /** Rolls back if nothing has been written, or reports what would be lost. */
+  static Phase looked(Primary phase, Event.LookedForWrites event, DecisionContext context) {
+    if (phase.update().isPresent() || phase.renewal().isPresent() || keeper(phase).isEmpty()) {
+      return context.decline(event.replyId(), "the cluster state is being changed", true).to(phase);
+    }
+    if (event.found()) {
+      return context.decline(event.replyId(), loss(phase, context), false).to(phase);
+    }
+    return leave(phase, UpgradeStep.LOOKING_BACK, event.replyId(), context);
+  }
+
+  /**
+   * Describes what a rollback would lose. The amount is measured from the first promotion in the
+   * history, which is the promotion after the upgrade. If the history is full, that entry may have
+   * been dropped, so the amount is only a minimum.
+   */
+  private static String loss(Primary phase, DecisionContext context) {
+    List<PromotionRecord> history = phase.committed().history();
+    long bytes = context.facts().data().position().lsn().bytesAfter(history.getFirst().switchLsn());
+    return "clients may have written since the upgrade: %d MB of WAL%s would be lost by a rollback"
+        .formatted(
+            Math.ceilDiv(bytes, 1L << 20),
+            history.size() < context.rules().promotions() ? "" : " or more");
+  }
+
+  /**
+   * Begins the rollback: blocks clients and stops PostgreSQL. The cluster state then names the
+   * database from before the upgrade as the current one, and a member that has kept that database
+   * is elected in the usual way.
+   */
+  private static Phase leave(
+      Primary phase, UpgradeStep step, long replyId, DecisionContext context) {
+    MemberId holder = keeper(phase).orElseThrow();
+    boolean sure = step == UpgradeStep.GOING_BACK;
+    context.warn("going back to the version before the upgrade: blocking client connections");
+    return context
+        .accept(replyId, takesOver(phase))
+        .emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false))
+        .emit(sure ? new Effect.Kill() : new Effect.Stop())
+        .to(
+            new Upgrading(
+                step,
+                phase,
+                0,
+                Optional.of(holder).filter(member -> !member.equals(context.me())),
+                Optional.empty(),
+                sure
+                    ? ClusterStateUpdate.begin(phase.committed().backInFormerSystem(), context)
+                    : ClusterStateUpdate.inForce(phase.committed(), context.now()),
+                Optional.empty(),
+                Optional.empty(),
+                DemotionPolicy.deadline(context)));
+  }
+
+  private static String takesOver(Primary phase) {
+    return keeper(phase).orElseThrow() + " takes over with the data from before the upgrade";
+  }
+
+  /** S15: checks for writes again after the shutdown, when no client can write any more. */
+  private static Phase checkingForWrites(Upgrading phase, Event event, DecisionContext context) {
+    boolean unclean = event instanceof Event.Stopped stopped && stopped.end().isEmpty();
+    boolean written = event instanceof Event.LookedForWrites looked && looked.found();
+    if (unclean || written || context.now() > phase.until()) {
+      context.warn(
+          "rollback cancelled: clients may have written since the upgrade, so the new version stays");
+      return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
+    }
+    if (event instanceof Event.Stopped) {
+      return context.emit(new Effect.LookForWrites(FINAL_CHECK_ID)).to(phase);
+    }
+    if (!(event instanceof Event.LookedForWrites looked)) {
+      return phase;
+    }
+    // Only the final check counts. A repeated command starts its own check, which may have run
+    // while clients could still write.
+    return looked.replyId() != FINAL_CHECK_ID
+        ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
+        : phase
+            .ended()
+            .update(ClusterStateUpdate.begin(phase.clusterState().backInFormerSystem(), context));
+  }
+
+  private static Phase goingBack(Upgrading before, Event event, DecisionContext context) {
+    if (before.step() == UpgradeStep.LOOKING_BACK) {
+      return checkingForWrites(before, event, context);
+    }
+    Upgrading phase = event instanceof Event.Stopped ? before.ended() : before;
+    if (event instanceof Event.Answered answer) {
+      phase = phase.update(phase.update().answered(answer, context).orElse(phase.update()));
+    } else if (event instanceof Event.Ticked) {
+      phase = phase.update(phase.update().again(context));
+    }
+    if (phase.step() == UpgradeStep.GOING_BACK) {
+      return phase; // S3: no other member may serve before every process has exited.
+    }
+    if (phase.update().isCommitted()) {
+      return HandoverPolicy.resign(handingOver(phase), Optional.empty(), context);
+    }
+    if (context.now() <= phase.until()) {
+      return phase;
+    }
+    context.warn("rollback failed: no majority of the voters recorded it in time");
+    return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
+  }
+
+  /** Finishes the upgrade, so that every member deletes its data of the old version. */
+  static Phase finish(Primary phase, long replyId, DecisionContext context) {
+    return phase.committed().formerSystem().isEmpty()
+        ? context.accept(replyId, "no data from before an upgrade is kept").to(phase)
+        : context
+            .accept(replyId, "deleting the data from before the upgrade")
+            .to(
+                phase.update(
+                    ClusterStateUpdate.begin(phase.committed().withoutFormerSystem(), context)));
+  }
+}

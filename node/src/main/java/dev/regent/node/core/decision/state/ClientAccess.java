@@ -1,0 +1,33 @@
+package dev.regent.node.core.decision.state;
+
+/**
+ * Whether clients may connect to the primary, according to this member's last instruction to the
+ * fence. The fence may have blocked clients since that instruction.
+ *
+ * @param shown whether clients may see this primary's data, because no failover can lose it any
+ *     more (S9)
+ * @param lease the expiry time of the lease that a majority granted
+ * @param ordered the time until which this member last told the fence to admit clients
+ * @param open whether the fence admits clients, according to its last report
+ */
+public record ClientAccess(boolean shown, long lease, long ordered, boolean open) {
+  public static ClientAccess blocked(long now) {
+    return new ClientAccess(false, now, now, false);
+  }
+
+  public ClientAccess shownNow() {
+    return new ClientAccess(true, lease, ordered, open);
+  }
+
+  public ClientAccess lease(long until) {
+    return new ClientAccess(shown, Math.max(lease, until), ordered, open);
+  }
+
+  public ClientAccess ordered(long until) {
+    return new ClientAccess(shown, lease, until, open);
+  }
+
+  public ClientAccess changed(boolean isOpen) {
+    return new ClientAccess(shown, lease, ordered, isOpen);
+  }
+}

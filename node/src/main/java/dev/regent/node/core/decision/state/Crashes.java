@@ -1,0 +1,35 @@
+package dev.regent.node.core.decision.state;
+
+/**
+ * Counts consecutive crashes of PostgreSQL. The server is normally restarted at once, because there
+ * may be no other member that can take over. After many crashes the restart is delayed, because
+ * each restart of a primary is a promotion, and each promotion adds a timeline history file.
+ *
+ * @param inARow the number of consecutive crashes, which is also the number of the next restart
+ *     attempt
+ * @param at the time of the last crash
+ */
+public record Crashes(int inARow, long at) {
+  public static final Crashes NONE = new Crashes(0, 0);
+
+  /** After this time without a crash, counting starts again. */
+  private static final long RESET_NANOS = 600_000_000_000L;
+
+  private static final long SECOND = 1_000_000_000;
+  private static final int CRASHES_PER_SECOND_OF_DELAY = 100;
+  private static final long LONGEST_DELAY_SECONDS = 30;
+
+  public Crashes another(long now) {
+    boolean again = inARow > 0 && now - at < RESET_NANOS;
+    return new Crashes(again ? inARow + 1 : 1, now);
+  }
+
+  /** The delay before the next restart: 1 s for every hundred crashes, at most 30 s. */
+  public long delaySeconds() {
+    return Math.min(LONGEST_DELAY_SECONDS, inARow / CRASHES_PER_SECOND_OF_DELAY);
+  }
+
+  public boolean isRestartDelayed(long now) {
+    return now - at < delaySeconds() * SECOND;
+  }
+}

@@ -1,0 +1,99 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.node.core.values.Health;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The problems of the local PostgreSQL server: failed probes and unexpected exits.
+ *
+ * @param since when its probes began to fail; empty while they succeed
+ * @param last when a probe last failed
+ * @param watched how long the probes have been failing without interruption, in nanoseconds
+ * @param stopped whether its processes are suspended
+ * @param exited whether it exited although this member had not told it to stop
+ * @param killed whether this member's fence killed it
+ * @param crashes its recent crashes
+ */
+@RecordBuilder
+public record DatabaseHealth(
+    Optional<Long> since,
+    long last,
+    long watched,
+    boolean stopped,
+    String reason,
+    boolean exited,
+    boolean killed,
+    Crashes crashes) {
+  public static final DatabaseHealth NONE =
+      new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, Crashes.NONE);
+
+  /**
+   * The most that the gap between two failed probes counts toward the timeout. A longer gap means
+   * that this node itself was suspended or got no CPU time, so the state of PostgreSQL during the
+   * gap is unknown.
+   */
+  private static final long LONGEST_GAP_NANOS = 4_000_000_000L;
+
+  public DatabaseHealth probed(Health probed, long now) {
+    return switch (probed) {
+      case Health.Well well -> healthy();
+      case Health.Busy busy -> healthy(); // PostgreSQL answered with a reason, so it is alive.
+      case Health.Unresponsive(String why) -> unhealthy(why, false, now);
+      case Health.Stopped(String why) -> unhealthy(why, true, now);
+    };
+  }
+
+  private DatabaseHealth unhealthy(String why, boolean suspended, long now) {
+    long gap = since.isPresent() ? Math.min(now - last, LONGEST_GAP_NANOS) : 0;
+    return DatabaseHealthBuilder.from(this)
+        .since(since.or(() -> Optional.of(now)))
+        .last(now)
+        .watched(watched + gap)
+        .stopped(suspended)
+        .reason(why)
+        .build();
+  }
+
+  /**
+   * Whether PostgreSQL has to be killed: at once if its processes are suspended, otherwise when its
+   * probes have failed for the timeout.
+   */
+  public boolean isFatalAfter(Duration timeout) {
+    return stopped || watched > timeout.toNanos();
+  }
+
+  public DatabaseHealth seenExiting(long now) {
+    return DatabaseHealthBuilder.from(this).exited(true).crashes(crashes.another(now)).build();
+  }
+
+  public DatabaseHealth seenKilled() {
+    return DatabaseHealthBuilder.from(this).killed(true).build();
+  }
+
+  /** Clears the failed probes, because all processes of the probed server have exited. */
+  public DatabaseHealth ended() {
+    return healthy();
+  }
+
+  private DatabaseHealth healthy() {
+    return DatabaseHealthBuilder.from(this)
+        .since(Optional.empty())
+        .last(0)
+        .watched(0)
+        .stopped(false)
+        .reason("")
+        .build();
+  }
+
+  /** Describes a newly started server; only the count of crashes is kept. */
+  public DatabaseHealth started() {
+    return new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, crashes);
+  }
+
+  /** Whether PostgreSQL exited by itself: neither this member nor its fence stopped it. */
+  public boolean exitedUnexpectedly() {
+    return exited && !killed;
+  }
+}

@@ -1,0 +1,607 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a member is doing. */
+public sealed interface Phase {
+
+  /** The phases in which this member is primary, or is being promoted. */
+  sealed interface Writable extends Phase {
+    /** The newest cluster state that this member proposed as primary. */
+    ClusterState clusterState();
+  }
+
+  /** The phases of a promoted primary, including the handover to another member. */
+  sealed interface Serving extends Phase {
+    /** Whether clients may connect, and until when. */
+    ClientAccess access();
+  }
+
+  /** The phases in which PostgreSQL is in recovery. */
+  sealed interface InRecovery extends Phase {
+    /** Whether PostgreSQL is expected to answer. */
+    default boolean isRunning() {
+      return true;
+    }
+  }
+
+  /** The phases in which PostgreSQL does not run or is not expected to answer. */
+  sealed interface WithoutServer extends Phase {}
+
+  /** The member has just started, and asks the others what they know. */
+  record Starting(Map<MemberId, Answer.Known> known, long askedAt) implements WithoutServer {
+    public Starting {
+      known = Map.copyOf(known);
+    }
+
+    public static Starting begin(long now) {
+      return new Starting(Map.of(), now - 1_000_000_000_000L);
+    }
+
+    public Starting heard(MemberId from, Answer.Known answer) {
+      Map<MemberId, Answer.Known> all = new HashMap<>(known);
+      all.put(from, answer);
+      return new Starting(all, askedAt);
+    }
+
+    public Starting asked(long now) {
+      return new Starting(known, now);
+    }
+  }
+
+  /**
+   * An arbiter whose witness has a record. It votes, but decides nothing.
+   *
+   * @param inquiring whether it has queried the other members since it last received a heartbeat
+   */
+  record Arbiter(long inquiredAt, boolean inquiring) implements WithoutServer {}
+
+  /** The state of the local PostgreSQL of a member that is not the primary. */
+  enum ServerState {
+    /** There is no data directory. */
+    ABSENT,
+    /** PostgreSQL replays its local WAL. */
+    STARTING,
+    /** PostgreSQL is in recovery, and has replayed its local WAL. */
+    RUNNING,
+    /** PostgreSQL does not answer, and is being stopped. */
+    ENDING,
+    /** PostgreSQL exited or did not start. It is started again after a delay. */
+    FAILED,
+    /** PostgreSQL exited during a pause, and is not restarted. */
+    LEFT
+  }
+
+  /** The state of the last change of upstream. */
+  enum UpstreamChange {
+    DONE,
+    UNDER_WAY,
+    /** The change is repeated after a delay. */
+    FAILED
+  }
+
+  /**
+   * A request to become a candidate.
+   *
+   * @param until when the request expires
+   * @param ordered true if the request came from an operator, false if it came from another member
+   */
+  record CandidacyRequest(long until, boolean ordered) {}
+
+  /**
+   * A standby. It follows the primary named in the cluster state, or has no upstream.
+   *
+   * @param since when the server or its upstream last changed
+   * @param candidateAt the earliest time at which it becomes a candidate
+   * @param inquiredAt when the other members were last asked what they know
+   * @param leaving when it asked to leave the in-sync set, before a planned stop
+   * @param candidacyRequest a request to become a candidate even if the primary is still reachable
+   */
+  @RecordBuilder
+  record Standby(
+      ServerState server,
+      Optional<MemberId> upstream,
+      UpstreamChange upstreamChange,
+      long since,
+      long candidateAt,
+      long inquiredAt,
+      Optional<Long> leaving,
+      Optional<CandidacyRequest> candidacyRequest)
+      implements InRecovery {
+
+    @Override
+    public boolean isRunning() {
+      return server == ServerState.RUNNING;
+    }
+
+    public static Standby begin(ServerState server, long now, long candidateAt) {
+      return new Standby(
+          server,
+          Optional.empty(),
+          UpstreamChange.DONE,
+          now,
+          candidateAt,
+          now,
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    public Standby server(ServerState next, long now) {
+      return StandbyBuilder.from(this)
+          .server(next)
+          .upstream(Optional.empty())
+          .upstreamChange(UpstreamChange.DONE)
+          .since(now)
+          .build();
+    }
+
+    public Standby movingTo(MemberId primary, long now) {
+      return StandbyBuilder.from(this)
+          .upstream(Optional.of(primary))
+          .upstreamChange(UpstreamChange.UNDER_WAY)
+          .since(now)
+          .build();
+    }
+
+    public Standby moved(boolean done, long now) {
+      return StandbyBuilder.from(this)
+          .upstream(done ? upstream : Optional.empty())
+          .upstreamChange(done ? UpstreamChange.DONE : UpstreamChange.FAILED)
+          .since(now)
+          .build();
+    }
+
+    public boolean moving() {
+      return upstreamChange == UpstreamChange.UNDER_WAY;
+    }
+
+    /** Describes the standby without an upstream. */
+    public Standby cut(long now) {
+      return StandbyBuilder.from(this)
+          .upstream(Optional.empty())
+          .upstreamChange(UpstreamChange.DONE)
+          .since(now)
+          .build();
+    }
+
+    public Standby candidateAt(long then) {
+      return StandbyBuilder.from(this).candidateAt(then).build();
+    }
+
+    public Standby inquiredAt(long now) {
+      return StandbyBuilder.from(this).inquiredAt(now).build();
+    }
+
+    public Standby leavingSince(long now) {
+      return StandbyBuilder.from(this).leaving(Optional.of(now)).build();
+    }
+
+    /** Describes the standby after a planned stop was cancelled. */
+    public Standby staying() {
+      return StandbyBuilder.from(this).leaving(Optional.empty()).build();
+    }
+
+    /** Describes the standby after a request to become a candidate. */
+    public Standby candidacyRequest(long from, CandidacyRequest next) {
+      return StandbyBuilder.from(this)
+          .candidateAt(from)
+          .candidacyRequest(Optional.of(next))
+          .build();
+    }
+
+    public Standby withoutCandidacyRequest() {
+      return StandbyBuilder.from(this).candidacyRequest(Optional.empty()).build();
+    }
+
+    public boolean isCandidacyRequested(long now) {
+      return candidacyRequest.filter(it -> now < it.until()).isPresent();
+    }
+  }
+
+  /** The steps that repair a data directory that cannot follow the primary. */
+  enum RejoinStep {
+    ENDING_TO_REWIND,
+    REWINDING,
+    ENDING_TO_CLONE,
+    ENDING_AS_ORDERED,
+    CLONING,
+    ENDING_TO_GO_BACK,
+    GOING_BACK
+  }
+
+  /**
+   * This member cannot follow the primary with its current data. PostgreSQL is stopped, and then
+   * the data directory is rewound or replaced.
+   */
+  record Rejoining(RejoinStep step, long since) implements WithoutServer {}
+
+  /** A standby that collects votes. */
+  record Candidate(Standby base, VoteRound voteRound) implements InRecovery {}
+
+  /**
+   * The member was elected, and detaches the in-sync set from the old primary (S5).
+   *
+   * @param told the answers, with their WAL positions, of the in-sync standbys that have detached,
+   *     including this member
+   */
+  @RecordBuilder
+  record Elected(
+      Standby base,
+      Epoch epoch,
+      ClusterState bound,
+      long round,
+      Optional<Position> own,
+      Map<MemberId, Answer.Detached> told,
+      long until)
+      implements InRecovery {
+    public Elected {
+      told = Map.copyOf(told);
+    }
+
+    public Elected detached(Position position) {
+      return ElectedBuilder.from(this).own(Optional.of(position)).build();
+    }
+
+    public Elected told(MemberId member, Answer.Detached answer) {
+      Map<MemberId, Answer.Detached> all = new HashMap<>(told);
+      all.put(member, answer);
+      return ElectedBuilder.from(this).told(all).build();
+    }
+  }
+
+  /**
+   * An in-sync standby that detaches from the old primary, because another standby was elected.
+   *
+   * @param requested whether it was asked meanwhile to become a candidate itself
+   */
+  @RecordBuilder
+  record Detaching(
+      Standby base,
+      Epoch epoch,
+      long replyId,
+      Optional<Position> position,
+      boolean requested,
+      long until)
+      implements InRecovery {}
+
+  enum PromotionStep {
+    /** The witnesses are recording the election. */
+    RECORDING_ELECTION,
+    /** {@code initdb} is creating the database of a new cluster. */
+    INITIALIZING,
+    /** The witnesses are recording the system identifier of the new database. */
+    RECORDING_SYSTEM,
+    /** PostgreSQL is starting in recovery. */
+    STARTING,
+    /** The synchronous standbys that the new primary needs are being set. */
+    SETTING_SYNC_STANDBYS,
+    /** PostgreSQL is being promoted. */
+    PROMOTING,
+    /** The witnesses are adding the promotion to the history in the cluster state. */
+    RECORDING_PROMOTION
+  }
+
+  /**
+   * The member was elected, and is being promoted.
+   *
+   * @param promotion the promotion that PostgreSQL reported; empty before that
+   * @param renewal the re-election in progress, if any. It is needed when a witness has promised a
+   *     higher epoch and therefore refuses the update (S12)
+   */
+  @RecordBuilder
+  record Promoting(
+      PromotionStep step,
+      ClusterStateUpdate update,
+      Optional<PromotionRecord> promotion,
+      Optional<VoteRound> renewal)
+      implements Writable {
+    public static Promoting begin(ClusterStateUpdate election) {
+      return new Promoting(
+          PromotionStep.RECORDING_ELECTION, election, Optional.empty(), Optional.empty());
+    }
+
+    @Override
+    public ClusterState clusterState() {
+      return update.clusterState();
+    }
+
+    public Promoting at(PromotionStep next) {
+      return PromotingBuilder.from(this).step(next).build();
+    }
+
+    public Promoting update(ClusterStateUpdate next) {
+      return PromotingBuilder.from(this).update(next).renewal(Optional.empty()).build();
+    }
+
+    public Promoting promoted(PromotionRecord made) {
+      return PromotingBuilder.from(this)
+          .step(PromotionStep.RECORDING_PROMOTION)
+          .promotion(Optional.of(made))
+          .build();
+    }
+
+    public Promoting renewal(Optional<VoteRound> next) {
+      return PromotingBuilder.from(this).renewal(next).build();
+    }
+  }
+
+  /**
+   * The primary, from its promotion until it hands over or is demoted.
+   *
+   * @param committed the newest cluster state that a majority is known to have recorded
+   * @param update a newer revision that is being recorded, and may be in force already
+   * @param renewal the re-election in progress, if any. It is needed when a witness has promised a
+   *     higher epoch than this primary's (S12)
+   * @param votersSince when the current voters came into force, or when this member became primary
+   */
+  @RecordBuilder
+  record Primary(
+      PromotionRecord promotion,
+      ClusterState committed,
+      Optional<ClusterStateUpdate> update,
+      Optional<VoteRound> renewal,
+      SyncReplication replication,
+      ClientAccess access,
+      long votersSince)
+      implements Writable, Serving {
+    @Override
+    public ClusterState clusterState() {
+      return update.map(ClusterStateUpdate::clusterState).orElse(committed);
+    }
+
+    public Primary committed(ClusterState clusterState, long now) {
+      boolean same = clusterState.voters().equals(committed.voters());
+      return PrimaryBuilder.from(this)
+          .committed(clusterState)
+          .update(Optional.empty())
+          .renewal(Optional.empty())
+          .votersSince(same ? votersSince : now)
+          .build();
+    }
+
+    public Primary update(ClusterStateUpdate next) {
+      return PrimaryBuilder.from(this).update(Optional.of(next)).renewal(Optional.empty()).build();
+    }
+
+    public Primary renewal(Optional<VoteRound> next) {
+      return PrimaryBuilder.from(this).renewal(next).build();
+    }
+
+    public Primary replication(SyncReplication next) {
+      return PrimaryBuilder.from(this).replication(next).build();
+    }
+
+    /**
+     * Whether this is a lone primary (S11): the in-sync set is empty both in the cluster state in
+     * force and in any newer revision that has been proposed.
+     */
+    public boolean isAlone() {
+      return committed.inSync().isEmpty()
+          && update.map(sent -> sent.clusterState().inSync().isEmpty()).orElse(true);
+    }
+
+    public Primary access(ClientAccess next) {
+      return PrimaryBuilder.from(this).access(next).build();
+    }
+  }
+
+  /**
+   * A major upgrade of PostgreSQL that an operator has requested.
+   *
+   * @param limit how long clients may be blocked, in nanoseconds
+   */
+  record UpgradeOrder(int version, long limit) {}
+
+  enum UpgradeStep {
+    /** {@code pg_upgrade} runs. */
+    UPGRADING,
+    /** The upgraded database needs an epoch of its own, so this member asks for its re-election. */
+    ELECTING,
+    /**
+     * PostgreSQL is being shut down for a rollback, which is cancelled if a client has written
+     * since the upgrade.
+     */
+    LOOKING_BACK,
+    /** PostgreSQL is being killed for a forced rollback. */
+    GOING_BACK
+  }
+
+  /**
+   * The primary upgrades its PostgreSQL. It blocks clients but remains the primary, so no other
+   * member is elected unless the upgrade or this member fails. In that case a standby that has all
+   * WAL takes over with the old version.
+   *
+   * @param before the primary's state before PostgreSQL was stopped
+   * @param successor the standby that takes over if the upgrade fails
+   * @param end the end of the WAL of the old version; empty during a rollback
+   * @param update the revision of the cluster state that announces the upgrade or the rollback
+   * @param made the upgraded directory, once it is complete
+   * @param until when the upgrade is cancelled and a standby takes over
+   */
+  @RecordBuilder
+  record Upgrading(
+      UpgradeStep step,
+      Primary before,
+      int version,
+      Optional<MemberId> successor,
+      Optional<Position> end,
+      ClusterStateUpdate update,
+      Optional<Event.Directory> made,
+      Optional<VoteRound> votes,
+      long until)
+      implements Writable, WithoutServer {
+    @Override
+    public ClusterState clusterState() {
+      return update.clusterState();
+    }
+
+    public Upgrading update(ClusterStateUpdate next) {
+      return UpgradingBuilder.from(this).update(next).build();
+    }
+
+    public Upgrading electing(Event.Directory upgraded, VoteRound round) {
+      return UpgradingBuilder.from(this)
+          .step(UpgradeStep.ELECTING)
+          .made(Optional.of(upgraded))
+          .votes(Optional.of(round))
+          .build();
+    }
+
+    public Upgrading votes(Optional<VoteRound> round) {
+      return UpgradingBuilder.from(this).votes(round).build();
+    }
+
+    /** Describes a rollback after every process of PostgreSQL has exited. */
+    public Upgrading ended() {
+      return UpgradingBuilder.from(this).step(UpgradeStep.ELECTING).build();
+    }
+  }
+
+  enum HandoverStep {
+    CHECKPOINTING,
+    STOPPING,
+    RESIGNING_ALONE,
+    RESIGNING
+  }
+
+  /**
+   * The primary hands over, before its node stops or because an operator wants another primary.
+   *
+   * @param before the state of the primary, which is still updated until the shutdown of PostgreSQL
+   *     begins
+   * @param server the operation of PostgreSQL that the handover is waiting for
+   * @param until the deadline of the current wait
+   * @param poolersUntil the deadline for poolers to pause; 0 if they have not been asked to pause
+   * @param upgrade the upgrade for which PostgreSQL is stopped; the target takes over only if it
+   *     fails
+   */
+  @RecordBuilder
+  record HandingOver(
+      HandoverStep step,
+      Primary before,
+      Expected server,
+      Optional<MemberId> target,
+      Set<MemberId> told,
+      long round,
+      long until,
+      long poolersUntil,
+      Optional<UpgradeOrder> upgrade)
+      implements Serving {
+
+    public enum Expected {
+      /** PostgreSQL makes checkpoints while it serves clients, so that the shutdown is short. */
+      CHECKPOINT,
+      NOTHING,
+      /** PostgreSQL is shut down, and its last processes are about to end. */
+      EXIT
+    }
+
+    public HandingOver {
+      told = Set.copyOf(told);
+    }
+
+    public static HandingOver begin(Primary primary, Optional<MemberId> target) {
+      return new HandingOver(
+          HandoverStep.CHECKPOINTING,
+          primary,
+          Expected.CHECKPOINT,
+          target,
+          Set.of(),
+          0,
+          0,
+          0,
+          Optional.empty());
+    }
+
+    public HandingOver toUpgrade(UpgradeOrder order) {
+      return HandingOverBuilder.from(this).upgrade(Optional.of(order)).build();
+    }
+
+    public ClusterState clusterState() {
+      return before.clusterState();
+    }
+
+    @Override
+    public ClientAccess access() {
+      return before.access();
+    }
+
+    public HandingOver before(Primary now) {
+      return HandingOverBuilder.from(this).before(now).build();
+    }
+
+    public HandingOver expecting(Expected next) {
+      return HandingOverBuilder.from(this).server(next).build();
+    }
+
+    public HandingOver at(HandoverStep next, long asked) {
+      return HandingOverBuilder.from(this).step(next).round(asked).build();
+    }
+
+    public HandingOver until(long then) {
+      return HandingOverBuilder.from(this).until(then).build();
+    }
+
+    public HandingOver poolersUntil(long then) {
+      return HandingOverBuilder.from(this).poolersUntil(then).build();
+    }
+
+    /**
+     * Whether poolers should queue their clients. Clients that connect directly are still served.
+     */
+    public boolean asksPoolersToPause() {
+      return poolersUntil > 0;
+    }
+
+    public HandingOver target(Optional<MemberId> next) {
+      return HandingOverBuilder.from(this).target(next).build();
+    }
+
+    public HandingOver told(MemberId member) {
+      Set<MemberId> all = new HashSet<>(told);
+      all.add(member);
+      return HandingOverBuilder.from(this).told(all).build();
+    }
+  }
+
+  /** Why PostgreSQL is being killed. */
+  enum DemotionReason {
+    /** Another primary was elected (S12). */
+    REPLACED,
+    /** PostgreSQL crashed, or its probes failed (S3). */
+    CRASHED,
+    /** The promotion failed, or PostgreSQL failed to start after this member was elected. */
+    FAILED
+  }
+
+  /**
+   * Clients are blocked, and every process of PostgreSQL is being killed.
+   *
+   * @param alone whether no other member can be elected meanwhile (S11)
+   * @param ended whether PostgreSQL has ended, and this member's witness is recording the
+   *     resignation
+   * @param until when a stopping node gives up waiting for its witness to record the resignation
+   */
+  record Demoting(
+      DemotionReason reason,
+      ClusterState clusterState,
+      boolean alone,
+      boolean ended,
+      long round,
+      long until)
+      implements WithoutServer {}
+
+  /** PostgreSQL is being stopped, and then the node. */
+  record Stopping(boolean killing) implements WithoutServer {}
+}

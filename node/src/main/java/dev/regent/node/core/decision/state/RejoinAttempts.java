@@ -1,0 +1,194 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.node.core.values.ProcessFailure;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Optional;
+
+/**
+ * The attempts to make this member follow the primary again: what was tried since it last streamed,
+ * what failed, and when to try again.
+ *
+ * @param rewinds how many rewinds were begun. If the member still cannot follow after a rewind, it
+ *     is cloned
+ * @param restarted whether PostgreSQL was restarted to repair replication. If the restart did not
+ *     help, the member is cloned
+ * @param clones how many clones were begun
+ * @param ofPrimary whether one of the clones was taken from the primary itself
+ * @param failedStarts how many starts of PostgreSQL failed in a row
+ * @param complaint PostgreSQL's own error message about why it does not start or stream
+ * @param failure why the last rewind, clone or {@code initdb} failed
+ * @param again the earliest time of the next rewind or clone
+ * @param givenUp how many bytes of WAL existed only on this member and were discarded by a rewind
+ *     or clone. {@code reset} keeps this value
+ * @param kept why the data directory is not replaced although it cannot follow the primary (S16)
+ */
+@RecordBuilder
+public record RejoinAttempts(
+    int rewinds,
+    boolean restarted,
+    int clones,
+    boolean ofPrimary,
+    int failedStarts,
+    Optional<ProcessFailure> complaint,
+    Optional<String> failure,
+    Optional<Long> again,
+    long givenUp,
+    Optional<String> kept) {
+  public static final RejoinAttempts NONE =
+      new RejoinAttempts(
+          0,
+          false,
+          0,
+          false,
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          0,
+          Optional.empty());
+
+  private static final long FIRST_BACKOFF_NANOS = 1_000_000_000L;
+
+  /**
+   * The longest delay between two attempts. Each clone forces a checkpoint on the primary, and by
+   * default the primary runs a checkpoint about this often anyway.
+   */
+  private static final long LONGEST_BACKOFF_NANOS = 300_000_000_000L;
+
+  private static final long LONGEST_START_DELAY_NANOS = 10_000_000_000L;
+
+  /** After this many failed starts, a problem with the data is considered permanent. */
+  private static final int FAILED_STARTS_BEFORE_CLONE = 3;
+
+  /** How often a rewind is attempted if it fails without changing the data directory. */
+  private static final int MOST_REWINDS = 3;
+
+  public RejoinAttempts rewinding() {
+    return RejoinAttemptsBuilder.from(this).rewinds(rewinds + 1).build();
+  }
+
+  /** Whether all attempts to rewind are used up. */
+  public boolean areRewindsUsedUp() {
+    return rewinds >= MOST_REWINDS;
+  }
+
+  public RejoinAttempts restarting() {
+    return RejoinAttemptsBuilder.from(this).restarted(true).build();
+  }
+
+  public RejoinAttempts cloning(boolean thePrimary) {
+    return RejoinAttemptsBuilder.from(this)
+        .clones(clones + 1)
+        .ofPrimary(ofPrimary || thePrimary)
+        .build();
+  }
+
+  /**
+   * Notes that a rewind or clone has completed. If the member still cannot follow after a rewind,
+   * it is cloned at once. If it still cannot follow after a clone, the next clone is delayed.
+   */
+  public RejoinAttempts made(long now) {
+    return RejoinAttemptsBuilder.from(this)
+        .rewinds(rewinds == 0 ? 0 : MOST_REWINDS)
+        .failedStarts(0)
+        .complaint(Optional.empty())
+        .failure(Optional.empty())
+        .kept(Optional.empty())
+        .again(backoff(clones, now))
+        .build();
+  }
+
+  public RejoinAttempts failed(String reason, long now) {
+    return RejoinAttemptsBuilder.from(this)
+        .failure(Optional.of(reason))
+        .again(backoff(Math.max(clones, rewinds), now))
+        .build();
+  }
+
+  public RejoinAttempts failedToStart(String reason) {
+    Optional<ProcessFailure> why = complaint.filter(ProcessFailure::ofData).or(() -> of(reason));
+    return RejoinAttemptsBuilder.from(this).failedStarts(failedStarts + 1).complaint(why).build();
+  }
+
+  private static Optional<ProcessFailure> of(String reason) {
+    return Optional.of(new ProcessFailure(reason, false, false));
+  }
+
+  public RejoinAttempts complained(ProcessFailure newest) {
+    return RejoinAttemptsBuilder.from(this).complaint(Optional.of(newest)).build();
+  }
+
+  public RejoinAttempts started() {
+    return RejoinAttemptsBuilder.from(this).failedStarts(0).complaint(Optional.empty()).build();
+  }
+
+  /**
+   * Forgets all attempts, because the standby streams again or an operator has requested a new
+   * clone. Only the amount of discarded WAL is kept.
+   */
+  public RejoinAttempts reset() {
+    return new RejoinAttempts(
+        0,
+        false,
+        0,
+        false,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        givenUp,
+        Optional.empty());
+  }
+
+  public RejoinAttempts givingUp(long bytes) {
+    return RejoinAttemptsBuilder.from(this).givenUp(bytes).build();
+  }
+
+  public RejoinAttempts keeping(Optional<String> reason) {
+    return RejoinAttemptsBuilder.from(this).kept(reason).build();
+  }
+
+  public boolean isDue(long now) {
+    return again.filter(then -> now - then < 0).isEmpty();
+  }
+
+  /**
+   * Whether PostgreSQL repeatedly fails to start because of its data directory. Other causes do not
+   * count, because a clone would not fix a wrong setting, a port in use or a lack of memory.
+   */
+  public boolean isBroken() {
+    return failedStarts >= FAILED_STARTS_BEFORE_CLONE && isCopyAtFault() && !ofPrimary;
+  }
+
+  /** Whether PostgreSQL's last error blames the data directory. */
+  public boolean isCopyAtFault() {
+    return complaint.filter(ProcessFailure::ofData).isPresent();
+  }
+
+  /** Whether a restart may help; it is tried once before a clone. */
+  public boolean mayRestartHelp() {
+    return !restarted && complaint.filter(ProcessFailure::restartMayHelp).isPresent();
+  }
+
+  /** How long to wait before the next start. */
+  public long rest() {
+    long doubled =
+        FIRST_BACKOFF_NANOS << Math.clamp(failedStarts - (long) FAILED_STARTS_BEFORE_CLONE, 0, 10);
+    return Math.min(LONGEST_START_DELAY_NANOS, doubled);
+  }
+
+  /**
+   * Whether the next clone may be taken from a standby, to reduce the load on the primary. Only the
+   * first clone may be. Later clones are taken from the primary.
+   */
+  public boolean mayCloneStandby() {
+    return clones == 0;
+  }
+
+  private static Optional<Long> backoff(int attempts, long now) {
+    long doubled = FIRST_BACKOFF_NANOS << Math.clamp(attempts - 1L, 0, 10);
+    return attempts == 0
+        ? Optional.empty()
+        : Optional.of(now + Math.min(LONGEST_BACKOFF_NANOS, doubled));
+  }
+}

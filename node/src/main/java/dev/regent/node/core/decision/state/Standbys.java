@@ -1,0 +1,319 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The primary's view of its standbys over time: which ones keep up, which ones are disconnected,
+ * and which ones may rejoin the in-sync set.
+ *
+ * @param standbys the progress of each standby that this primary has seen, keyed by its data
+ *     directory
+ * @param leaving members that asked to leave the in-sync set, and when
+ * @param lsn the end of the primary's own WAL at the last poll
+ * @param polledAt the time of the last poll
+ */
+public record Standbys(
+    Map<Copy, StandbyProgress> standbys, Map<MemberId, Long> leaving, Lsn lsn, long polledAt) {
+  public static final Standbys NONE = new Standbys(Map.of(), Map.of(), Lsn.ZERO, 0);
+
+  /**
+   * The longest time for which a standby that was removed from the in-sync set cannot rejoin it.
+   */
+  private static final long LONGEST_BACKOFF_NANOS = 30_000_000_000L;
+
+  /**
+   * How long a standby cannot rejoin the in-sync set after its first removal. The time doubles with
+   * each further removal.
+   */
+  private static final long FIRST_BACKOFF_NANOS = 500_000_000L;
+
+  /**
+   * With synchronous commits, a standby may join the in-sync set if it lags by at most this factor
+   * times {@code Rules.Commits.maximumLag}. It catches up once commits wait for it.
+   */
+  private static final long JOIN_FACTOR = 16;
+
+  /**
+   * A request to leave the in-sync set expires after this time, so that a standby that is still
+   * streaming can rejoin.
+   */
+  private static final long LEAVING_NANOS = 5_000_000_000L;
+
+  /**
+   * After this time without another removal from the in-sync set, a standby's earlier removals no
+   * longer increase its delay.
+   */
+  private static final long PENALTY_NANOS = 60_000_000_000L;
+
+  /**
+   * The replication progress of one standby.
+   *
+   * @param streaming whether it has a streaming session now
+   * @param seenAt when it last had a streaming session
+   * @param target the LSN that it must confirm next, within {@code Rules.Timing.dropAfter}
+   * @param lateSince when a poll first showed that it had not confirmed the target; empty if it has
+   * @param drops how often it was dropped from the in-sync set recently
+   * @param outUntil the earliest time at which it may rejoin the in-sync set
+   */
+  @RecordBuilder
+  public record StandbyProgress(
+      boolean streaming,
+      Lsn confirmed,
+      Lsn replayed,
+      long seenAt,
+      Lsn target,
+      Optional<Long> lateSince,
+      int drops,
+      long outUntil) {
+
+    public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, long now) {
+      boolean caughtUp = session.confirmed().compareTo(target) >= 0;
+      return StandbyProgressBuilder.from(this)
+          .streaming(session.isStreaming())
+          .confirmed(session.confirmed())
+          .replayed(session.replayed())
+          .seenAt(session.isStreaming() ? now : seenAt)
+          .target(caughtUp ? lsn : target)
+          .lateSince(caughtUp ? Optional.empty() : lateSince.or(() -> Optional.of(now)))
+          .build();
+    }
+
+    /**
+     * Marks the standby as disconnected. The timeout starts now, because the previous poll may be
+     * old.
+     */
+    public StandbyProgress gone(long now) {
+      return StandbyProgressBuilder.from(this)
+          .streaming(false)
+          .seenAt(streaming ? now : seenAt)
+          .build();
+    }
+
+    public StandbyProgress restartDeadlines(Lsn next, long now) {
+      return StandbyProgressBuilder.from(this)
+          .seenAt(Math.max(seenAt, now))
+          .target(next)
+          .lateSince(Optional.empty())
+          .build();
+    }
+
+    public StandbyProgress dropped(long now) {
+      int times = now - outUntil > PENALTY_NANOS ? 0 : drops;
+      long backoff = Math.min(LONGEST_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << Math.min(times, 10));
+      return StandbyProgressBuilder.from(this).drops(times + 1).outUntil(now + backoff).build();
+    }
+  }
+
+  public Standbys {
+    standbys = Map.copyOf(standbys);
+    leaving = Map.copyOf(leaving);
+  }
+
+  /**
+   * Returns the initial state for a new primary, whose in-sync standbys have not connected yet.
+   * Each standby has {@code Rules.Timing.dropAfter} to connect, which is as long as a commit may
+   * wait for it.
+   */
+  public static Standbys expecting(List<Copy> copies, Rules rules, long now) {
+    Rules.Timing timing = rules.timing();
+    long seen = now + timing.dropAfter().minus(timing.goneAfter()).toNanos();
+    Map<Copy, StandbyProgress> expected = new HashMap<>();
+    copies.forEach(
+        copy ->
+            expected.put(
+                copy,
+                new StandbyProgress(
+                    false, Lsn.ZERO, Lsn.ZERO, seen, Lsn.ZERO, Optional.empty(), 0, now)));
+    return new Standbys(expected, Map.of(), Lsn.ZERO, now);
+  }
+
+  /** Adds what {@code pg_stat_replication} shows. */
+  public Standbys seen(ReplicationView view, Rules rules, long now) {
+    Map<Copy, StandbyProgress> next = new HashMap<>();
+    standbys.forEach((copy, standby) -> next.put(copy, standby.gone(now)));
+    Lsn at = view.lsn();
+    Map<MemberId, Long> stillLeaving = new HashMap<>();
+    for (ReplicationView.Standby session : view.standbys()) {
+      copyOf(session.applicationName(), rules)
+          .ifPresent(
+              copy -> {
+                // A remote standby may be delayed, so only the WAL that it has received counts.
+                ReplicationView.Standby seen =
+                    rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
+                StandbyProgress before =
+                    standbys.getOrDefault(
+                        copy,
+                        new StandbyProgress(
+                            false, Lsn.ZERO, Lsn.ZERO, now, at, Optional.empty(), 0, now));
+                next.put(copy, before.seen(seen, at, now));
+                Long since = leaving.get(copy.member());
+                if (since != null && now - since < LEAVING_NANOS) {
+                  stillLeaving.put(copy.member(), since);
+                }
+              });
+    }
+    return new Standbys(next, stillLeaving, at, now);
+  }
+
+  public Standbys leaving(MemberId member, long now) {
+    Map<MemberId, Long> all = new HashMap<>(leaving);
+    all.put(member, now);
+    return new Standbys(standbys, all, lsn, polledAt);
+  }
+
+  /** Restarts the deadlines of these copies, because commits begin to wait for them now. */
+  public Standbys restartDeadlines(List<Copy> copies, Lsn target, long now) {
+    Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
+    copies.forEach(
+        copy ->
+            next.computeIfPresent(copy, (same, standby) -> standby.restartDeadlines(target, now)));
+    return new Standbys(next, leaving, lsn, polledAt);
+  }
+
+  public Standbys dropped(Copy copy, long now) {
+    Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
+    next.computeIfPresent(copy, (same, standby) -> standby.dropped(now));
+    return new Standbys(next, leaving, lsn, polledAt);
+  }
+
+  public boolean streams(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it != null && it.streaming();
+  }
+
+  /** The data directory with which this member is streaming; empty if it is not streaming. */
+  public Optional<Copy> streaming(MemberId member) {
+    return standbys.keySet().stream()
+        .filter(copy -> copy.member().equals(member) && streams(copy))
+        .findFirst();
+  }
+
+  /** Whether the standby is streaming and, at the last poll, had confirmed its target LSN. */
+  public boolean keepsUp(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it != null && it.streaming() && it.lateSince().isEmpty();
+  }
+
+  /** The LSN up to which the standby has confirmed WAL; zero if it never connected. */
+  public Lsn confirmed(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it == null ? Lsn.ZERO : it.confirmed();
+  }
+
+  /** How many bytes of WAL the standby has yet to replay; the whole WAL if it never connected. */
+  public long unreplayed(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return lsn.bytesAfter(it == null ? Lsn.ZERO : it.replayed());
+  }
+
+  /** How many of these copies have confirmed WAL up to this LSN. */
+  public long confirmedPast(List<Copy> copies, Lsn position) {
+    return copies.stream()
+        .map(standbys::get)
+        .filter(each -> each != null && each.confirmed().compareTo(position) >= 0)
+        .count();
+  }
+
+  /** Why a copy has to leave the in-sync set; empty if it may stay. */
+  public Optional<String> fault(Copy copy, Rules rules) {
+    StandbyProgress it = standbys.get(copy);
+    Rules.Timing timing = rules.timing();
+    if (leaving.containsKey(copy.member())) {
+      return Optional.of("it is about to stop, or its disk is full");
+    }
+    if (rules.isLeaving(copy.member())) {
+      return Optional.of("it is being removed");
+    }
+    if (rules.isRemote(copy.member())) {
+      return Optional.of("it is in another site than the primary");
+    }
+    if (!rules.promotable().contains(copy.member())) {
+      return Optional.of("it is configured with nofailover or nosync");
+    }
+    if (it == null) {
+      return Optional.of("it never connected to this primary");
+    }
+    if (!it.streaming() && hasBeenReplaced(copy)) {
+      return Optional.of("its data directory was replaced");
+    }
+    if (!it.streaming() && polledAt - it.seenAt() > timing.goneAfter().toNanos()) {
+      return Optional.of("its replication connection is gone");
+    }
+    if (isOverdue(it, timing)) {
+      return Optional.of("it has not confirmed " + it.target() + " in time");
+    }
+    if (rules.commits().asynchronous()
+        && lsn.bytesAfter(it.confirmed()) > rules.commits().maximumLag()) {
+      return Optional.of("it lags by " + lsn.bytesAfter(it.confirmed()) + " bytes");
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasBeenReplaced(Copy copy) {
+    return standbys.entrySet().stream()
+        .anyMatch(
+            other ->
+                other.getKey().member().equals(copy.member())
+                    && !other.getKey().equals(copy)
+                    && other.getValue().streaming());
+  }
+
+  /**
+   * The standbys that should be in the in-sync set: its current standbys that have no {@code
+   * fault}, and other standbys that are fit to join.
+   */
+  public List<Copy> wanted(InSyncSet inSync, Rules rules, long now) {
+    List<Copy> wanted = new ArrayList<>();
+    standbys.forEach(
+        (copy, it) -> {
+          boolean stays = inSync.contains(copy) && fault(copy, rules).isEmpty();
+          if (stays || (!inSync.contains(copy) && isFitToJoin(copy, it, rules, now))) {
+            wanted.add(copy);
+          }
+        });
+    return wanted.stream().sorted().toList();
+  }
+
+  private boolean isOverdue(StandbyProgress it, Rules.Timing timing) {
+    return it.lateSince()
+        .filter(since -> polledAt - since > timing.dropAfter().toNanos())
+        .isPresent();
+  }
+
+  /**
+   * Whether a standby may join the in-sync set. A standby that was removed for not confirming an
+   * LSN must confirm that LSN first, or it would be removed again at once.
+   */
+  private boolean isFitToJoin(Copy copy, StandbyProgress it, Rules rules, long now) {
+    return it.streaming()
+        && !isOverdue(it, rules.timing())
+        && rules.promotable().contains(copy.member())
+        && now >= it.outUntil()
+        && !leaving.containsKey(copy.member())
+        && lsn.bytesAfter(it.confirmed()) <= lagToJoin(rules.commits());
+  }
+
+  private static long lagToJoin(Rules.Commits commits) {
+    return commits.asynchronous() ? commits.maximumLag() : JOIN_FACTOR * commits.maximumLag();
+  }
+
+  private static Optional<Copy> copyOf(String applicationName, Rules rules) {
+    int cut = applicationName.lastIndexOf('_');
+    return rules.data().stream()
+        .filter(member -> !member.equals(rules.me()))
+        .filter(member -> cut > 0 && member.name().equals(applicationName.substring(0, cut)))
+        .filter(member -> applicationName.substring(cut + 1).matches("[0-9a-f]{16}"))
+        .map(member -> new Copy(member, applicationName.substring(cut + 1)))
+        .findFirst();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import java.util.Optional;
+
+/**
+ * PostgreSQL's {@code synchronous_standby_names}, and the progress of the standbys.
+ *
+ * @param syncStandbys the list that was last known to be in force
+ * @param pending the list that is being set. Until PostgreSQL confirms the change, either the old
+ *     or the new list may be in force
+ * @param effectiveAfter an LSN that was read after the list had come into force
+ * @param again when to retry a change that failed. The failed change may still have taken effect
+ */
+public record SyncReplication(
+    InSyncSet syncStandbys,
+    Optional<InSyncSet> pending,
+    Optional<Lsn> effectiveAfter,
+    Optional<Long> again,
+    Standbys standbys) {
+
+  /** Returns the initial state for a new primary, whose in-sync standbys have not connected yet. */
+  public static SyncReplication unknown(InSyncSet list, Rules rules, long now) {
+    return new SyncReplication(
+        list,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Standbys.expecting(list.copies(), rules, now));
+  }
+
+  public SyncReplication pending(InSyncSet list) {
+    return new SyncReplication(
+        syncStandbys, Optional.of(list), effectiveAfter, Optional.empty(), standbys);
+  }
+
+  public SyncReplication syncStandbys(InSyncSet list, Lsn after) {
+    return new SyncReplication(
+        list, Optional.empty(), Optional.of(after), Optional.empty(), standbys);
+  }
+
+  public SyncReplication againAt(long then) {
+    return new SyncReplication(syncStandbys, pending, effectiveAfter, Optional.of(then), standbys);
+  }
+
+  public SyncReplication standbys(Standbys next) {
+    return new SyncReplication(syncStandbys, pending, effectiveAfter, again, next);
+  }
+}

@@ -1,0 +1,291 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Refusal;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Voters;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Collects the votes for one epoch, for a standby that wants to become primary or a primary that
+ * needs re-election. Every stage sends a new request. This member's own witness has to promise the
+ * epoch before the others are asked for their votes (S2).
+ *
+ * @param refusals the witnesses that refused in this stage, and why
+ * @param askedAt when the request of this stage was last sent
+ * @param until when this stage times out
+ */
+@RecordBuilder
+public record VoteRound(
+    Stage stage,
+    Epoch epoch,
+    long round,
+    Map<MemberId, Answer.VoteGranted> granted,
+    Map<MemberId, Refusal> refusals,
+    long askedAt,
+    long until) {
+
+  public enum Stage {
+    /**
+     * The pre-vote: the witnesses say whether they would vote in this epoch, but promise nothing.
+     */
+    ASKING_WOULD_YOU,
+    /** This member's own witness is asked to promise the epoch. */
+    PROMISING,
+    /** The other witnesses are asked for their votes. */
+    COLLECTING,
+    /** A majority of the voters has voted for this member. */
+    ELECTED
+  }
+
+  /** How long one stage may take. Votes take milliseconds if a majority is reachable. */
+  private static final long STAGE_NANOS = 400_000_000;
+
+  /**
+   * How long a candidate waits for answers if no witness has refused. A shared arbiter answers late
+   * when many clusters ask at once, and starting a new round would discard the late answer.
+   */
+  private static final long BUSY_NANOS = 3_000_000_000L;
+
+  private static final long LONGEST_STAGE_NANOS = 10_000_000_000L;
+
+  /**
+   * The delay before a witness that refused is asked again. The delay is short, because the witness
+   * will vote as soon as the old primary's lease expires.
+   */
+  private static final long RETRY_NANOS = 25_000_000;
+
+  public VoteRound {
+    granted = Map.copyOf(granted);
+    refusals = Map.copyOf(refusals);
+  }
+
+  /**
+   * Starts a round with the pre-vote. Just after a resignation the pre-vote is skipped, because
+   * there is no primary that an election could disturb, and clients are waiting.
+   */
+  public static VoteRound begin(ClusterState known, DecisionContext context) {
+    boolean vacant =
+        context.facts().hasResigned(known.epoch())
+            && context.now() - context.facts().witnesses().resignedAt() < context.rules().lease();
+    if (vacant) {
+      return promise(context.facts().witnesses().promise().next(), context);
+    }
+    Epoch epoch = context.facts().witnesses().promise().next();
+    long round = context.ask(context.rules().members(), new Request.PreVote(epoch));
+    return stage(Stage.ASKING_WOULD_YOU, epoch, round, context);
+  }
+
+  /**
+   * Starts or continues the primary's re-election if one is needed (S12). Once a witness has
+   * promised a higher epoch, the primary cannot continue in its own epoch, even if no other primary
+   * was elected. The primary then requests votes for a still higher epoch. It skips the pre-vote
+   * and leaves PostgreSQL running as it is.
+   *
+   * @param before the votes collected so far; empty if no re-election has begun
+   * @param own the newest cluster state that this primary wrote
+   */
+  public static Optional<VoteRound> renewal(
+      Optional<VoteRound> before, ClusterState own, DecisionContext context) {
+    Epoch promise = context.facts().witnesses().promise();
+    if (before.isEmpty() && promise.isAfter(own.epoch())) {
+      context.log("a witness has promised newer epoch %s: asking for re-election", promise);
+      return Optional.of(promise(promise.next(), context));
+    }
+    return before.map(
+        votes -> {
+          boolean again =
+              votes.stage() != Stage.ELECTED
+                  && votes.hasFailed(context)
+                  && votes.mayAskAgain(context);
+          return again ? promise(promise.next(), context) : votes;
+        });
+  }
+
+  /**
+   * Returns the cluster state of the new epoch once the primary is re-elected, and otherwise empty.
+   * The result is also empty if a vote carries a newer cluster state than the primary's own. In
+   * that case {@code FailoverPolicy} demotes the primary (S12).
+   */
+  public Optional<ClusterState> renewed(ClusterState own, DecisionContext context) {
+    boolean elected =
+        stage == Stage.ELECTED
+            && newestClusterState().filter(newest -> newest.isNewerThan(own)).isEmpty();
+    return elected
+        ? Optional.of(own.succeededBy(epoch, context.me(), own.inSync()))
+        : Optional.empty();
+  }
+
+  /** Starts a re-election that the primary itself needs, as after an upgrade. */
+  public static VoteRound reelection(DecisionContext context) {
+    return promise(context.facts().witnesses().promise().next(), context);
+  }
+
+  private static VoteRound promise(Epoch epoch, DecisionContext context) {
+    long round = context.ask(Set.of(context.me()), new Request.RequestVote(epoch));
+    return stage(Stage.PROMISING, epoch, round, context);
+  }
+
+  private static VoteRound stage(Stage stage, Epoch epoch, long round, DecisionContext context) {
+    return new VoteRound(
+        stage, epoch, round, Map.of(), Map.of(), context.now(), context.now() + patience(context));
+  }
+
+  /**
+   * How long a stage may take. The time grows while there is no primary: when many clusters fail
+   * over at once, answers may be slower than any fixed timeout, and each new round would add to the
+   * load.
+   */
+  private static long patience(DecisionContext context) {
+    long vacant = context.now() - context.facts().witnesses().leaseEnd(context.rules().lease());
+    return Math.clamp(vacant / 2, STAGE_NANOS, LONGEST_STAGE_NANOS);
+  }
+
+  public VoteRound answered(Event.Answered event, DecisionContext context) {
+    if (event.round() != round) {
+      return this;
+    }
+    return switch (event.answer()) {
+      case Answer.VoteGranted vote
+          when vote.epoch().equals(epoch)
+              && !context.facts().witnesses().isForeign(vote.clusterState()) -> {
+        Map<MemberId, Answer.VoteGranted> votes = new HashMap<>(granted);
+        votes.put(event.from(), vote);
+        yield VoteRoundBuilder.from(this).granted(votes).build().next(context);
+      }
+      case Answer.Refused no -> {
+        Map<MemberId, Refusal> noes = new HashMap<>(refusals);
+        noes.put(event.from(), no.reason());
+        yield VoteRoundBuilder.from(this).refusals(noes).build();
+      }
+      case Answer.WithRecord other -> this;
+      case Answer.Confirmation other -> this;
+      case Answer.ToOperator other -> this;
+    };
+  }
+
+  /**
+   * Repeats the pre-vote with the witnesses that have not agreed yet. That is safe, because a
+   * pre-vote makes no promises.
+   */
+  public VoteRound again(DecisionContext context) {
+    boolean due = mayAskAgain(context) && context.now() < until;
+    if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
+      return this;
+    }
+    Set<MemberId> unconvinced = new HashSet<>(context.rules().members());
+    unconvinced.removeAll(granted.keySet());
+    long asked = context.ask(unconvinced, new Request.PreVote(epoch));
+    return VoteRoundBuilder.from(this)
+        .round(asked)
+        .refusals(Map.of())
+        .askedAt(context.now())
+        .build();
+  }
+
+  /**
+   * Whether this member's own witness would refuse again. Its vote is required, so asking the
+   * others would be useless.
+   */
+  private boolean isHeld(DecisionContext context) {
+    WitnessKnowledge own = context.facts().witnesses();
+    return refusals.get(context.me()) == Refusal.REACHES_PRIMARY
+        && context.now() - own.heardAt() < Request.Heartbeat.hold(own.lease())
+        && !context.facts().hasResigned(own.heardUnder());
+  }
+
+  /** Whether a witness that refused may answer differently by now. */
+  public boolean mayAskAgain(DecisionContext context) {
+    return context.now() - askedAt > RETRY_NANOS;
+  }
+
+  private VoteRound next(DecisionContext context) {
+    boolean majority = hasMajority(granted.keySet(), context);
+    return switch (stage) {
+      case ASKING_WOULD_YOU ->
+          majority && granted.containsKey(context.me()) ? promise(epoch, context) : this;
+      case PROMISING -> {
+        if (majority) { // This member is the only voter.
+          yield elected();
+        }
+        long asked = context.ask(context.rules().others(), new Request.RequestVote(epoch));
+        yield VoteRoundBuilder.from(stage(Stage.COLLECTING, epoch, asked, context))
+            .granted(granted)
+            .build();
+      }
+      case COLLECTING -> majority ? elected() : this;
+      case ELECTED -> this;
+    };
+  }
+
+  private VoteRound elected() {
+    return VoteRoundBuilder.from(this).stage(Stage.ELECTED).build();
+  }
+
+  /** Whether this round can no longer succeed, or has timed out. */
+  public boolean hasFailed(DecisionContext context) {
+    return isLost(context) || (stage != Stage.ELECTED && context.now() > until);
+  }
+
+  /**
+   * Whether a candidate abandons this round. If witnesses are merely silent, the candidate waits
+   * beyond the normal timeout. It does not wait longer after a refusal, a promise to a rival
+   * candidate, or a heartbeat from the primary.
+   */
+  public boolean isGivenUp(DecisionContext context) {
+    WitnessKnowledge own = context.facts().witnesses();
+    boolean unopposed =
+        refusals.isEmpty() && !own.promise().isAfter(epoch) && own.heardAt() - askedAt <= 0;
+    boolean mayBeBusy = unopposed && context.now() - askedAt < BUSY_NANOS;
+    return mayBeBusy ? isLost(context) : hasFailed(context);
+  }
+
+  private boolean isLost(DecisionContext context) {
+    return switch (stage) {
+      case ASKING_WOULD_YOU -> context.facts().witnesses().promise().compareTo(epoch) >= 0;
+      case PROMISING -> !refusals.isEmpty();
+      case COLLECTING -> {
+        Set<MemberId> left = context.rules().members();
+        left.removeAll(refusals.keySet());
+        // After a refusal, wait only briefly: the vote may be split, and the witnesses that have
+        // not answered may be down.
+        yield !hasMajority(left, context)
+            || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
+      }
+      case ELECTED -> context.facts().witnesses().promise().isAfter(epoch);
+    };
+  }
+
+  /**
+   * Whether these witnesses are a majority of the voters (S1). The voters are taken from the newest
+   * cluster state among the votes, even if that state is not known to be in force. The result is
+   * false if that state belongs to an older generation than the requested epoch, because a forced
+   * promotion has replaced those voters.
+   */
+  private boolean hasMajority(Collection<MemberId> witnesses, DecisionContext context) {
+    Optional<ClusterState> bound = newestClusterState();
+    boolean isOfOldGeneration =
+        bound.filter(it -> it.epoch().generation() < epoch.generation()).isPresent();
+    Voters voters = bound.map(ClusterState::voters).orElseGet(context.rules()::initialVoters);
+    return !isOfOldGeneration && voters.hasMajority(witnesses);
+  }
+
+  /**
+   * The newest cluster state among the votes. It may be in force, so the election must respect it
+   * (S4).
+   */
+  public Optional<ClusterState> newestClusterState() {
+    return granted.values().stream()
+        .flatMap(vote -> vote.clusterState().stream())
+        .max(ClusterState::compareTo);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Resignation;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The newest information that this member has received from the records of all witnesses. Older
+ * information never replaces newer information.
+ *
+ * @param clusterState the newest cluster state that any witness reported
+ * @param promise the highest epoch that any witness reported to have promised
+ * @param detached the highest epoch for which this member has detached
+ * @param witnessed whether this member's own witness has a record
+ * @param heardAt when this member's witness last acknowledged a heartbeat of the primary named in
+ *     the cluster state
+ * @param heardUnder the epoch of that heartbeat
+ * @param lease the lease that this heartbeat asked for, in nanoseconds
+ * @param resignedAt when this member learned of the newest resignation
+ */
+@RecordBuilder
+public record WitnessKnowledge(
+    Optional<ClusterState> clusterState,
+    Epoch promise,
+    Optional<Resignation> resignation,
+    Epoch detached,
+    boolean witnessed,
+    long heardAt,
+    Epoch heardUnder,
+    long lease,
+    long resignedAt) {
+
+  public static WitnessKnowledge none(long now) {
+    return new WitnessKnowledge(
+        Optional.empty(), Epoch.NONE, Optional.empty(), Epoch.NONE, false, now, Epoch.NONE, 0, now);
+  }
+
+  public WitnessKnowledge merge(
+      Epoch toldPromise,
+      Optional<ClusterState> toldClusterState,
+      Optional<Resignation> told,
+      long now) {
+    if (isForeign(toldClusterState)) {
+      return this;
+    }
+    Optional<ClusterState> newest = ClusterState.newest(clusterState, toldClusterState);
+    Optional<Resignation> last =
+        Stream.concat(resignation.stream(), told.stream()).reduce(Resignation::newer);
+    boolean newEpoch =
+        !newest.map(ClusterState::epoch).equals(clusterState.map(ClusterState::epoch));
+    return WitnessKnowledgeBuilder.from(this)
+        .clusterState(newest)
+        .promise(Epoch.max(promise, toldPromise))
+        .resignation(last)
+        .heardAt(newEpoch ? now : heardAt) // A new primary has one lease for its first heartbeat.
+        .resignedAt(last.equals(resignation) ? resignedAt : now)
+        .build();
+  }
+
+  /**
+   * Whether the reported cluster state belongs to another database that has the same cluster name
+   * (S13). Such a cluster state is ignored.
+   */
+  public boolean isForeign(Optional<ClusterState> told) {
+    return clusterState.isPresent() && told.filter(clusterState.get()::isForeignTo).isPresent();
+  }
+
+  public WitnessKnowledge witnessed(Epoch detachedUnder) {
+    return WitnessKnowledgeBuilder.from(this)
+        .detached(Epoch.max(detached, detachedUnder))
+        .witnessed(true)
+        .build();
+  }
+
+  public WitnessKnowledge heard(Epoch epoch, long asked, long now) {
+    return WitnessKnowledgeBuilder.from(this).heardAt(now).heardUnder(epoch).lease(asked).build();
+  }
+
+  /**
+   * Whether this member's witness has acknowledged a heartbeat of this cluster state's primary
+   * within the last lease period.
+   */
+  public boolean hears(ClusterState of, long now) {
+    return heardUnder.equals(of.epoch()) && now - heardAt < lease;
+  }
+
+  /**
+   * Like {@code hears}, but for the last half of a lease period. If the heartbeat is older, this
+   * member may soon suspect that the primary has failed.
+   */
+  public boolean hearsInTime(ClusterState of, long now) {
+    return hears(of, now + lease / 2);
+  }
+
+  /**
+   * The time at which the current primary's lease expires, as far as this member knows.
+   *
+   * @param own this member's configured lease, which is assumed until the first heartbeat of the
+   *     current epoch arrives
+   */
+  public long leaseEnd(long own) {
+    boolean isHeard = clusterState.filter(m -> m.epoch().equals(heardUnder)).isPresent();
+    return heardAt + (isHeard ? lease : own);
+  }
+}

@@ -1,0 +1,198 @@
+package dev.regent.node.core.heartbeat;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.network.messaging.Peers;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Reply;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Sends the primary's heartbeats and reports each renewal of the lease. The lease starts at the
+ * send time of the newest heartbeat that a majority has acknowledged (S10).
+ */
+public final class Heartbeat {
+
+  public sealed interface Command {}
+
+  /** Sends heartbeats with this epoch and revision from now on. */
+  public record Begin(Effect.SendHeartbeats order) implements Command {}
+
+  /** Stops sending heartbeats. */
+  public record End() implements Command {}
+
+  private record Replied(Reply reply) implements Command {}
+
+  private enum Tick implements Command {
+    DUE,
+    /**
+     * A heartbeat that skipped the arbiters has not reached a majority, so they must be asked too.
+     */
+    UNANSWERED
+  }
+
+  private final Peers peers;
+  private final Duration interval;
+  private final Duration lease;
+  private final Duration witnessGone;
+  private final ActorRef<Event> coordinator;
+  private final ActorRef<Reply> replyTo;
+  private final TimerScheduler<Command> timers;
+
+  private Heartbeat(
+      Peers peers,
+      Duration interval,
+      Duration lease,
+      Duration witnessGone,
+      ActorRef<Event> coordinator,
+      ActorRef<Reply> replyTo,
+      TimerScheduler<Command> timers) {
+    this.peers = peers;
+    this.interval = interval;
+    this.lease = lease;
+    this.witnessGone = witnessGone;
+    this.coordinator = coordinator;
+    this.replyTo = replyTo;
+    this.timers = timers;
+  }
+
+  /**
+   * Creates the actor, which sends nothing before {@link Begin}.
+   *
+   * @param witnessGone how long a witness may be silent before it is reported
+   */
+  public static Behavior<Command> create(
+      Peers peers,
+      Duration interval,
+      Duration lease,
+      Duration witnessGone,
+      ActorRef<Event> coordinator) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new Heartbeat(
+                            peers,
+                            interval,
+                            lease,
+                            witnessGone,
+                            coordinator,
+                            context.messageAdapter(Reply.class, Replied::new),
+                            timers)
+                        .idle(PendingHeartbeats.NONE)));
+  }
+
+  private Behavior<Command> idle(PendingHeartbeats pending) {
+    return Behaviors.receiveMessage(
+        command -> {
+          if (command instanceof Begin(Effect.SendHeartbeats order)) {
+            timers.startSingleTimer(Tick.DUE, interval);
+            return sending(order, send(order, pending, peers.members()), begun());
+          }
+          return Behaviors.same();
+        });
+  }
+
+  private WitnessLiveness begun() {
+    return WitnessLiveness.begin(peers.members(), lease, witnessGone, System.nanoTime());
+  }
+
+  /** Reports to the coordinator which witnesses answer, whenever that changes. */
+  private WitnessLiveness reportChanges(WitnessLiveness before, WitnessLiveness now) {
+    now.changeSince(before).ifPresent(coordinator::tell);
+    return now;
+  }
+
+  private Behavior<Command> sending(
+      Effect.SendHeartbeats order, PendingHeartbeats pending, WitnessLiveness liveness) {
+    return Behaviors.receiveMessage(
+        command ->
+            switch (command) {
+              case Begin(Effect.SendHeartbeats other) -> {
+                boolean sameEpoch = other.epoch().equals(order.epoch());
+                yield sending(
+                    other,
+                    send(other, sameEpoch ? pending : pending.cleared(), peers.members()),
+                    sameEpoch ? liveness : begun());
+              }
+              case Tick.UNANSWERED ->
+                  sending(order, send(order, pending, peers.members()), liveness);
+              case Tick.DUE -> {
+                timers.startSingleTimer(Tick.DUE, interval);
+                yield sending(
+                    order,
+                    sendNext(order, pending),
+                    reportChanges(liveness, liveness.at(System.nanoTime()).among(peers.members())));
+              }
+              case End end -> {
+                timers.cancelAll();
+                yield idle(pending.cleared());
+              }
+              case Replied(Reply reply) when peers.isOurs(reply) ->
+                  onReply(order, pending, liveness, reply);
+              case Replied stranger -> Behaviors.same();
+            });
+  }
+
+  private Behavior<Command> onReply(
+      Effect.SendHeartbeats order,
+      PendingHeartbeats pending,
+      WitnessLiveness liveness,
+      Reply reply) {
+    return switch (reply.answer()) {
+      case Answer.HeartbeatAcked acked when acked.epoch().equals(order.epoch()) -> {
+        if (acked.revision() < order.revision() && !reply.from().equals(peers.me())) {
+          coordinator.tell(new Event.WitnessBehind(reply.from(), acked.revision()));
+        }
+        PendingHeartbeats.Counted counted =
+            pending.acknowledged(acked.sequence(), reply.from(), order.voters());
+        counted
+            .leaseStart()
+            .ifPresent(
+                sentAt ->
+                    coordinator.tell(
+                        new Event.LeaseExtended(order.epoch(), sentAt + lease.toNanos())));
+        if (counted.leaseStart().isPresent() && acked.sequence() == pending.sequence()) {
+          timers.cancel(Tick.UNANSWERED);
+        }
+        WitnessLiveness heard = liveness.heard(reply.from(), System.nanoTime());
+        yield sending(order, counted.pending(), reportChanges(liveness, heard));
+      }
+      case Answer.Refused no -> {
+        coordinator.tell(
+            new Event.HeartbeatRefused(no.promise(), no.clusterState(), no.resignation()));
+        yield Behaviors.same();
+      }
+      case Answer.WithRecord other -> Behaviors.same();
+      case Answer.Confirmation other -> Behaviors.same();
+      case Answer.ToOperator other -> Behaviors.same();
+    };
+  }
+
+  /** Sends the next periodic heartbeat, which may skip the arbiters. */
+  private PendingHeartbeats sendNext(Effect.SendHeartbeats order, PendingHeartbeats pending) {
+    Set<MemberId> all = peers.members();
+    Set<MemberId> to = pending.recipients(all, peers.arbiters(), order.voters());
+    if (!to.equals(all)) {
+      timers.startSingleTimer(Tick.UNANSWERED, interval.dividedBy(2));
+    }
+    return send(order, pending, to);
+  }
+
+  private PendingHeartbeats send(
+      Effect.SendHeartbeats order, PendingHeartbeats pending, Set<MemberId> to) {
+    PendingHeartbeats next = pending.send(System.nanoTime(), lease.toNanos());
+    long sequence = next.sequence();
+    Request.Heartbeat heartbeat =
+        new Request.Heartbeat(order.epoch(), order.revision(), sequence, lease.toNanos());
+    to.forEach(member -> peers.send(member, heartbeat, sequence, replyTo));
+    return next;
+  }
+}

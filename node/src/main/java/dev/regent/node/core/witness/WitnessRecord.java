@@ -1,0 +1,97 @@
+package dev.regent.node.core.witness;
+
+import dev.regent.protocol.values.ClusterHash;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Resignation;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Optional;
+
+/**
+ * The state that a witness keeps on disk.
+ *
+ * @param promise the promised epoch; requests with lower epochs are refused
+ * @param votedFor the candidate that received the vote for the promised epoch
+ * @param acknowledged the highest epoch whose heartbeats may have been acknowledged
+ * @param leaseNanos the lease that the last heartbeat requested; 0 if there was none
+ * @param detached the highest epoch for which this member has detached (S5)
+ * @param ring the highest known number of a gossip ring
+ * @param ringFounder the member that this witness allowed to create the gossip ring with that
+ *     number
+ */
+@RecordBuilder
+record WitnessRecord(
+    ClusterHash cluster,
+    MemberId member,
+    Epoch promise,
+    Optional<MemberId> votedFor,
+    Epoch acknowledged,
+    long leaseNanos,
+    Optional<ClusterState> clusterState,
+    Optional<Resignation> resignation,
+    Epoch detached,
+    long ring,
+    Optional<MemberId> ringFounder) {
+
+  static WitnessRecord empty(ClusterHash cluster, MemberId member) {
+    return new WitnessRecord(
+        cluster,
+        member,
+        Epoch.NONE,
+        Optional.empty(),
+        Epoch.NONE,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Epoch.NONE,
+        0,
+        Optional.empty());
+  }
+
+  WitnessRecord promising(Epoch epoch, Optional<MemberId> candidate) {
+    return WitnessRecordBuilder.from(this).promise(epoch).votedFor(candidate).build();
+  }
+
+  /** Records the first heartbeat of an epoch, which ends the leases of earlier epochs (S10). */
+  WitnessRecord acknowledging(Epoch epoch, MemberId primary, long lease) {
+    boolean raises = epoch.isAfter(promise);
+    return WitnessRecordBuilder.from(this)
+        .promise(Epoch.max(promise, epoch))
+        .votedFor(raises ? Optional.of(primary) : votedFor)
+        .acknowledged(Epoch.max(acknowledged, epoch))
+        .leaseNanos(lease)
+        .build();
+  }
+
+  /**
+   * Records a cluster state. It also marks the epoch as acknowledged, so that the first heartbeat
+   * needs no further disk write while clients are waiting.
+   */
+  WitnessRecord recording(ClusterState next) {
+    boolean raises = next.epoch().isAfter(promise);
+    return WitnessRecordBuilder.from(this)
+        .promise(Epoch.max(promise, next.epoch()))
+        .votedFor(raises ? Optional.of(next.primary()) : votedFor)
+        .acknowledged(Epoch.max(acknowledged, next.epoch()))
+        .clusterState(Optional.of(next))
+        .build();
+  }
+
+  WitnessRecord resigned(Resignation next) {
+    return WitnessRecordBuilder.from(this).resignation(Optional.of(next)).build();
+  }
+
+  WitnessRecord detached(Epoch epoch) {
+    return WitnessRecordBuilder.from(this).detached(Epoch.max(detached, epoch)).build();
+  }
+
+  WitnessRecord ring(long number, Optional<MemberId> founder) {
+    return WitnessRecordBuilder.from(this).ring(number).ringFounder(founder).build();
+  }
+
+  /** Whether the primary of that epoch, or of a later one, has resigned. */
+  boolean hasResigned(Epoch epoch) {
+    return resignation.filter(r -> !epoch.isAfter(r.epoch())).isPresent();
+  }
+}

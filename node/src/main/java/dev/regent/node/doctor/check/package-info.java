@@ -1,5 +1,0 @@
-/** Checks that a member runs on itself, one class per check. */
-@NullMarked
-package dev.regent.node.doctor.check;
-
-import org.jspecify.annotations.NullMarked;

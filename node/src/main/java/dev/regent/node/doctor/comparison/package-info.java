@@ -1,5 +1,0 @@
-/** Checks that compare the members' reports, one class per check. */
-@NullMarked
-package dev.regent.node.doctor.comparison;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The checks behind {@code regent doctor}. They run only on request, and no decision depends on
- * them.
- */
-@NullMarked
-package dev.regent.node.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reports events to the operator's hooks (shell commands and URLs) and to systemd. */
-@NullMarked
-package dev.regent.node.hooks;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package dev.regent.node.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.observation.history.LastHour;
+import dev.regent.protocol.text.PlainJson;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** {@code GET /regent/hour}: the initial data of the web UI's charts. */
+public final class HourRoutes {
+  private static final ObjectMapper JSON = PlainJson.mapper();
+
+  private final LastHour hour;
+
+  public HourRoutes(LastHour hour) {
+    this.hour = hour;
+  }
+
+  public Route routes() {
+    return path(
+        segment("regent").slash("hour"),
+        () ->
+            get(
+                () ->
+                    complete(
+                        StatusCodes.OK,
+                        HttpEntities.create(
+                            ContentTypes.APPLICATION_JSON,
+                            JSON.valueToTree(hour.points()).toString()))));
+  }
+}

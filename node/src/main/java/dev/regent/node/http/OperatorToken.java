@@ -1,0 +1,80 @@
+package dev.regent.node.http;
+
+import dev.regent.node.disk.Durable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/**
+ * The bearer token that authenticates an operator. It is stored in a file that by default only the
+ * node's user and root can read.
+ */
+public record OperatorToken(String word) {
+  private static final String BEARER = "Bearer ";
+  private static final int BYTES = 16;
+  private static final int MAX_BYTES = 4096;
+
+  public static OperatorToken random() {
+    byte[] random = new byte[BYTES];
+    new SecureRandom().nextBytes(random);
+    return new OperatorToken(HexFormat.of().formatHex(random));
+  }
+
+  /**
+   * Reads the token from the file, and creates the file if it does not exist. Blocks.
+   *
+   * @throws IOException if the file can be neither read nor written
+   */
+  public static OperatorToken in(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      Durable.write(file, random().word);
+    }
+    return read(file);
+  }
+
+  /**
+   * Reads the token from the file. Blocks.
+   *
+   * @throws IOException if the file is missing, empty or not readable by this user
+   */
+  public static OperatorToken read(Path file) throws IOException {
+    Path real = file.toRealPath();
+    // Reject a symbolic link to another user's file. Otherwise the node's user could create such a
+    // link, and a command run by root would read that file and send its contents as the token.
+    if (!Files.getOwner(real).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))) {
+      throw new IOException(file + " is a link to another user's file");
+    }
+    String word;
+    try (InputStream in = Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS)) {
+      word = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
+    }
+    if (word.isEmpty()) {
+      throw new IOException(file + " is empty");
+    }
+    return new OperatorToken(word);
+  }
+
+  /** Returns the value of the {@code Authorization} header. */
+  public String header() {
+    return BEARER + word;
+  }
+
+  /** Whether the header carries this token. The comparison takes constant time. */
+  boolean isIn(String header) {
+    return MessageDigest.isEqual(
+        header().getBytes(StandardCharsets.UTF_8), header.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Omits the token, because this text may be logged. */
+  @Override
+  public String toString() {
+    return "operator's token";
+  }
+}

@@ -1,0 +1,78 @@
+package dev.regent.node.http;
+
+import dev.regent.node.observation.report.Change;
+import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Writes each command to the history before it runs, with the sender's address and the kind of
+ * credentials used. The CLI retries a command until it is accepted, so a repeated command gets no
+ * further entry.
+ */
+public final class OrderRecord {
+  private static final long REPEATED = Duration.ofSeconds(10).toNanos();
+
+  private final Consumer<Change> history;
+  private String last = "";
+  private long at;
+
+  public OrderRecord(Consumer<Change> history) {
+    this.history = history;
+  }
+
+  void add(Order order, Operator operator) {
+    String sentence = "order: %s (%s)".formatted(words(order), operator);
+    if (!isRepeated(sentence, System.nanoTime())) {
+      history.accept(
+          new Change(
+              Change.Kind.ORDER,
+              sentence,
+              Map.of(
+                  "order", words(order),
+                  "by", operator.proof(),
+                  "from", operator.from().getHostAddress())));
+    }
+  }
+
+  private synchronized boolean isRepeated(String sentence, long now) {
+    boolean repeated = sentence.equals(last) && now - at < REPEATED;
+    last = sentence;
+    at = now;
+    return repeated;
+  }
+
+  private static String words(Order order) {
+    return switch (order) {
+      case Order.SwitchOver(var to, var during) ->
+          "switch over" + to.map(member -> " to " + member.name()).orElse("");
+      case Order.Pause pause -> "pause";
+      case Order.Resume resume -> "resume";
+      case Order.Reload reload -> "reload";
+      case Order.Restart(MemberId member) -> "restart PostgreSQL of " + member.name();
+      case Order.Add(var member) ->
+          "add %s at %s:%d".formatted(member.name().name(), member.hostInAddress(), member.port());
+      case Order.Remove(MemberId member) -> "remove " + member.name();
+      case Order.Move(MemberId member, String host) ->
+          "move %s to %s".formatted(member.name(), host);
+      case Order.Reinitialize(MemberId member, boolean force) ->
+          "clone %s anew%s".formatted(member.name(), force ? ", by force" : "");
+      case Order.CatchUp(MemberId member) -> "have %s replay at once".formatted(member.name());
+      case Order.CheckUpgrade(MemberId member, int version, boolean rehearse) ->
+          "check an upgrade to PostgreSQL %d on %s".formatted(version, member.name());
+      case Order.Upgrade(int version, long limitMillis) ->
+          "upgrade to PostgreSQL %d".formatted(version);
+      case Order.UndoUpgrade(boolean force) ->
+          "go back to the version before the upgrade" + (force ? ", by force" : "");
+      case Order.FinishUpgrade finish -> "delete the data from before the upgrade";
+      case Order.ForcePromotion(MemberId member, var off, long generation) ->
+          "promote %s by force; said to be off: %s"
+              .formatted(
+                  member.name(),
+                  off.stream().sorted().map(MemberId::name).collect(Collectors.joining(", ")));
+    };
+  }
+}

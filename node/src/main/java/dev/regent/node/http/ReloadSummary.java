@@ -1,0 +1,90 @@
+package dev.regent.node.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.SettingChange;
+import dev.regent.protocol.messages.SettingChange.Result;
+import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.values.MemberId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Combines the members' answers to {@code regent reload}. */
+public final class ReloadSummary {
+  private ReloadSummary() {}
+
+  /** Merges the answers. A member that did not answer gets an entry that says so. */
+  public static Answer of(Collection<MemberId> members, Map<MemberId, Answer> answers) {
+    List<SettingChange> changes = new ArrayList<>();
+    Map<MemberId, Map<String, String>> shared = new TreeMap<>();
+    for (MemberId member : new TreeSet<>(members)) {
+      switch (answers.get(member)) {
+        case Answer.SettingsRead read -> {
+          changes.addAll(read.changes());
+          if (!read.shared().isEmpty()) {
+            shared.put(member, read.shared());
+          }
+        }
+        case Answer.Declined declined ->
+            changes.add(unread(member, "nothing is changed: " + declined.reason()));
+        case null ->
+            changes.add(
+                unread(
+                    member,
+                    "it did not answer in time: run regent reload again to see its settings"));
+        case Answer other ->
+            changes.add(
+                unread(member, "it gave an unexpected answer: check its version of Regent"));
+      }
+    }
+    changes.addAll(differences(shared));
+    changes.sort(Comparator.comparing(SettingChange::setting));
+    return new Answer.SettingsRead(changes, Map.of());
+  }
+
+  private static SettingChange unread(MemberId member, String reason) {
+    return new SettingChange(member, "", "", Result.REFUSED, reason);
+  }
+
+  private static List<SettingChange> differences(Map<MemberId, Map<String, String>> shared) {
+    Set<String> keys = new TreeSet<>();
+    shared.values().forEach(each -> keys.addAll(each.keySet()));
+    List<SettingChange> differences = new ArrayList<>();
+    for (String key : keys) {
+      Set<String> values = new HashSet<>();
+      shared.values().forEach(each -> values.add(each.getOrDefault(key, "")));
+      if (values.size() > 1) {
+        shared.forEach(
+            (member, each) ->
+                differences.add(
+                    new SettingChange(
+                        member, key, each.getOrDefault(key, ""), Result.DIFFERS, "")));
+      }
+    }
+    return differences;
+  }
+
+  /** The summary as JSON. */
+  static ArrayNode written(Answer.SettingsRead read) {
+    ArrayNode all = PlainJson.NODES.arrayNode();
+    read.changes()
+        .forEach(
+            change ->
+                all.addObject()
+                    .put("member", change.member().name())
+                    .put("setting", change.setting())
+                    .put("value", change.value())
+                    .put(
+                        "result", change.result().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                    .put("reason", change.reason()));
+    return all;
+  }
+}

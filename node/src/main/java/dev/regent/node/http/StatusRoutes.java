@@ -1,0 +1,73 @@
+package dev.regent.node.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.observation.status.StatusDocument;
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.text.PlainJson;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code GET /regent/status}: returns the cluster's status, as built by {@link StatusDocument}. */
+public final class StatusRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(StatusRoutes.class);
+
+  /**
+   * This timeout should never expire, because the {@link StatusSource} has its own, shorter
+   * deadline.
+   */
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  private final NodeSettings settings;
+  private final CurrentMembers currentMembers;
+  private final StatusSource source;
+
+  public StatusRoutes(NodeSettings settings, CurrentMembers currentMembers, StatusSource source) {
+    this.settings = settings;
+    this.currentMembers = currentMembers;
+    this.source = source;
+  }
+
+  public Route routes() {
+    return path(
+        segment("regent").slash("status"),
+        () ->
+            get(
+                () ->
+                    onComplete(
+                        document(),
+                        answer ->
+                            answer.isSuccess()
+                                ? JsonPage.of(StatusCodes.OK, StatusDocument.json(answer.get()))
+                                : failed(answer.failed().get()))));
+  }
+
+  /** Collects the current status. */
+  public CompletionStage<ClusterStatus> document() {
+    return source
+        .all()
+        .thenApply(answers -> StatusDocument.of(settings, currentMembers, answers))
+        .toCompletableFuture()
+        .orTimeout(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static Route failed(Throwable failure) {
+    LOG.warn("cannot report the status: {}", Failures.describe(failure));
+    return JsonPage.of(
+        StatusCodes.SERVICE_UNAVAILABLE,
+        PlainJson.NODES
+            .objectNode()
+            .put("error", "this member cannot report its status now: see its log"));
+  }
+}

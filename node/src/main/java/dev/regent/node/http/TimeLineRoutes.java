@@ -1,0 +1,78 @@
+package dev.regent.node.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.protocol.text.PlainJson;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * {@code GET /regent/histories}: the recent changes of all members, for clients that can reach only
+ * one member, for example through a tunnel.
+ */
+public final class TimeLineRoutes {
+  private final Supplier<TimeLine> reader;
+  private CompletableFuture<ObjectNode> reading = CompletableFuture.completedFuture(null);
+
+  /**
+   * The merged history.
+   *
+   * @param entries all entries, oldest first
+   * @param silent the members that did not answer, whose entries are missing
+   */
+  public record TimeLine(List<JsonNode> entries, List<String> silent) {}
+
+  /** Creates the routes. The reader may block for several seconds. */
+  public TimeLineRoutes(Supplier<TimeLine> reader) {
+    this.reader = reader;
+  }
+
+  public Route routes() {
+    return path(
+        segment("regent").slash("histories"),
+        () ->
+            get(
+                () ->
+                    onComplete(
+                        read(),
+                        answer ->
+                            answer.isSuccess()
+                                ? JsonPage.of(StatusCodes.OK, answer.get())
+                                : JsonPage.of(
+                                    StatusCodes.SERVICE_UNAVAILABLE,
+                                    PlainJson.NODES
+                                        .objectNode()
+                                        .put(
+                                            "error",
+                                            "cannot read the members' histories; try again")))));
+  }
+
+  /**
+   * Reads the histories. Concurrent requests share one read, so that unauthenticated clients cannot
+   * overload the members.
+   */
+  private synchronized CompletableFuture<ObjectNode> read() {
+    if (reading.isDone()) {
+      reading =
+          CompletableFuture.supplyAsync(
+              () -> document(reader.get()),
+              task -> Thread.ofVirtual().name("history of all members").start(task));
+    }
+    return reading;
+  }
+
+  private static ObjectNode document(TimeLine all) {
+    ObjectNode document = PlainJson.NODES.objectNode();
+    document.putArray("entries").addAll(all.entries());
+    all.silent().forEach(document.putArray("silent")::add);
+    return document;
+  }
+}

@@ -1,0 +1,117 @@
+package dev.regent.node.http.health;
+
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.extractMethod;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.mapUnmatchedPath;
+import static org.apache.pekko.http.javadsl.server.Directives.parameterMap;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.http.JsonPage;
+import dev.regent.node.observation.report.Observation;
+import dev.regent.node.settings.FormerNames;
+import dev.regent.protocol.text.PlainJson;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * Serves the checks of {@link HealthPolicy} for load balancers, and {@code /alive} and {@code
+ * /ready} for process supervisors. All of them respond from memory.
+ */
+public final class HealthRoutes {
+  private static final Set<HttpMethod> METHODS =
+      Set.of(HttpMethods.GET, HttpMethods.HEAD, HttpMethods.OPTIONS);
+
+  private final Supplier<Observation> member;
+  private final HealthPolicy policy;
+
+  /**
+   * Creates the health checks of one member.
+   *
+   * @param member supplies its current state
+   * @param maximumLag the lag in bytes up to which a standby is ready
+   */
+  public HealthRoutes(Supplier<Observation> member, long maximumLag) {
+    this.member = member;
+    this.policy = new HealthPolicy(maximumLag);
+  }
+
+  public Route routes() {
+    Route checks =
+        HealthPolicy.PATHS.stream()
+            .map(
+                check ->
+                    check.isEmpty()
+                        ? pathEndOrSingleSlash(() -> answer(check))
+                        : path(check, () -> answer(check)))
+            .reduce(Directives::concat)
+            .orElseThrow();
+    Route all =
+        concat(
+            checks,
+            path("alive", () -> get(() -> complete(StatusCodes.OK))),
+            path(
+                "ready",
+                () ->
+                    get(
+                        () ->
+                            complete(
+                                member.get().status().ready()
+                                    ? StatusCodes.OK
+                                    : StatusCodes.INTERNAL_SERVER_ERROR))));
+    return mapUnmatchedPath(path -> FormerNames.PATHS.getOrDefault(path, path), () -> all);
+  }
+
+  private Route answer(String check) {
+    return extractMethod(
+        method ->
+            METHODS.contains(method)
+                ? parameterMap(
+                    query -> {
+                      Observation now = member.get();
+                      StatusCode code =
+                          policy.passes(check, query, now)
+                              ? StatusCodes.OK
+                              : StatusCodes.SERVICE_UNAVAILABLE;
+                      return method.equals(HttpMethods.GET)
+                          ? JsonPage.of(code, document(now))
+                          : complete(HttpResponse.create().withStatus(code));
+                    })
+                : reject());
+  }
+
+  /** Uses Patroni's keys and values. */
+  static ObjectNode document(Observation member) {
+    ObjectNode document =
+        PlainJson.NODES
+            .objectNode()
+            .put("state", member.running() ? "running" : "stopped")
+            .put(
+                "role",
+                member.status().role().equals("standby") ? "replica" : member.status().role())
+            .put("timeline", member.status().timeline());
+    if (member.inSync() && member.status().role().equals("standby")) {
+      document.put("sync_standby", true);
+    }
+    if (member.receiving()) {
+      document.put("replication_state", "streaming");
+    }
+    member
+        .lag()
+        .ifPresent(
+            lag ->
+                document.put("receive_lag", lag.unreceived()).put("replay_lag", lag.unreplayed()));
+    return document;
+  }
+}

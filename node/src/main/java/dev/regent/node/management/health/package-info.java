@@ -1,8 +1,0 @@
-/**
- * Health checks for load balancers and monitoring, compatible with Patroni's. The result depends
- * only on the member's own status.
- */
-@NullMarked
-package dev.regent.node.management.health;
-
-import org.jspecify.annotations.NullMarked;

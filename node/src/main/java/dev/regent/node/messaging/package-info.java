@@ -1,8 +1,0 @@
-/**
- * Sends requests between members, checks the sender of each request, and routes it to the part of
- * the node that answers it.
- */
-@NullMarked
-package dev.regent.node.messaging;
-
-import org.jspecify.annotations.NullMarked;

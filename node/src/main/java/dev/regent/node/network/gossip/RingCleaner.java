@@ -1,0 +1,99 @@
+package dev.regent.node.network.gossip;
+
+import java.time.Duration;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.ClusterCommand;
+import org.apache.pekko.cluster.typed.Down;
+
+/**
+ * Marks a member as down in the gossip ring after no node has been able to reach it for a long
+ * time. This is necessary because Pekko lets no node join a ring that has an unreachable member.
+ * Only gossip is affected: the cluster state still lists the member.
+ */
+final class RingCleaner {
+
+  sealed interface Command {}
+
+  record ViewChanged(GossipView view) implements Command {}
+
+  private record Due(UniqueAddress incarnation) implements Command {}
+
+  private final RingMembers ringMembers;
+  private final Duration downAfter;
+  private final ActorRef<ClusterCommand> ring;
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+
+  private RingCleaner(
+      RingMembers ringMembers,
+      Duration downAfter,
+      ActorRef<ClusterCommand> ring,
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers) {
+    this.ringMembers = ringMembers;
+    this.downAfter = downAfter;
+    this.ring = ring;
+    this.context = context;
+    this.timers = timers;
+    context.setLoggerName(RingCleaner.class);
+  }
+
+  static Behavior<Command> create(RingMembers ringMembers, Duration downAfter) {
+    return Behaviors.setup(
+        context -> create(ringMembers, downAfter, Cluster.get(context.getSystem()).manager()));
+  }
+
+  static Behavior<Command> create(
+      RingMembers ringMembers, Duration downAfter, ActorRef<ClusterCommand> ring) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new RingCleaner(ringMembers, downAfter, ring, context, timers)
+                        .watching(Set.of())));
+  }
+
+  private Behavior<Command> watching(Set<UniqueAddress> toDown) {
+    return Behaviors.receiveMessage(
+        command ->
+            switch (command) {
+              case ViewChanged(GossipView view) -> {
+                Set<UniqueAddress> now = toDown(view, ringMembers);
+                toDown.stream().filter(one -> !now.contains(one)).forEach(timers::cancel);
+                now.stream()
+                    .filter(one -> !toDown.contains(one))
+                    .forEach(one -> timers.startSingleTimer(one, new Due(one), downAfter));
+                yield watching(now);
+              }
+              case Due(UniqueAddress incarnation) -> {
+                context
+                    .getLog()
+                    .warn(
+                        "{} was unreachable from all members for {} s: removed from gossip until"
+                            + " it is back",
+                        incarnation.address(),
+                        downAfter.toSeconds());
+                ring.tell(new Down(incarnation.address()));
+                yield Behaviors.same();
+              }
+            });
+  }
+
+  /**
+   * Returns the incarnations (runs of a member's gossip actor system) that this node should mark as
+   * down if they stay unreachable. The result is empty unless this node is the first reachable
+   * member in the member list and can reach a majority.
+   */
+  static Set<UniqueAddress> toDown(GossipView view, RingMembers ringMembers) {
+    var reached = view.reached(ringMembers);
+    boolean mine = ringMembers.first(reached).filter(ringMembers.me()::equals).isPresent();
+    return mine && ringMembers.isMajority(reached) ? view.unheard() : Set.of();
+  }
+}

@@ -1,0 +1,57 @@
+package dev.regent.node.network.gossip;
+
+import com.typesafe.config.Config;
+import dev.regent.node.runtime.LoopScheduler;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.event.LoggingAdapter;
+
+/**
+ * Runs the gossip ring's timers. They run at their configured intervals while the ring is changing,
+ * and at most every two seconds while it is stable, which saves CPU time.
+ */
+public final class RingScheduler extends LoopScheduler {
+  private static final long STABLE_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** How long gossip may need to converge after the last observed change. */
+  private static final long CONVERGENCE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private volatile long changedAt = System.nanoTime();
+
+  /** Pekko calls this constructor by reflection. */
+  public RingScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
+    super(config, log, threads);
+  }
+
+  /**
+   * Switches to the configured intervals for a while. Pending timers do not fire early, because
+   * that would add load during a burst of changes.
+   */
+  static void changed(ActorSystem<?> ring) {
+    of(ring).ifPresent(scheduler -> scheduler.changedAt = System.nanoTime());
+  }
+
+  /** Runs the repeated tasks now, so that the ring notices a silent member immediately. */
+  static void checkNow(ActorSystem<?> ring) {
+    of(ring).ifPresent(LoopScheduler::runRepeated);
+  }
+
+  private static Optional<RingScheduler> of(ActorSystem<?> ring) {
+    return Adapter.toClassic(ring).scheduler() instanceof RingScheduler scheduler
+        ? Optional.of(scheduler)
+        : Optional.empty();
+  }
+
+  @Override
+  protected long pause(long configuredNanos) {
+    return pause(configuredNanos, System.nanoTime());
+  }
+
+  long pause(long configuredNanos, long now) {
+    boolean changing = now - changedAt < CONVERGENCE_NANOS;
+    return changing ? configuredNanos : Math.max(configuredNanos, STABLE_INTERVAL_NANOS);
+  }
+}

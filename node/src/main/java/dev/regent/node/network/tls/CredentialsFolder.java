@@ -1,0 +1,91 @@
+package dev.regent.node.network.tls;
+
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.OncePerMinute;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The credentials in a member's TLS directory. They are reloaded when the files change. */
+public final class CredentialsFolder {
+  private static final Logger LOG = LoggerFactory.getLogger(CredentialsFolder.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
+
+  private final Path folder;
+  private final OncePerMinute<Path> logLimit = new OncePerMinute<>();
+  private final AtomicBoolean checking = new AtomicBoolean();
+  private volatile long checkedAt;
+  private volatile List<Object> read;
+  private volatile Credentials current;
+
+  private CredentialsFolder(Path folder) throws IOException, GeneralSecurityException {
+    this.folder = folder;
+    this.read = Credentials.versions(folder);
+    this.current = Credentials.read(folder);
+    this.checkedAt = System.nanoTime();
+  }
+
+  /** Reads the credentials. Blocks. Throws if they cannot be used. */
+  public static CredentialsFolder open(Path folder) throws IOException, GeneralSecurityException {
+    return new CredentialsFolder(folder);
+  }
+
+  /**
+   * Returns the credentials for a new connection without blocking. A background thread checks
+   * whether the files have changed, so new files apply only to later connections.
+   */
+  public Credentials current() {
+    long now = System.nanoTime();
+    if (now - checkedAt > CHECK_INTERVAL.toNanos() && checking.compareAndSet(false, true)) {
+      checkedAt = now;
+      Thread.startVirtualThread(this::reloadIfChanged);
+    }
+    return current;
+  }
+
+  /** Returns a warning if a certificate expires soon. The text changes every day. */
+  public List<String> warnings() {
+    return warnings(Instant.now());
+  }
+
+  List<String> warnings(Instant now) {
+    Instant end = current().expire();
+    long days = Duration.between(now, end).toDays();
+    return days >= EXPIRY_WARNING.toDays()
+        ? List.of()
+        : List.of(
+            ("the certificate in %s expires in %d days, on %s: replace it (regent"
+                    + " certificates), because this member cannot connect to others after that")
+                .formatted(folder, days, LocalDate.ofInstant(end, ZoneOffset.UTC)));
+  }
+
+  private void reloadIfChanged() {
+    try {
+      List<Object> versions = Credentials.versions(folder);
+      if (!versions.equals(read)) {
+        current = Credentials.read(folder);
+        read = versions;
+        LOG.info("new certificates from {} are in use", folder);
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      if (logLimit.isDue(folder, System.nanoTime())) {
+        // The operator may still be replacing the files, so the next check tries again.
+        LOG.warn(
+            "cannot load the certificates in {}: {}; still using the previous certificates",
+            folder,
+            Failures.describeRootCause(e));
+      }
+    } finally {
+      checking.set(false);
+    }
+  }
+}

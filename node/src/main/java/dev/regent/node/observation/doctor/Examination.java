@@ -1,0 +1,81 @@
+package dev.regent.node.observation.doctor;
+
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Runs all of a member's checks in parallel, on request. Concurrent requests share one run. */
+public final class Examination {
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+
+  /** A result is reused for this long, so that a flood of requests cannot overload the member. */
+  private static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
+
+  /**
+   * Runs each check on a platform thread. On virtual threads, a hung disk or DNS lookup would pin
+   * the carrier threads, and so delay the health probes of PostgreSQL.
+   */
+  private static final Executor THREADS =
+      work -> Thread.ofPlatform().daemon().name("doctor").start(work);
+
+  private final List<Check> checks;
+  private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
+  private CompletableFuture<List<Finding>> answer = CompletableFuture.completedFuture(List.of());
+  private long begun = System.nanoTime() - CACHE_LIFETIME.toNanos();
+
+  public Examination(List<Check> checks) {
+    this.checks = List.copyOf(checks);
+  }
+
+  private record Running(Check check, CompletableFuture<List<Finding>> findings) {
+    static Running start(Check check) {
+      return new Running(
+          check, CompletableFuture.supplyAsync(() -> Running.findings(check), THREADS));
+    }
+
+    private static List<Finding> findings(Check check) {
+      try {
+        return check.findings();
+      } catch (Exception e) {
+
+        return List.of(unknown(check, Failures.describe(e)));
+      }
+    }
+
+    List<Finding> soFar() {
+      return findings.getNow(
+          List.of(unknown(check, "no result within %d s".formatted(DEADLINE.toSeconds()))));
+    }
+
+    private static Finding unknown(Check check, String reason) {
+      return Finding.warning(
+          ProblemCode.CHECK_FAILED,
+          "cannot check %s: %s".formatted(check.concern(), reason),
+          "check that this member's PostgreSQL, disk and DNS server respond, then run regent doctor again");
+    }
+  }
+
+  /** Returns the current problems within a few seconds, even if a check hangs. */
+  public synchronized CompletableFuture<List<Finding>> findings() {
+    long now = System.nanoTime();
+    if (ended.isDone() && now - begun >= CACHE_LIFETIME.toNanos()) {
+      begun = now;
+      List<Running> all = checks.stream().map(Running::start).toList();
+      ended =
+          CompletableFuture.allOf(
+              all.stream().map(Running::findings).toArray(CompletableFuture[]::new));
+      answer =
+          ended
+              .copy()
+              .completeOnTimeout(null, DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
+              .thenApply(
+                  done -> all.stream().flatMap(each -> each.soFar().stream()).distinct().toList());
+    }
+    return answer.copy();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Finds roles whose password expires soon or expired recently. */
+public record ExpiringPasswords(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  private static final String ROLES =
+      """
+      select quote_ident(rolname), to_char(rolvaliduntil, 'YYYY-MM-DD') from pg_roles
+        where rolcanlogin and isfinite(rolvaliduntil)
+          and rolvaliduntil between now() - interval '30 days' and now() + interval '30 days'
+        order by 1""";
+
+  @Override
+  public List<Finding> findings() {
+    return postgres.apply(ROLES).toCompletableFuture().join().stream()
+        .map(role -> finding(role.get(0), role.get(1)))
+        .toList();
+  }
+
+  private static Finding finding(String role, String end) {
+    return Finding.warning(
+        ProblemCode.PASSWORD_EXPIRING,
+        "the password of role %s is valid only until %s".formatted(role, end),
+        "run ALTER ROLE %s VALID UNTIL 'infinity', or set a later date".formatted(role));
+  }
+}

@@ -1,0 +1,36 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.api.WalUsage.Slot;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Finds inactive replication slots that retain a lot of WAL. */
+public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Check {
+  private static final long MAX_RETAINED_BYTES = 100 << 20;
+
+  /** The prefix of the members' own slots, which Regent advances and replaces itself. */
+  private static final String MEMBER_SLOT_PREFIX = "regent_";
+
+  @Override
+  public List<Finding> findings() {
+    return wal.get().toCompletableFuture().join().slots().stream()
+        .filter(slot -> !slot.active() && slot.retainedBytes() > MAX_RETAINED_BYTES)
+        .filter(slot -> !slot.name().startsWith(MEMBER_SLOT_PREFIX))
+        .map(IdleSlots::finding)
+        .toList();
+  }
+
+  private static Finding finding(Slot slot) {
+    return Finding.warning(
+        ProblemCode.SLOT_RETAINS_WAL,
+        "the replication slot %s retains %d MB of WAL, and no consumer is connected"
+            .formatted(slot.name(), slot.retainedBytes() >> 20),
+        "start its consumer, or drop the slot: select pg_drop_replication_slot('%s')"
+            .formatted(slot.name()));
+  }
+}

@@ -1,0 +1,57 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Collects the versions of the extensions, libraries and collations that the databases use, for
+ * comparison with other members. Reports no findings itself.
+ */
+public final class InstalledSoftware implements Check {
+  private static final String EXTENSION = "extension ";
+
+  private static final String VERSIONS =
+      """
+      select 'extension ' || name, default_version from pg_available_extensions
+      union all select 'shared_preload_libraries', current_setting('shared_preload_libraries')
+      union all select case datlocprovider when 'i' then 'sorting rules of ICU'
+            else 'sorting rules of the C library' end, max(pg_database_collation_actual_version(oid))
+          from pg_database where datlocprovider in ('c', 'i') group by datlocprovider
+          having max(pg_database_collation_actual_version(oid)) is not null""";
+
+  private final Function<String, CompletionStage<List<List<String>>>> postgres;
+  private final ExtensionFiles.Used used;
+  private volatile Map<String, String> versions = Map.of();
+
+  public InstalledSoftware(
+      Function<String, CompletionStage<List<List<String>>>> postgres, ExtensionFiles.Used used) {
+    this.postgres = postgres;
+    this.used = used;
+  }
+
+  /** Returns the versions that the last run found, by name. */
+  public Map<String, String> versions() {
+    return versions;
+  }
+
+  @Override
+  public List<Finding> findings() throws IOException {
+    Map<String, String> found = new TreeMap<>();
+    Map<String, List<String>> extensions = used.now();
+    for (List<String> row : postgres.apply(VERSIONS).toCompletableFuture().join()) {
+      String name = row.getFirst();
+      if (!name.startsWith(EXTENSION)
+          || extensions.containsKey(name.substring(EXTENSION.length()))) {
+        found.put(name, row.get(1));
+      }
+    }
+    versions = found;
+    return List.of();
+  }
+}

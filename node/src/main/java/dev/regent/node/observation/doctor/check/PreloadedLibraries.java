@@ -1,0 +1,45 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Finds preloaded libraries whose files have been removed, so that PostgreSQL's next start would
+ * fail.
+ */
+public record PreloadedLibraries(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  private static final String MISSING =
+      """
+      select library from pg_config,
+          unnest(string_to_array(current_setting('shared_preload_libraries'), ',')) each,
+          btrim(each, ' "') library
+        where name = 'PKGLIBDIR' and library <> '' and current_setting('dynamic_library_path') = '$libdir'
+          and (pg_stat_file(case when library like '/%' then library
+              else setting || '/' || replace(library, '$libdir/', '') end
+            || case when library like '%.so' then '' else '.so' end, true)).size is null""";
+
+  @Override
+  public List<Finding> findings() {
+    Names missing =
+        Names.of(
+            postgres.apply(MISSING).toCompletableFuture().join().stream()
+                .map(List::getFirst)
+                .toList());
+    return missing.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.warning(
+                ProblemCode.LIBRARY_MISSING,
+                "PostgreSQL would not start again: shared_preload_libraries names libraries that are"
+                    + " missing here: "
+                    + missing,
+                "install their packages on every data member, or remove the names from"
+                    + " postgres.settings in application.conf"));
+  }
+}

@@ -1,0 +1,47 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Finds a primary's logical replication slots that have been inactive for an hour. Slots that
+ * retain more than 100 MB of WAL are left out, because {@link IdleSlots} reports them.
+ */
+public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  /**
+   * Selects the inactive slots. PostgreSQL before version 17 has no {@code inactive_since}, so
+   * there a slot is reported once its consumer is more than one WAL segment behind.
+   */
+  private static final String UNREAD =
+      """
+      select slot_name from pg_replication_slots slot,
+          (select case when not pg_is_in_recovery() then pg_current_wal_lsn() end as lsn) written
+        where slot_type = 'logical' and not active and not temporary and lsn - restart_lsn <= 100 << 20
+          and coalesce((to_jsonb(slot)->>'inactive_since')::timestamptz < now() - interval '1 hour',
+            lsn - confirmed_flush_lsn > 16 << 20)
+        order by slot_name""";
+
+  @Override
+  public List<Finding> findings() {
+    Names unread =
+        Names.of(
+            postgres.apply(UNREAD).toCompletableFuture().join().stream()
+                .map(List::getFirst)
+                .toList());
+    return unread.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.warning(
+                ProblemCode.SLOT_INACTIVE,
+                "these logical replication slots have no consumer, and retain WAL and dead"
+                    + " rows in the system catalogs: "
+                    + unread,
+                "start their consumers, or drop the slots: select pg_drop_replication_slot(…)"));
+  }
+}

@@ -1,0 +1,94 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Finds the sessions, prepared transactions and slots that keep vacuum from removing dead rows, and
+ * databases that approach transaction ID wraparound.
+ */
+public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  /**
+   * Selects the sessions, prepared transactions and slots that hold an old xmin. An xmin is old if
+   * its age exceeds a million transactions, or if it exceeds a thousand transactions and the holder
+   * is more than an hour old.
+   *
+   * <p>The query leaves out:
+   *
+   * <ul>
+   *   <li>everything on a standby without {@code hot_standby_feedback}, which does not affect the
+   *       primary;
+   *   <li>synchronized slots, because the primary reports the originals;
+   *   <li>vacuum processes, because vacuum ignores their xmin;
+   *   <li>transactions younger than a minute, which only inherit their xmin from an older one.
+   * </ul>
+   */
+  private static final String HOLDERS =
+      """
+      select holder from (
+          select format('session %s of role %s', pid, usename), xact_start,
+              greatest(age(backend_xmin), age(backend_xid))
+            from pg_stat_activity where leader_pid is null and backend_type <> 'autovacuum worker'
+              and pid not in (select pid from pg_stat_progress_vacuum)
+              and coalesce(xact_start, backend_start) < now() - interval '1 minute'
+          union all
+          select format('prepared transaction %L', gid), prepared, age(transaction)
+            from pg_prepared_xacts where not pg_is_in_recovery()
+          union all
+          select format('replication slot %s', slot_name),
+              (to_jsonb(slot)->>'inactive_since')::timestamptz, greatest(age(xmin), age(catalog_xmin))
+            from pg_replication_slots slot where to_jsonb(slot)->>'synced' is distinct from 'true'
+        ) holders (holder, since, transactions)
+        where (transactions > 1000000 or transactions > 1000 and since < now() - interval '1 hour')
+          and (not pg_is_in_recovery() or current_setting('hot_standby_feedback')::bool)
+        order by transactions desc, holder""";
+
+  /**
+   * Selects the databases whose age exceeds one billion transactions. PostgreSQL stops accepting
+   * writes at about two billion.
+   */
+  private static final String OLD_DATABASES =
+      """
+      select datname from pg_database
+        where not pg_is_in_recovery()
+          and greatest(age(datfrozenxid), mxid_age(datminmxid)) > 1000000000
+        order by datname""";
+
+  @Override
+  public List<Finding> findings() {
+    List<Finding> findings = new ArrayList<>();
+    Names holders = names(HOLDERS);
+    if (!holders.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.VACUUM_HELD_BACK,
+              "vacuum cannot remove dead rows, so tables grow. The xmin horizon is held back by: "
+                  + holders,
+              "end the session with pg_terminate_backend(), commit or roll back the prepared"
+                  + " transaction, or start the slot's consumer or drop the slot"));
+    }
+    Names databases = names(OLD_DATABASES);
+    if (!databases.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.WRAPAROUND_APPROACHING,
+              "these databases are over halfway to transaction ID wraparound, at which PostgreSQL"
+                  + " stops accepting writes: "
+                  + databases,
+              "remove whatever holds back the xmin horizon, then run VACUUM in each database"));
+    }
+    return findings;
+  }
+
+  private Names names(String query) {
+    return Names.of(
+        postgres.apply(query).toCompletableFuture().join().stream().map(List::getFirst).toList());
+  }
+}

@@ -1,0 +1,11 @@
+package dev.regent.node.observation.doctor.comparison;
+
+import dev.regent.protocol.status.Finding;
+import java.util.List;
+
+/** A check that compares the reports of all members. */
+@FunctionalInterface
+public interface Comparison {
+
+  List<Finding> findings(List<Answer> answers);
+}

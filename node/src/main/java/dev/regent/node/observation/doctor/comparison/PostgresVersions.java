@@ -1,0 +1,30 @@
+package dev.regent.node.observation.doctor.comparison;
+
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Finds differing PostgreSQL versions: a standby with an older minor version lacks bug fixes. */
+public final class PostgresVersions implements Comparison {
+  @Override
+  public List<Finding> findings(List<Answer> answers) {
+    List<Answer> data =
+        answers.stream().filter(answer -> !answer.report().postgres().isEmpty()).toList();
+    if (data.stream().map(answer -> answer.report().postgres()).distinct().count() < 2) {
+      return List.of();
+    }
+    String versions =
+        data.stream()
+            .map(
+                answer ->
+                    "%s on %s".formatted(answer.report().postgres(), answer.report().member()))
+            .collect(Collectors.joining(", "));
+    return List.of(
+        Finding.warning(
+                ProblemCode.POSTGRES_VERSIONS_DIFFER,
+                "PostgreSQL's version differs: " + versions,
+                "update the packages on the member with the older version, then run regent restart for it")
+            .on(data.stream().map(answer -> answer.report().member()).toList()));
+  }
+}

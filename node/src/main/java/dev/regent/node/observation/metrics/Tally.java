@@ -1,0 +1,110 @@
+package dev.regent.node.observation.metrics;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.observation.report.Change;
+import dev.regent.node.observation.report.Change.Kind;
+import dev.regent.node.observation.report.ChangeRecorder;
+import dev.regent.protocol.messages.Answer;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.util.Map;
+
+/** Counts events as they happen, for metrics that cannot be read at scrape time. */
+public final class Tally {
+  private static final double MILLIS = 1000;
+  private static final double NANOS = 1e9;
+
+  private final double leaseNanos;
+  private final Counter promotions =
+      Counter.builder()
+          .name("regent_promotions_total")
+          .help("How often this member became the primary, by cause.")
+          .labelNames("kind", "cause")
+          .build();
+  private final Histogram stages =
+      Histogram.builder()
+          .name("regent_promotion_stage_seconds")
+          .help("How long each stage of becoming the primary took.")
+          .labelNames("stage")
+          .classicOnly()
+          .classicUpperBounds(0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
+          .build();
+  private final Counter changes =
+      Counter.builder()
+          .name("regent_changes_total")
+          .help("Entries in this member's history, by kind.")
+          .labelNames("kind")
+          .build();
+  private final Counter refused =
+      Counter.builder()
+          .name("regent_requests_refused_total")
+          .help("Requests of this member that witnesses refused.")
+          .labelNames("request")
+          .build();
+  private final Counter rejected =
+      Counter.builder()
+          .name("regent_messages_rejected_total")
+          .help(
+              "Messages that this member rejected because they came from another cluster or a non-member.")
+          .build();
+  private volatile double roundTrip;
+
+  /** Creates the counters for a member with this lease duration. */
+  public Tally(Duration lease) {
+    this.leaseNanos = lease.toNanos();
+    // Start every series at zero, or Prometheus would miss its first increase.
+    ChangeRecorder.causes().forEach((cause, kind) -> promotions.initLabelValues(kind.key(), cause));
+    refused.initLabelValues("heartbeat");
+    refused.initLabelValues("other");
+    for (Kind kind : Kind.values()) {
+      changes.initLabelValues(kind.key());
+    }
+  }
+
+  void register(PrometheusRegistry registry) {
+    registry.register(promotions);
+    registry.register(stages);
+    registry.register(changes);
+    registry.register(refused);
+    registry.register(rejected);
+  }
+
+  /** Returns how long a majority took to acknowledge the last heartbeat; 0 before the first. */
+  double roundTripSeconds() {
+    return roundTrip;
+  }
+
+  /** Counts an event of the coordinator. */
+  public void count(Event event, long now) {
+    if (event instanceof Event.LeaseExtended extended) {
+      roundTrip = (now - extended.until() + leaseNanos) / NANOS;
+    } else if (event instanceof Event.HeartbeatRefused) {
+      refused.labelValues("heartbeat").inc();
+    } else if (event instanceof Event.Answered answered
+        && answered.answer() instanceof Answer.Refused) {
+      refused.labelValues("other").inc();
+    }
+  }
+
+  /** Counts a message from another cluster or from a non-member. */
+  public void countRejected() {
+    rejected.inc();
+  }
+
+  /** Counts a history entry. */
+  public void count(Change change) {
+    changes.labelValues(change.kind().key()).inc();
+    if (change.facts().get("stagesMillis") instanceof Map<?, ?> millis) {
+      promotions
+          .labelValues(change.kind().key(), String.valueOf(change.facts().get("cause")))
+          .inc();
+      millis.forEach(
+          (stage, took) ->
+              stages
+                  .labelValues(String.valueOf(stage))
+                  .observe(((Number) took).doubleValue() / MILLIS));
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package dev.regent.node.observation.status;
+
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.ClusterStatus.SummaryLine;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.LegacyText;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Derives a cluster's problems, their consequences and their remedies from the members' combined
+ * status. The same status always gets the same diagnosis.
+ */
+public final class Diagnosis {
+  /**
+   * The lag at which a remote standby is reported. It spans several WAL segments, because a standby
+   * that restores from the archive is always one segment behind.
+   */
+  private static final long LAG_WARNING_MEGABYTES = 100;
+
+  private final ClusterStatus status;
+  private final Optional<MemberRow> primary;
+  private final Optional<Finding> outage;
+  private final Optional<Finding> obstacle;
+
+  /** Diagnoses the status, ignoring any summary and findings that it already has. */
+  public Diagnosis(ClusterStatus status) {
+    this.status = status;
+    this.primary = status.servingPrimary();
+    this.outage = primary.isPresent() ? Optional.empty() : Optional.of(new NoPrimary(status).why());
+    this.obstacle = primary.flatMap(serving -> new Successors(status, serving).obstacle());
+  }
+
+  /**
+   * Returns three lines: the primary, the safety of commits, and the successor or the next step.
+   */
+  public List<SummaryLine> summary() {
+    return primary
+        .map(serving -> List.of(access(serving), commits(serving), successor(serving)))
+        .orElseGet(this::summaryWithoutPrimary);
+  }
+
+  /** Returns all problems, most severe first. */
+  public List<Finding> findings() {
+    return Stream.of(
+            outage.stream(),
+            primary.stream().flatMap(this::ofPrimary),
+            primary.flatMap(serving -> formerData()).stream(),
+            obstacle.stream(),
+            status.members().stream().flatMap(this::ofMember))
+        .flatMap(each -> each)
+        .sorted((a, b) -> b.tone().compareTo(a.tone()))
+        .toList();
+  }
+
+  private List<SummaryLine> summaryWithoutPrimary() {
+    Finding why = outage.orElseThrow();
+    boolean known = why.tone() == Tone.BAD;
+    return List.of(
+        new SummaryLine(
+            "Primary",
+            known
+                ? "no member accepts clients"
+                : "not known here: a primary may still accept clients",
+            why.tone(),
+            Optional.empty()),
+        new SummaryLine(
+            "Commits",
+            known ? "stopped until a primary accepts clients" : LegacyText.COMMITS_UNKNOWN,
+            why.tone(),
+            Optional.empty()),
+        new SummaryLine("What now", sentence(why), why.tone(), Optional.of(why.code())));
+  }
+
+  private static String sentence(Finding finding) {
+    String todo = finding.remedy().isEmpty() ? finding.meaning() : finding.remedy();
+    String command =
+        finding.command().filter(it -> !todo.contains(it)).map(it -> ": " + it).orElse("");
+    return finding.problem() + (todo.isEmpty() ? "" : "; " + todo) + command;
+  }
+
+  private static SummaryLine access(MemberRow primary) {
+    return isDegraded(primary)
+        ? new SummaryLine(
+            "Primary",
+            primary.member() + ", " + primary.phase(),
+            Tone.BAD,
+            Optional.of(ProblemCode.PRIMARY_DEGRADED))
+        : new SummaryLine(
+            "Primary", primary.member() + ", accepts clients", Tone.GOOD, Optional.empty());
+  }
+
+  private SummaryLine commits(MemberRow primary) {
+    List<String> inSync = status.inSync();
+    if (isAsynchronous(primary)) {
+      return new SummaryLine(
+          "Commits",
+          "the latest ones may be lost in a crash: synchronous_commit = "
+              + primary.synchronousCommit().orElse(""),
+          Tone.WARNING,
+          Optional.of(ProblemCode.ASYNCHRONOUS_COMMIT));
+    }
+    if (inSync.isEmpty()) {
+      return new SummaryLine(
+          "Commits",
+          "stored only on %s: no standby is in sync".formatted(primary.member()),
+          Tone.WARNING,
+          Optional.of(ProblemCode.NO_SYNC_STANDBY));
+    }
+    if (inSync.stream().filter(this::answers).count() < status.acks()) {
+      return new SummaryLine(
+          "Commits",
+          "may wait: %s must confirm them".formatted(String.join(", ", inSync)),
+          Tone.WARNING,
+          Optional.of(ProblemCode.TOO_FEW_SYNC_STANDBYS));
+    }
+    String whom =
+        inSync.size() == 1
+            ? inSync.getFirst()
+            : "%d of %s".formatted(status.acks(), String.join(", ", inSync));
+    return new SummaryLine("Commits", "safe, each waits for " + whom, Tone.GOOD, Optional.empty());
+  }
+
+  private boolean answers(String member) {
+    return status.member(member).filter(MemberRow::reachable).isPresent();
+  }
+
+  private SummaryLine successor(MemberRow serving) {
+    return obstacle
+        .map(
+            why ->
+                new SummaryLine(
+                    "If it fails",
+                    "failover is not possible: "
+                        + why.problem()
+                        + (why.remedy().isEmpty() ? "" : "; " + why.remedy()),
+                    Tone.WARNING,
+                    Optional.of(why.code())))
+        .orElseGet(
+            () ->
+                new SummaryLine(
+                    "If it fails",
+                    new Successors(status, serving).sentence()
+                        + (isAsynchronous(serving)
+                            ? "; the last commits may be lost"
+                            : "; no commit is lost"),
+                    Tone.GOOD,
+                    Optional.empty()));
+  }
+
+  /**
+   * Reports that data from before an upgrade is still kept. Only an operator can decide that a
+   * rollback is no longer needed.
+   */
+  private Optional<Finding> formerData() {
+    List<String> keepers =
+        status.clusterState().map(ClusterStatus.RecordedState::formerData).orElse(List.of());
+    return keepers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(
+                    ProblemCode.UPGRADE_NOT_FINISHED,
+                    Tone.WARNING,
+                    "keeps the data from before the PostgreSQL upgrade",
+                    "that data uses disk space, and allows a rollback",
+                    "delete it when you trust the new version")
+                .withCommand("regent upgrade --finish")
+                .on(keepers));
+  }
+
+  private Stream<Finding> ofPrimary(MemberRow primary) {
+    Stream.Builder<Finding> found = Stream.builder();
+    if (isDegraded(primary)) {
+      found.add(
+          Finding.of(
+                  ProblemCode.PRIMARY_DEGRADED,
+                  Tone.BAD,
+                  primary.phase(),
+                  "logins, queries or writes may fail",
+                  "check this member's log, disk and connections; a standby takes over if"
+                      + " PostgreSQL stays unresponsive")
+              .on(List.of(primary.member())));
+    }
+    if (isAsynchronous(primary)) {
+      found.add(
+          Finding.of(
+                  ProblemCode.ASYNCHRONOUS_COMMIT,
+                  Tone.WARNING,
+                  "synchronous_commit = " + primary.synchronousCommit().orElse(""),
+                  "the latest commits may be lost if the primary crashes",
+                  "set replication.synchronous-commit = on in application.conf, unless you"
+                      + " accept that loss")
+              .withCommand("regent reload"));
+    }
+    return found.build();
+  }
+
+  private Stream<Finding> ofMember(MemberRow member) {
+    Stream.Builder<Finding> found = Stream.builder();
+    if (!member.reachable()) {
+      found.add(
+          Finding.of(
+                  ProblemCode.MEMBER_UNREACHABLE,
+                  Tone.WARNING,
+                  "does not answer",
+                  primary.isEmpty()
+                      ? ""
+                      : status.isRemote(member)
+                          ? "the primary's site is not affected"
+                          : "one more failure may stop the cluster",
+                  Silence.isLong(member)
+                      ? "start its node if it is stopped; otherwise check its log and its network"
+                      : "")
+              .since(member.silentMillis())
+              .on(List.of(member.member())));
+    } else if (member.isStandby()
+        && primary.isPresent()
+        && !member.inSync()
+        && !status.isRemote(member)
+        // If the member reports a problem itself, that problem is the more useful explanation.
+        && member.findings().isEmpty()
+        && !member.nosync()
+        && !member.leaving()) {
+      found.add(
+          Finding.of(
+                  ProblemCode.STANDBY_NOT_IN_SYNC,
+                  Tone.WARNING,
+                  "is not in sync",
+                  "commits do not wait for it, and it cannot take over",
+                  "if it does not catch up, check its disk, its network link to the primary,"
+                      + " and whether WAL replay is paused")
+              .on(List.of(member.member())));
+    }
+    if (isFarBehind(member)) {
+      found.add(
+          Finding.of(
+                  ProblemCode.REPLICATION_LAG,
+                  Tone.WARNING,
+                  "is more than %d MB behind, in another site".formatted(LAG_WARNING_MEGABYTES),
+                  "this data will be lost if the primary's site fails",
+                  "check the network link between the sites, and this member's disk; it will"
+                      + " be cloned again if the primary removes WAL that it needs")
+              .on(List.of(member.member())));
+    }
+    member.findings().stream()
+        .map(finding -> finding.on(List.of(member.member())))
+        .forEach(found::add);
+    return found.build();
+  }
+
+  private boolean isFarBehind(MemberRow member) {
+    return status.isRemote(member)
+        && member.replayDelayMillis().isEmpty()
+        && member.lagBytes().filter(bytes -> bytes > LAG_WARNING_MEGABYTES << 20).isPresent();
+  }
+
+  private static boolean isDegraded(MemberRow primary) {
+    return primary.phaseCode() == PhaseCode.DEGRADED;
+  }
+
+  static boolean isAsynchronous(MemberRow primary) {
+    return PostgresSettings.isAsynchronous(primary.synchronousCommit().orElse(""));
+  }
+}

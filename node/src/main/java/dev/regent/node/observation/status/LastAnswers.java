@@ -1,0 +1,85 @@
+package dev.regent.node.observation.status;
+
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Caches each member's last status, so that one late answer does not make the member appear
+ * unreachable. The cache is not used for a member that gossip reports as unreachable. Thread-safe.
+ */
+public final class LastAnswers {
+  /** How long a cached answer may replace a missing one. */
+  private static final Duration CACHE_LIFETIME = Duration.ofSeconds(3);
+
+  /**
+   * An upper bound for the duration of a status request. An answer that arrives more than this long
+   * after a command must have been requested after the command, so it may be cached.
+   */
+  private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
+
+  private record Heard(MemberStatus status, long at) {}
+
+  private final LongSupplier clock;
+  private final Map<MemberId, Heard> last = new HashMap<>();
+  private final Map<MemberId, Long> silentSince = new HashMap<>();
+  private Set<MemberId> lost = Set.of();
+  private long outdatedUntil;
+
+  /** Creates an empty cache that reads this clock, in nanoseconds. */
+  public LastAnswers(LongSupplier clock) {
+    this.clock = clock;
+    this.outdatedUntil = clock.getAsLong();
+  }
+
+  /**
+   * Clears the cache because a command was accepted. Otherwise a client that waits for the command
+   * could see a status from before the command, and conclude that the command was cancelled.
+   */
+  public synchronized void ordered() {
+    last.clear();
+    outdatedUntil = clock.getAsLong() + MAX_REQUEST_TIME.toNanos();
+  }
+
+  /** Sets the members that gossip currently reports as unreachable. */
+  public synchronized void lost(Set<MemberId> now) {
+    long at = clock.getAsLong();
+    now.stream().filter(member -> !lost.contains(member)).forEach(it -> silentSince.put(it, at));
+    lost = Set.copyOf(now);
+  }
+
+  /**
+   * Stores the fresh answers and returns them, together with the cached status of each member that
+   * did not answer this time.
+   */
+  public synchronized Answers with(List<MemberStatus> fresh, Set<MemberId> all) {
+    long now = clock.getAsLong();
+    Set<MemberId> missing = new HashSet<>(all);
+    for (MemberStatus status : fresh) {
+      if (now - outdatedUntil >= 0) {
+        last.put(status.member(), new Heard(status, now));
+      }
+      silentSince.remove(status.member());
+      missing.remove(status.member());
+    }
+    List<MemberStatus> known = new ArrayList<>(fresh);
+    Map<MemberId, Duration> silence = new HashMap<>();
+    for (MemberId member : missing) {
+      silentSince.putIfAbsent(member, now);
+      Heard heard = last.get(member);
+      if (heard != null && !lost.contains(member) && now - heard.at < CACHE_LIFETIME.toNanos()) {
+        known.add(heard.status);
+      } else {
+        silence.put(member, Duration.ofNanos(now - silentSince.getOrDefault(member, now)));
+      }
+    }
+    return new Answers(known, silence);
+  }
+}

@@ -1,0 +1,243 @@
+package dev.regent.node.observation.status;
+
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.ClusterStatus.RecordedState;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Explains why the status shows no primary that accepts clients. A member that reaches no majority
+ * cannot be sure: the primary may still be accepting connections.
+ */
+record NoPrimary(ClusterStatus status) {
+
+  Finding why() {
+    return status
+        .clusterState()
+        .map(
+            state ->
+                unreachableFromHere(state)
+                    .or(() -> withoutQuorum(state))
+                    .or(this::upgrading)
+                    .or(this::blocked)
+                    .or(() -> paused(state))
+                    .or(() -> withoutCandidate(state))
+                    .or(() -> withoutHealthyCandidate(state))
+                    .orElseGet(this::election))
+        .orElseGet(this::notInitialized);
+  }
+
+  private Finding notInitialized() {
+    String silent = names(Silence.of(status));
+    boolean majority = 2 * Silence.of(status).size() < status.members().size();
+    return Finding.of(
+        ProblemCode.CLUSTER_NOT_INITIALIZED,
+        majority ? Tone.BAD : Tone.UNKNOWN,
+        "no primary has been elected yet, as far as this member knows",
+        "a new cluster starts only after all members have answered",
+        silent.isEmpty() ? "" : "start " + silent);
+  }
+
+  /**
+   * Reports a primary that does not answer this member, although a standby still receives its WAL.
+   * The primary is then running, and perhaps only this member is cut off from it.
+   */
+  private Optional<Finding> unreachableFromHere(RecordedState state) {
+    Optional<MemberRow> primary = status.member(state.primary()).filter(row -> !row.reachable());
+    Optional<MemberRow> follower =
+        status.members().stream().filter(row -> row.isStandby() && row.ready()).findFirst();
+    return primary.isPresent() && follower.isPresent()
+        ? Optional.of(
+            unknown(
+                ProblemCode.PRIMARY_UNREACHABLE,
+                "%s does not answer %s, but %s is receiving its WAL"
+                    .formatted(state.primary(), status.answeredBy(), follower.get().member()),
+                "run regent status on %s".formatted(state.primary())))
+        : Optional.empty();
+  }
+
+  private Optional<Finding> withoutQuorum(RecordedState state) {
+    List<MemberRow> voters =
+        status.members().stream()
+            .filter(row -> state.witnesses().isEmpty() || state.witnesses().contains(row.member()))
+            .toList();
+    List<MemberRow> silent = voters.stream().filter(row -> !row.reachable()).toList();
+    if (2 * (voters.size() - silent.size()) > voters.size()) {
+      return Optional.empty();
+    }
+    Finding finding =
+        unknown(
+            ProblemCode.NO_QUORUM,
+            "%s reaches %d of %d voters, including itself"
+                .formatted(status.answeredBy(), voters.size() - silent.size(), voters.size()),
+            "check %s: start any that are stopped, and run regent status on the others"
+                .formatted(names(silent)));
+    return Optional.of(
+        silent.stream().allMatch(Silence::isGone)
+            ? candidate(state).map(left -> lastResort(finding, state, left, silent)).orElse(finding)
+            : finding);
+  }
+
+  private Optional<MemberRow> candidate(RecordedState state) {
+    return status.members().stream()
+        .filter(row -> row.reachable() && row.copy().isPresent())
+        .min((a, b) -> Boolean.compare(hasAllCommits(b, state), hasAllCommits(a, state)));
+  }
+
+  private static boolean hasAllCommits(MemberRow row, RecordedState state) {
+    return row.inSync() || row.member().equals(state.primary());
+  }
+
+  /** Suggests a forced promotion. Only an operator can know that the majority is really lost. */
+  private Finding lastResort(
+      Finding finding, RecordedState state, MemberRow left, List<MemberRow> silent) {
+    return Finding.of(
+            finding.code(),
+            finding.tone(),
+            finding.problem(),
+            finding.meaning(),
+            ("%s. An unreachable member may still be running. Only if %s are permanently off,"
+                    + " promote %s; commits that it %s will be lost")
+                .formatted(
+                    finding.remedy(),
+                    names(silent),
+                    left.member(),
+                    hasAllCommits(left, state) ? "has not confirmed" : "has not received"))
+        .withCommand(
+            status.isRemote(left) && !left.site().isEmpty()
+                ? "regent promote --site " + left.site()
+                : "regent promote --accept-data-loss " + left.member());
+  }
+
+  private Optional<Finding> upgrading() {
+    return status.members().stream()
+        .filter(row -> row.phaseCode() == PhaseCode.UPGRADING)
+        .findFirst()
+        .map(
+            row ->
+                bad(
+                    ProblemCode.UPGRADE_IN_PROGRESS,
+                    "%s is %s".formatted(row.member(), row.phase()),
+                    "clients are blocked until the upgrade ends; if it fails, a standby takes"
+                        + " over with the old version",
+                    ""));
+  }
+
+  private Optional<Finding> blocked() {
+    return status.members().stream()
+        .filter(row -> row.phaseCode() == PhaseCode.BLOCKING_CLIENTS)
+        .findFirst()
+        .map(
+            row ->
+                bad(
+                    ProblemCode.PRIMARY_BLOCKS_CLIENTS,
+                    "%s is primary but %s".formatted(row.member(), row.phase()),
+                    "clients can connect as soon as that condition is met",
+                    Silence.start(status)));
+  }
+
+  private static Optional<Finding> paused(RecordedState state) {
+    return state.paused()
+        ? Optional.of(
+            bad(
+                    ProblemCode.FAILOVER_PAUSED,
+                    "the cluster is paused, so only %s can be elected".formatted(state.primary()),
+                    "",
+                    "run regent resume to enable failover again")
+                .withCommand("regent resume"))
+        : Optional.empty();
+  }
+
+  /**
+   * Reports that too few in-sync standbys are reachable for a failover. Under rule S4, a standby is
+   * promoted only if enough in-sync standbys answer that at least one of them must have the last
+   * commit. The rule does not apply if the last primary is reachable, because it has every commit
+   * itself.
+   */
+  private Optional<Finding> withoutCandidate(RecordedState state) {
+    if (status.member(state.primary()).filter(MemberRow::reachable).isPresent()
+        || hasEnoughStandbys(state)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        bad(
+            ProblemCode.NO_ELIGIBLE_CANDIDATE,
+            "no reachable member is known to have every commit",
+            "no other standby is promoted, because acknowledged commits could be lost",
+            "start " + names(Silence.of(status))));
+  }
+
+  private boolean hasEnoughStandbys(RecordedState state) {
+    long reachable =
+        status.members().stream().filter(row -> row.reachable() && row.inSync()).count();
+    return reachable > 0 && reachable > state.inSync().size() - state.acks();
+  }
+
+  /**
+   * Reports that no election can succeed, because every member that has all commits also has a
+   * problem that prevents its promotion.
+   */
+  private Optional<Finding> withoutHealthyCandidate(RecordedState state) {
+    List<MemberRow> eligible =
+        status.members().stream()
+            .filter(row -> row.reachable() && hasAllCommits(row, state))
+            .filter(row -> row.member().equals(state.primary()) || hasEnoughStandbys(state))
+            .toList();
+    if (!eligible.stream().allMatch(row -> obstacle(row).isPresent())) {
+      return Optional.empty();
+    }
+    MemberRow first = eligible.getFirst();
+    return obstacle(first)
+        .map(
+            why ->
+                Finding.of(
+                    why.code(),
+                    Tone.BAD,
+                    "%s could be the primary, but %s".formatted(first.member(), why.problem()),
+                    "clients cannot connect until this is fixed",
+                    "on %s, %s".formatted(first.member(), why.remedy())));
+  }
+
+  private static Optional<Finding> obstacle(MemberRow row) {
+    return row.findings().stream()
+        .filter(finding -> finding.code().preventsPromotion())
+        .findFirst();
+  }
+
+  private Finding election() {
+    Finding inProgress =
+        bad(
+            ProblemCode.ELECTION_IN_PROGRESS,
+            "a new primary is being elected",
+            "this takes about a second",
+            "");
+    Optional<MemberRow> former = status.member(status.recordedPrimary());
+    return former.filter(Silence::isLong).isPresent()
+        ? bad(
+                ProblemCode.NO_PRIMARY,
+                "no primary has been elected for some time",
+                "enough members are reachable to elect a primary",
+                "look up the reason in the history")
+            .withCommand("regent history")
+        : inProgress.since(former.flatMap(MemberRow::silentMillis));
+  }
+
+  private static Finding bad(ProblemCode code, String problem, String meaning, String remedy) {
+    return Finding.of(code, Tone.BAD, problem, meaning, remedy);
+  }
+
+  private static Finding unknown(ProblemCode code, String problem, String remedy) {
+    return Finding.of(
+        code, Tone.UNKNOWN, problem, "the primary may still be accepting connections", remedy);
+  }
+
+  private static String names(List<MemberRow> rows) {
+    return rows.stream().map(MemberRow::member).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,40 @@
+package dev.regent.node.postgres.actors;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.values.Health;
+import dev.regent.node.postgres.api.Postgres;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+
+/** Polls the local PostgreSQL, and reports its health and replication to the coordinator. */
+public final class DatabaseProbe {
+  private DatabaseProbe() {}
+
+  /** Reports PostgreSQL's health. If it does not answer, it is reported as unresponsive. */
+  public static Behavior<Repeated.Command> ofHealth(
+      Postgres postgres, Duration period, ActorRef<Event> coordinator) {
+    return Repeated.create(
+        Duration.ZERO,
+        period,
+        postgres::probe,
+        (health, failure) ->
+            coordinator.tell(
+                new Event.Probed(
+                    health == null ? new Health.Unresponsive(String.valueOf(failure)) : health)));
+  }
+
+  /** Reports PostgreSQL's replication. Reports nothing while it does not answer. */
+  public static Behavior<Repeated.Command> ofReplication(
+      Postgres postgres, Duration period, ActorRef<Event> coordinator) {
+    return Repeated.create(
+        Duration.ZERO,
+        period,
+        postgres::replication,
+        (view, failure) -> {
+          if (view != null) {
+            coordinator.tell(new Event.ReplicationSeen(view));
+          }
+        });
+  }
+}

@@ -1,0 +1,61 @@
+package dev.regent.node.postgres.actors;
+
+import dev.regent.node.core.decision.state.Event;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the free space on PostgreSQL's disk, and reports when it runs out and when there is enough
+ * again.
+ */
+public final class DiskSpaceProbe {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceProbe.class);
+
+  private final ActorRef<Event> coordinator;
+  private boolean isFull;
+
+  private DiskSpaceProbe(ActorRef<Event> coordinator) {
+    this.coordinator = coordinator;
+  }
+
+  /**
+   * A probe that checks once a period.
+   *
+   * @param shortage says why there is too little space; empty if there is enough
+   */
+  public static Behavior<Repeated.Command> create(
+      Supplier<CompletionStage<Optional<String>>> shortage,
+      Duration period,
+      ActorRef<Event> coordinator) {
+    DiskSpaceProbe probe = new DiskSpaceProbe(coordinator);
+    return Repeated.create(
+        Duration.ZERO,
+        period,
+        shortage,
+        (found, failure) -> {
+          if (found == null) {
+            LOG.debug(String.valueOf(failure));
+          } else {
+            probe.checked(found);
+          }
+        });
+  }
+
+  /** Reports a shortage at every check while it lasts. Reports the end of a shortage only once. */
+  private void checked(Optional<String> shortage) {
+    if (shortage.isPresent() != isFull) {
+      shortage.ifPresentOrElse(
+          LOG::warn, () -> LOG.info("there is enough space on the disk again"));
+    }
+    if (shortage.isPresent() || isFull) {
+      coordinator.tell(new Event.DiskSpaceSeen(shortage));
+    }
+    isFull = shortage.isPresent();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.regent.node.postgres.actors;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.postgres.api.DataDirectory;
+import java.util.Optional;
+
+/**
+ * Converts a {@code DataDirectory} into the {@code Event.Directory} that the failover policy uses.
+ */
+public final class FoundDirectory {
+  private FoundDirectory() {}
+
+  public static Event.Directory of(DataDirectory found) {
+    return switch (found) {
+      case DataDirectory.Absent absent -> Event.Directory.ABSENT;
+      case DataDirectory.Alien(String reason) ->
+          new Event.Directory(
+              Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(reason));
+      case DataDirectory.Present present ->
+          new Event.Directory(
+              present.copy(),
+              Optional.of(present.systemId()),
+              present.promotion(),
+              present.copy().isPresent()
+                  ? Optional.empty()
+                  : Optional.of(
+                      "the data directory holds a database that Regent did not create. Nothing was"
+                          + " touched; give this member an empty directory, or see regent adopt"),
+              present.past());
+      case DataDirectory.Adoptable adoptable ->
+          new Event.Directory(
+              Optional.empty(),
+              Optional.of(adoptable.systemId()),
+              Optional.empty(),
+              Optional.empty(),
+              adoptable.past());
+    };
+  }
+}

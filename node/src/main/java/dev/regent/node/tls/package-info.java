@@ -1,8 +1,0 @@
-/**
- * Authentication between members by mutual TLS 1.3, with certificates from the cluster's own
- * certificate authority.
- */
-@NullMarked
-package dev.regent.node.tls;
-
-import org.jspecify.annotations.NullMarked;

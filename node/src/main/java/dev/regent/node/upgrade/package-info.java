@@ -1,5 +1,0 @@
-/** Runs a member's upgrade check in the background, and reports its progress and its result. */
-@NullMarked
-package dev.regent.node.upgrade;
-
-import org.jspecify.annotations.NullMarked;

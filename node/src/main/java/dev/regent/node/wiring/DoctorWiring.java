@@ -1,0 +1,135 @@
+package dev.regent.node.wiring;
+
+import dev.regent.node.disk.LocalDisk;
+import dev.regent.node.http.DoctorRoutes;
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.observation.doctor.Examination;
+import dev.regent.node.observation.doctor.Report;
+import dev.regent.node.observation.doctor.SharedSettings;
+import dev.regent.node.observation.doctor.check.Archiving;
+import dev.regent.node.observation.doctor.check.CloneRoom;
+import dev.regent.node.observation.doctor.check.ConfigurationFile;
+import dev.regent.node.observation.doctor.check.Confirmations;
+import dev.regent.node.observation.doctor.check.DiskRoom;
+import dev.regent.node.observation.doctor.check.DiskSpeed;
+import dev.regent.node.observation.doctor.check.ExpiringCertificate;
+import dev.regent.node.observation.doctor.check.ExpiringPasswords;
+import dev.regent.node.observation.doctor.check.ExtensionFiles;
+import dev.regent.node.observation.doctor.check.FenceRules;
+import dev.regent.node.observation.doctor.check.HostNames;
+import dev.regent.node.observation.doctor.check.IdleSlots;
+import dev.regent.node.observation.doctor.check.InstalledSoftware;
+import dev.regent.node.observation.doctor.check.Ports;
+import dev.regent.node.observation.doctor.check.PreloadedLibraries;
+import dev.regent.node.observation.doctor.check.RemoteSettings;
+import dev.regent.node.observation.doctor.check.SlotReaders;
+import dev.regent.node.observation.doctor.check.SortingRules;
+import dev.regent.node.observation.doctor.check.TakenByClients;
+import dev.regent.node.observation.doctor.check.UnreadSlots;
+import dev.regent.node.observation.doctor.check.UnsafeCommits;
+import dev.regent.node.observation.doctor.check.VacuumHorizon;
+import dev.regent.node.observation.doctor.check.WithLogin;
+import dev.regent.node.observation.report.Observation;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.catalog.Extensions;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.WrittenSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** The checks that this member runs for {@code regent doctor}. */
+record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Observation> member) {
+
+  Route routes() {
+    Optional<InstalledSoftware> installed =
+        data.map(side -> new InstalledSoftware(side.postgres()::ask, this::extensions));
+    return new DoctorRoutes(() -> blank(installed), new Examination(checks(installed))).routes();
+  }
+
+  private Map<String, List<String>> extensions() throws IOException {
+    return Extensions.in(directory());
+  }
+
+  private Report blank(Optional<InstalledSoftware> installed) {
+    return new Report(
+        node.settings().me().name().name(),
+        0,
+        data.map(LocalDatabase::version).orElse(""),
+        SharedSettings.of(node.inForce().now(), data.isPresent()),
+        installed.map(InstalledSoftware::versions).orElse(Map.of()),
+        List.of());
+  }
+
+  private int confirmations() {
+    return Integer.parseInt(node.inForce().now().value("replication.confirmations"));
+  }
+
+  private Map<String, String> remoteSettings() {
+    return node.inForce().now().values().entrySet().stream()
+        .filter(
+            each ->
+                each.getKey().startsWith(WrittenSettings.DELAY)
+                    || each.getKey().startsWith(WrittenSettings.UPSTREAM))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  private List<Check> checks(Optional<InstalledSoftware> installed) {
+    NodeSettings settings = node.settings();
+    CurrentMembers members = node.currentMembers();
+    List<Check> checks = new ArrayList<>();
+    checks.add(
+        new ConfigurationFile(
+            node.surroundings().configuration(),
+            () -> data.flatMap(it -> it.postgres().settingsTrouble())));
+    checks.add(new HostNames(members, settings.hooks()));
+    checks.add(new Ports(member, members));
+    checks.add(new DiskSpeed(new LocalDisk(), folders()));
+    if (settings.tls().enabled()) {
+      checks.add(new ExpiringCertificate(settings.tls().folder()));
+    }
+    data.ifPresent(
+        side -> {
+          Postgres postgres = side.postgres();
+          checks.add(new FenceRules(side.fence()::lastBroken));
+          checks.add(new Confirmations(this::confirmations, members));
+          checks.add(new RemoteSettings(this::remoteSettings, members));
+          Stream.of(
+                  new UnsafeCommits(postgres::caveats),
+                  new ExpiringPasswords(postgres::ask),
+                  new IdleSlots(postgres::walUsage),
+                  new SlotReaders(postgres::walUsage),
+                  new Archiving(postgres::walUsage, settings.postgres().backupOverdue()),
+                  new DiskRoom(postgres::ask, directory().resolve("pg_wal")),
+                  new CloneRoom(postgres::ask, directory().resolveSibling("")),
+                  new TakenByClients(postgres::ask),
+                  new SortingRules(postgres::ask),
+                  new UnreadSlots(postgres::ask),
+                  new VacuumHorizon(postgres::ask),
+                  new PreloadedLibraries(postgres::ask),
+                  new ExtensionFiles(postgres::ask, this::extensions),
+                  installed.orElseThrow())
+              .map(check -> new WithLogin(postgres::loginTrouble, check))
+              .forEach(checks::add);
+        });
+    return checks;
+  }
+
+  /** Returns the witness directory and, on a data member, the parent of the data directory. */
+  private List<Path> folders() {
+    Path record = node.settings().witnessDirectory();
+    return data.isPresent() ? List.of(record, directory().resolveSibling("")) : List.of(record);
+  }
+
+  private Path directory() {
+    return node.settings().postgres().dataDirectory().toAbsolutePath();
+  }
+}

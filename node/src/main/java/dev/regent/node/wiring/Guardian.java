@@ -1,0 +1,308 @@
+package dev.regent.node.wiring;
+
+import dev.regent.node.core.coordinator.Coordinator;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.TimingBuilder;
+import dev.regent.node.core.heartbeat.Heartbeat;
+import dev.regent.node.core.witness.KeptRecord;
+import dev.regent.node.core.witness.Witness;
+import dev.regent.node.core.witness.WitnessIdentity;
+import dev.regent.node.http.RingRoutes;
+import dev.regent.node.http.StatusRoutes;
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.network.gossip.Liveness;
+import dev.regent.node.network.gossip.Membership;
+import dev.regent.node.network.messaging.Peers;
+import dev.regent.node.network.messaging.PendingReplies;
+import dev.regent.node.network.messaging.RequestRouter;
+import dev.regent.node.network.messaging.RetryingRequest;
+import dev.regent.node.network.messaging.ScatterGather;
+import dev.regent.node.observation.doctor.check.ExpiringCertificate;
+import dev.regent.node.observation.report.MemberFindings;
+import dev.regent.node.postgres.actors.CaveatProbe;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.NodeSettings.Timing;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.MemberList;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.MailboxSelector;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the actors and connects them. If any of them stops, the node exits: the lease expires,
+ * which blocks clients, and the service manager restarts the node.
+ */
+final class Guardian {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Guardian.class);
+
+  /** The exit status after an actor has stopped unexpectedly (EX_SOFTWARE). */
+  private static final int EXIT_INTERNAL_ERROR = 70;
+
+  private static final Duration CERTIFICATE_PERIOD = Duration.ofMinutes(10);
+
+  /** The request router's mailbox size. Further requests are dropped, and their senders retry. */
+  private static final int MAX_QUEUED_REQUESTS = 1000;
+
+  private final NodeContext node;
+  private final NodeSettings settings;
+  private final CurrentMembers currentMembers;
+  private final Optional<LocalDatabase> data;
+  private final Watchers watchers;
+  private final CompletableFuture<Handles> started;
+  private final CompletableFuture<Effect.Exit> exit;
+  // The witness's write error is cached here, so that a status request never waits for a hung disk.
+  private volatile List<Finding> witnessFindings = List.of();
+  private volatile List<Finding> certificate = List.of();
+
+  private Guardian(
+      NodeContext node,
+      Optional<LocalDatabase> data,
+      Watchers watchers,
+      CompletableFuture<Handles> started,
+      CompletableFuture<Effect.Exit> exit) {
+    this.node = node;
+    this.settings = node.settings();
+    this.currentMembers = node.currentMembers();
+    this.data = data;
+    this.watchers = watchers;
+    this.started = started;
+    this.exit = exit;
+  }
+
+  /**
+   * The parts of the running actor system that the rest of the node uses.
+   *
+   * @param status requests the cluster's status as this member sees it
+   */
+  record Handles(
+      ActorRef<Event> coordinator,
+      ActorRef<Membership.Command> membership,
+      Supplier<CompletionStage<ClusterStatus>> status) {}
+
+  /**
+   * Creates the root actor of the control system, the actor system that runs everything except
+   * gossip.
+   *
+   * @param started completed when all actors have started
+   * @param exit completed when the node has to exit
+   */
+  static Behavior<Void> create(
+      NodeContext node,
+      Optional<LocalDatabase> data,
+      Watchers watchers,
+      CompletableFuture<Handles> started,
+      CompletableFuture<Effect.Exit> exit) {
+    return Behaviors.setup(
+        context -> {
+          Guardian guardian = new Guardian(node, data, watchers, started, exit);
+          ActorRef<Coordinator.Command> coordinator =
+              context.spawn(
+                  Coordinator.create(rules(node.settings()), watchers, guardian::startActors),
+                  "coordinator");
+          context.watch(coordinator);
+          return Behaviors.receive(Void.class)
+              .onSignal(
+                  Terminated.class,
+                  stopped -> {
+                    exit.complete(
+                        new Effect.Exit(EXIT_INTERNAL_ERROR, "internal error: see the log above"));
+                    started.completeExceptionally(
+                        new IllegalStateException("an actor stopped during startup"));
+                    return Behaviors.same();
+                  })
+              .build();
+        });
+  }
+
+  private Consumer<Effect.ToActuator> startActors(
+      ActorContext<Coordinator.Command> context, ActorRef<Event> events) {
+    Timing timing = settings.timing();
+    Peers peers =
+        new Peers(
+            context.getSystem(),
+            settings.hash(),
+            currentMembers,
+            data.filter(LocalDatabase::usesReservedPorts).isPresent());
+    PendingReplies pendingReplies = new PendingReplies(peers);
+    ActorRef<Coordinator.Command> coordinator = context.getSelf();
+    Executor actors = context.getExecutionContext();
+    Supplier<CompletionStage<MemberStatus>> status =
+        () ->
+            AskPattern.ask(
+                    coordinator,
+                    Coordinator.Describe::new,
+                    Duration.ofSeconds(1),
+                    context.getSystem().scheduler())
+                .thenApplyAsync(this::complete, actors);
+    ActorRef<Witness.Command> witness =
+        context.spawn(
+            Witness.create(
+                identity(settings, data, node.surroundings().record()),
+                peers,
+                events,
+                reason ->
+                    witnessFindings =
+                        reason.isEmpty()
+                            ? List.of()
+                            : List.of(MemberFindings.witnessWriteFailed(reason))),
+            "witness");
+    ActorRef<RetryingRequest.Command> requests =
+        context.spawn(RetryingRequest.create(peers, events), "retrying-request");
+    ActorRef<Heartbeat.Command> heartbeat =
+        context.spawn(
+            Heartbeat.create(
+                peers, timing.heartbeatInterval(), timing.lease(), timing.witnessGone(), events),
+            "heartbeat");
+    ActorRef<ScatterGather.Command> scatterGather =
+        context.spawn(ScatterGather.create(peers), "scatter-gather");
+    Optional<LocalDatabase.Actuators> database =
+        data.map(side -> side.spawn(context, currentMembers, events));
+    database.ifPresent(it -> currentMembers.onReservedPorts(it::membersChanged));
+    ActorRef<SettingsReload.Command> settingsReload =
+        context.spawn(
+            SettingsReload.create(
+                node,
+                data.map(LocalDatabase::postgres),
+                events,
+                scatterGather,
+                status,
+                pendingReplies),
+            "settings-reload",
+            DispatcherSelector.blocking());
+    RingRoutes pages = new RingRoutes();
+    Liveness liveness = new Liveness(currentMembers, context.getSystem(), data.isPresent());
+    RingWiring ring =
+        new RingWiring(currentMembers, scatterGather, witness, events, status, pages, liveness);
+    HttpWiring http =
+        new HttpWiring(
+            node,
+            data,
+            watchers,
+            new StatusRoutes(settings, currentMembers, ring),
+            (pooler, paused) -> events.tell(new Event.PoolerSeen(pooler, paused)));
+    http.open(context.getSystem(), ring, pages);
+    context.spawn(
+        RequestRouter.create(
+            peers,
+            new RequestRouter.Recipients(
+                (from, request, reply) -> witness.tell(new Witness.Asked(from, request, reply)),
+                events,
+                pendingReplies,
+                noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
+                status,
+                // A shared arbiter does not pass heartbeats to its failure detectors. Otherwise one
+                // brief stall of its process would make it suspect all primaries at once.
+                node.surroundings().shared() ? (from, request) -> {} : ring::heard,
+                watchers.tally()::countRejected)),
+        "request-router",
+        MailboxSelector.bounded(MAX_QUEUED_REQUESTS));
+    ActorRef<Membership.Command> membership = context.spawn(ring.membership(node), "membership");
+    node.credentials()
+        .ifPresent(
+            folder ->
+                context.spawn(
+                    CaveatProbe.create(
+                        () -> CompletableFuture.completedStage(ExpiringCertificate.of(folder)),
+                        CERTIFICATE_PERIOD,
+                        warnings -> certificate = warnings),
+                    "certificate"));
+    context.getChildren().forEach(context::watch);
+    context.unwatch(membership); // Membership stops by design before the node exits.
+    started.complete(new Handles(events, membership, http::refreshStatus));
+    return effect -> {
+      switch (effect) {
+        case Effect.Ask ask -> requests.tell(new RetryingRequest.Send(ask));
+        case Effect.Reply(long replyId, var answer) -> pendingReplies.answer(replyId, answer);
+        case Effect.RecordDetachment(var epoch) -> witness.tell(new Witness.Detach(epoch));
+        case Effect.SendHeartbeats order -> heartbeat.tell(new Heartbeat.Begin(order));
+        case Effect.StopHeartbeats stop -> heartbeat.tell(new Heartbeat.End());
+        case Effect.Exit end -> exit.complete(end);
+        case Effect.ReadSettings(long replyId) ->
+            settingsReload.tell(new SettingsReload.Read(replyId));
+        case Effect.CatchUp catchUp -> data.ifPresent(side -> side.postgres().catchUp());
+        case Effect.CheckUpgrade(long replyId, int version, boolean rehearse) ->
+            pendingReplies.answer(replyId, data.orElseThrow().upgrade().begin(version, rehearse));
+        case Effect.SetMembers(MemberList memberList) -> {
+          setMembers(memberList);
+          database.ifPresent(LocalDatabase.Actuators::membersChanged);
+        }
+        case Effect.PollReplication(Duration period) -> database.ifPresent(it -> it.poll(period));
+        case Effect.ToDatabase order ->
+            database
+                .orElseThrow(() -> new IllegalStateException("an arbiter cannot execute " + order))
+                .obey(order);
+      }
+    };
+  }
+
+  private void setMembers(MemberList memberList) {
+    currentMembers.setMembers(memberList);
+    LOG.info("the members are {}", memberList);
+    if (currentMembers.differs()) {
+      LOG.info(
+          "the configuration lists {} instead. The member list in the cluster state takes"
+              + " precedence; update the configuration when convenient",
+          settings.memberList());
+    }
+  }
+
+  static WitnessIdentity identity(
+      NodeSettings settings, Optional<LocalDatabase> data, KeptRecord record) {
+    return new WitnessIdentity(
+        settings.hash(),
+        settings.me().name(),
+        settings.memberList().names(),
+        data.map(LocalDatabase::holdsData).orElse(false),
+        data.flatMap(side -> side.found().toAdopt()),
+        settings.timing().lease(),
+        record);
+  }
+
+  /** Completes the status with details that the coordinator does not know. */
+  private MemberStatus complete(MemberStatus status) {
+    MemberStatus known = status.withFindings(witnessFindings).withFindings(certificate);
+    return data.map(side -> side.describe(known)).orElse(known);
+  }
+
+  static Rules rules(NodeSettings settings) {
+    return new Rules(
+        settings.me().name(),
+        settings.memberList(),
+        new Rules.Commits(
+            settings.replication().confirmations(),
+            PostgresSettings.isAsynchronous(settings.postgres().synchronousCommit()),
+            settings.replication().maximumLag(),
+            settings.replication().strict()),
+        TimingBuilder.builder()
+            .lease(settings.timing().lease())
+            .dropAfter(settings.replication().dropAfter())
+            .goneAfter(settings.replication().goneAfter())
+            .resignHold(settings.timing().resignHold())
+            .handover(settings.timing().handover())
+            .timeout(settings.replication().timeout())
+            .witnessGone(settings.timing().witnessGone())
+            .unresponsive(settings.timing().unresponsive())
+            .build());
+  }
+}

@@ -1,0 +1,238 @@
+package dev.regent.node.wiring;
+
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+
+import dev.regent.node.addon.upgrade.RollbackReport;
+import dev.regent.node.addon.upgrade.UpgradeReport;
+import dev.regent.node.cli.ShortCommands;
+import dev.regent.node.cli.view.HistoryClient;
+import dev.regent.node.core.coordinator.CurrentState;
+import dev.regent.node.http.ApiRoutes;
+import dev.regent.node.http.CommandRoutes;
+import dev.regent.node.http.Gate;
+import dev.regent.node.http.HistoryRoutes;
+import dev.regent.node.http.HourRoutes;
+import dev.regent.node.http.LiveRoutes;
+import dev.regent.node.http.ManagementServer;
+import dev.regent.node.http.MetricsRoutes;
+import dev.regent.node.http.OperatorToken;
+import dev.regent.node.http.OrderRecord;
+import dev.regent.node.http.OrderRoutes;
+import dev.regent.node.http.PageRoutes;
+import dev.regent.node.http.RingRoutes;
+import dev.regent.node.http.Sites;
+import dev.regent.node.http.StatusRoutes;
+import dev.regent.node.http.TimeLineRoutes;
+import dev.regent.node.http.UpgradeRoutes;
+import dev.regent.node.http.health.HealthRoutes;
+import dev.regent.node.http.health.PatroniRoutes;
+import dev.regent.node.http.health.PoolerRoutes;
+import dev.regent.node.http.port.HttpPort;
+import dev.regent.node.http.port.SharedSockets;
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.network.tls.CertificateName;
+import dev.regent.node.network.tls.HttpTls;
+import dev.regent.node.observation.history.LastHour;
+import dev.regent.node.observation.metrics.Metrics;
+import dev.regent.node.observation.status.FindingsWatch;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.upgrade.FormerCopy;
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.japi.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the HTTP server with all routes of this member. */
+final class HttpWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpWiring.class);
+  private static final Duration OPENING_DELAY = Duration.ofSeconds(1);
+
+  /**
+   * How long after startup the node first checks the cluster for problems. A starting cluster has
+   * many problems that resolve by themselves.
+   */
+  private static final Duration FIRST_FINDINGS_DELAY = Duration.ofSeconds(30);
+
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  private final NodeContext node;
+  private final NodeSettings settings;
+  private final CurrentMembers currentMembers;
+  private final Optional<LocalDatabase> data;
+  private final Watchers watchers;
+  private final StatusRoutes status;
+  private final PoolerRoutes.Reports poolers;
+  private final FindingsWatch findings;
+  private final LastHour hour = new LastHour();
+
+  HttpWiring(
+      NodeContext node,
+      Optional<LocalDatabase> data,
+      Watchers watchers,
+      StatusRoutes status,
+      PoolerRoutes.Reports poolers) {
+    this.node = node;
+    this.settings = node.settings();
+    this.currentMembers = node.currentMembers();
+    this.data = data;
+    this.watchers = watchers;
+    this.status = status;
+    this.poolers = poolers;
+    this.findings = new FindingsWatch(watchers::record);
+  }
+
+  /** Opens the port after a short delay, and keeps it open until the actor system stops. */
+  void open(ActorSystem<?> system, RingWiring ring, RingRoutes pages) {
+    Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
+        () -> routes(ring, pages).handler(system);
+    boolean shared = node.surroundings().shared();
+    NodeSettings.Management at = settings.management();
+    var unused =
+        ManagementServer.open(
+            system,
+            at.port(),
+            () ->
+                new HttpPort(
+                        system,
+                        // A shared arbiter creates the routes on demand, because they take memory
+                        // and may never be used.
+                        shared ? new FirstRequest(answers) : answers.get(),
+                        encryption(),
+                        DEADLINE)
+                    .bind(shared ? SharedSockets.system() : system, at.host(), at.port()),
+            OPENING_DELAY);
+    if (!shared) { // In a shared arbiter, FleetOverview polls the clusters instead.
+      system
+          .scheduler()
+          .scheduleWithFixedDelay(
+              FIRST_FINDINGS_DELAY,
+              FindingsWatch.PERIOD,
+              this::refreshInBackground,
+              system.executionContext());
+    }
+  }
+
+  private void refreshInBackground() {
+    var unused = refreshStatus();
+  }
+
+  /**
+   * Requests the cluster's status, and uses it to update the findings and the last hour's history.
+   */
+  CompletionStage<ClusterStatus> refreshStatus() {
+    return status
+        .document()
+        .thenApply(
+            document -> {
+              findings.look(document);
+              hour.add(document);
+              return document;
+            });
+  }
+
+  private Optional<Supplier<SSLEngine>> encryption() {
+    return node.credentials().map(HttpTls::new).map(tls -> tls::server);
+  }
+
+  private Route routes(RingWiring ring, RingRoutes pages) {
+    CurrentState member = watchers.state();
+    Sites sites = new Sites(settings.management(), currentMembers);
+    return concat(
+        new PageRoutes(settings.management(), currentMembers).routes(),
+        sites.hidden(
+            concat(
+                new HealthRoutes(member::observe, settings.replication().maximumLag()).routes(),
+                new PoolerRoutes(
+                        member::admitsPoolers, member::isUpgrading, poolers, currentMembers)
+                    .routes(),
+                PatroniRoutes.member(settings.cluster(), member::observe),
+                ApiRoutes.routes(),
+                new Gate(token(), settings.management().reading(), this::mayOrder)
+                    .before(
+                        concat(
+                            sites.readable(
+                                concat(
+                                    status.routes(),
+                                    PatroniRoutes.cluster(status::document),
+                                    new LiveRoutes(status::document).routes(),
+                                    new HourRoutes(hour).routes(),
+                                    new HistoryRoutes(watchers.history()).routes(),
+                                    new TimeLineRoutes(() -> new HistoryClient(settings).read())
+                                        .routes())),
+                            new MetricsRoutes(metrics()).routes(),
+                            new CommandRoutes(
+                                    new ShortCommands(node.surroundings().configuration()))
+                                .routes(),
+                            new DoctorWiring(node, data, member::observe).routes(),
+                            new UpgradeRoutes(this::upgrade, this::rollback).routes(),
+                            new OrderRoutes(ring, new OrderRecord(watchers::record)).routes(),
+                            pages.routes())))));
+  }
+
+  private UpgradeReport upgrade() {
+    return data.map(side -> side.upgrade().now())
+        .orElseGet(() -> UpgradeReport.none(settings.me().name().name()));
+  }
+
+  private RollbackReport rollback() {
+    return data.isEmpty()
+        ? RollbackReport.ARBITER
+        : RollbackReport.of(
+            settings.me().name(),
+            watchers.state().observe().status().clusterState(),
+            new FormerCopy(settings.postgres()));
+  }
+
+  private Metrics metrics() {
+    Metrics metrics = new Metrics(watchers.state()::observe, this::walUsage, watchers.tally());
+    metrics.withFindings(findings::current);
+    metrics.withSites(
+        member -> node.currentMembers().memberList().member(new MemberId(member)).map(Member::site),
+        hour::lags);
+    node.credentials()
+        .ifPresent(folder -> metrics.withCertificate(() -> folder.current().expire()));
+    return metrics;
+  }
+
+  private CompletionStage<WalUsage> walUsage() {
+    return data.map(side -> side.postgres().walUsage())
+        .orElseGet(() -> CompletableFuture.completedStage(WalUsage.NONE));
+  }
+
+  private OperatorToken token() {
+    try {
+      return OperatorToken.in(settings.management().tokenFile());
+    } catch (IOException e) { // Keep serving even if the disk is full.
+      LOG.error(
+          "cannot use the token file, so regent commands that change the cluster"
+              + " will fail on this member: {}",
+          Failures.describe(e));
+      return OperatorToken.random();
+    }
+  }
+
+  /**
+   * Whether the holder of a certificate may run commands that change the cluster. Removed members
+   * and former operators may not, even though their certificates are still valid.
+   */
+  private boolean mayOrder(CertificateName subject) {
+    return subject.isOperator()
+        ? !node.inForce().isFormerOperator(subject.name())
+        : currentMembers.members().stream().anyMatch(each -> each.name().equals(subject.name()));
+  }
+}

@@ -1,0 +1,384 @@
+package dev.regent.node.wiring;
+
+import dev.regent.node.addon.upgrade.UpgradeExamination;
+import dev.regent.node.core.coordinator.Coordinator;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Pace;
+import dev.regent.node.fencing.Fence;
+import dev.regent.node.fencing.FencedServer;
+import dev.regent.node.fencing.Fencing;
+import dev.regent.node.fencing.GuardProcess;
+import dev.regent.node.fencing.NftablesFence;
+import dev.regent.node.fencing.ProcessFence;
+import dev.regent.node.fencing.VirtualAddress;
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.observation.doctor.check.Archiving;
+import dev.regent.node.observation.report.StatusBuilder;
+import dev.regent.node.postgres.JdbcPostgres;
+import dev.regent.node.postgres.actors.CaveatProbe;
+import dev.regent.node.postgres.actors.DatabaseProbe;
+import dev.regent.node.postgres.actors.DiskSpaceProbe;
+import dev.regent.node.postgres.actors.FoundDirectory;
+import dev.regent.node.postgres.actors.PromotionRequests;
+import dev.regent.node.postgres.actors.Repeated;
+import dev.regent.node.postgres.actors.ServerOrders;
+import dev.regent.node.postgres.actors.SlotKeeping;
+import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Running;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.upgrade.UpgradeCheck;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SettingsException;
+import dev.regent.node.settings.SettingsReader;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.MemberStatusBuilder;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.Member.Role;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * The PostgreSQL server and the fence of a data member. Arbiters have neither.
+ *
+ * @param version the version of PostgreSQL's binaries when the node started
+ * @param caveats known problems that weaken Regent's guarantees or would make a restore incomplete
+ * @param wal the last known state of the WAL archive
+ * @param found the contents of the data directory when the node started
+ */
+record LocalDatabase(
+    NodeSettings settings,
+    Postgres postgres,
+    Fence fence,
+    Event.Directory found,
+    String version,
+    AtomicReference<List<Finding>> caveats,
+    AtomicReference<WalUsage> wal,
+    UpgradeExamination upgrade) {
+
+  private static final Duration DISK_SPACE_PERIOD = Duration.ofSeconds(2);
+
+  private static final Duration CAVEATS_PERIOD = Duration.ofMinutes(1);
+
+  /**
+   * How often a standby advances its replication slots. Between two runs, the slots retain WAL that
+   * may no longer be needed.
+   */
+  private static final Duration SLOTS_PERIOD = Duration.ofSeconds(30);
+
+  /** How long PostgreSQL needs to remove a session that has ended. */
+  private static final Duration SESSION_END_DELAY = Duration.ofMillis(10);
+
+  /**
+   * How long slot maintenance waits after a replication session ends. The session may have ended
+   * because of a failover, and slot maintenance must not compete with that.
+   */
+  private static final Duration FAILOVER_DELAY = Duration.ofSeconds(2);
+
+  /**
+   * How long after a promotion the node checks for {@code caveats}. More urgent work runs first.
+   */
+  private static final Duration AFTER_PROMOTION = Duration.ofSeconds(5);
+
+  /**
+   * Blocks clients, then inspects the data directory. This does not start PostgreSQL; the failover
+   * policy decides when to do that.
+   */
+  static LocalDatabase prepare(NodeSettings settings) {
+    List<Upstream> dataPeers =
+        settings.others().stream()
+            .filter(member -> member.role() == Role.DATA)
+            .map(it -> new Upstream(it.name(), it.host(), it.postgresPort()))
+            .toList();
+    Postgres postgres;
+    try {
+      postgres = new JdbcPostgres(settings.me().name(), settings.postgres(), dataPeers);
+    } catch (IllegalArgumentException e) {
+      throw new SettingsException(String.valueOf(e.getMessage()));
+    }
+    postgres.refuseForeignServer().toCompletableFuture().join();
+    Fence fence = fence(settings, postgres);
+    fence.install().toCompletableFuture().join();
+    Event.Directory found =
+        FoundDirectory.of(
+            checkAdoptionRole(postgres.inspect().toCompletableFuture().join(), settings));
+    String version = postgres.version().toCompletableFuture().join();
+    return new LocalDatabase(
+        settings,
+        postgres,
+        fence,
+        found,
+        version,
+        new AtomicReference<>(List.of()),
+        new AtomicReference<>(WalUsage.NONE),
+        new UpgradeExamination(
+            settings.me().name().name(),
+            new UpgradeCheck(
+                    () -> SettingsReader.read(SettingsReader.loadOwn()).postgres(), postgres::ask)
+                ::run));
+  }
+
+  /**
+   * Checks a data directory that {@code regent adopt} has marked. The first data member must have
+   * the primary's directory, and every other member a standby's. That may no longer be true if the
+   * member list was reordered after the directory was marked.
+   */
+  private static DataDirectory checkAdoptionRole(DataDirectory found, NodeSettings settings) {
+    boolean misplaced =
+        found instanceof DataDirectory.Adoptable adoptable
+            && adoptable.standbys() == settings.founder().equals(settings.me());
+    return misplaced
+        ? new DataDirectory.Alien(
+            "the data directory is marked for adoption in the wrong role: the first"
+                + " data member must adopt the primary's directory, and the others a"
+                + " standby's. Nothing was changed; see regent adopt --help")
+        : found;
+  }
+
+  private static Fence fence(NodeSettings settings, Postgres postgres) {
+    Duration lease = settings.timing().lease();
+    return switch (settings.fence().kind()) {
+      case PROCESS ->
+          new ProcessFence(
+              new FencedPostgres(postgres),
+              killed -> GuardProcess.start(settings.postgres().dataDirectory(), killed),
+              lease);
+      case NFTABLES ->
+          new NftablesFence(
+              settings.fence().nft(),
+              settings.me().postgresPort(),
+              settings.fence().primaryPort(),
+              settings.others().stream()
+                  .filter(member -> member.role() == Role.DATA)
+                  .map(member -> new Fence.Peer(member.host(), true))
+                  .toList(),
+              lease);
+    };
+  }
+
+  /** Adapts PostgreSQL for the fence. */
+  private record FencedPostgres(Postgres postgres) implements FencedServer {
+    @Override
+    public CompletionStage<Boolean> admit(boolean clients) {
+      return postgres.admit(clients);
+    }
+
+    @Override
+    public CompletionStage<Void> kill() {
+      return postgres.kill();
+    }
+  }
+
+  boolean holdsData() {
+    return found.isPresent() || found.alien().isPresent();
+  }
+
+  /** Adds the state of the fence and of PostgreSQL to the status. */
+  MemberStatus describe(MemberStatus decided) {
+    MemberStatus status = postgres.refusesLogins() ? StatusBuilder.withoutLogins(decided) : decided;
+    Fence.Description kind = fence.describe();
+    Running running = postgres.running();
+    String progress = postgres.cloneProgress();
+    return MemberStatusBuilder.from(status)
+        .phase(progress.isEmpty() ? status.phase() : status.phase() + ": " + progress)
+        .fence(
+            new MemberStatus.Fence(
+                kind.kind(), status.fence().open(), status.fence().movedMillisAgo(), kind.note()))
+        .standbys(timed(status.standbys()))
+        .postgres(running.version().isEmpty() ? version : running.version())
+        .starts(running.starts())
+        .synchronousCommit(postgres.synchronousCommit())
+        .lastBackup(lastBackup().map(Instant::toString).orElse(""))
+        .slots(
+            Optional.ofNullable(wal.get()).stream()
+                .flatMap(usage -> usage.slots().stream())
+                .flatMap(slot -> slot.logical().stream())
+                .toList())
+        .build()
+        .withFindings(loginTrouble(status).stream().toList())
+        .withFindings(postgres.settingsTrouble().stream().toList())
+        .withFindings(Objects.requireNonNull(caveats.get()));
+  }
+
+  /**
+   * Returns the reason why Regent cannot log in to PostgreSQL. Returns empty while PostgreSQL is
+   * starting, because the status already reports the startup as the member's phase.
+   */
+  private Optional<Finding> loginTrouble(MemberStatus status) {
+    return postgres.loginTrouble().filter(trouble -> !status.role().equals("none"));
+  }
+
+  private Optional<Instant> lastBackup() {
+    return Optional.ofNullable(wal.get())
+        .flatMap(WalUsage::archive)
+        .flatMap(WalUsage.Archive::backup);
+  }
+
+  private CompletionStage<List<Finding>> lookForCaveats() {
+    return postgres
+        .caveats()
+        .thenCombine(
+            postgres.walUsage(),
+            (found, usage) -> {
+              wal.set(usage);
+              return Stream.concat(
+                      found.stream(),
+                      Archiving.of(usage, settings.postgres().backupOverdue()).stream())
+                  .toList();
+            });
+  }
+
+  private List<MemberStatus.Standby> timed(List<MemberStatus.Standby> standbys) {
+    Map<String, Duration> delays = postgres.confirmationDelays();
+    return standbys.stream()
+        .map(it -> it.delayed(delays.getOrDefault(it.applicationName(), Duration.ZERO)))
+        .toList();
+  }
+
+  /**
+   * Returns the listener that is called each time client access is renewed (true) or blocked
+   * (false).
+   */
+  private Consumer<Boolean> accessListener() {
+    return settings
+        .fence()
+        .virtualAddress()
+        .map(
+            it ->
+                new VirtualAddress(
+                    it,
+                    settings.me().host(),
+                    settings.others().stream().map(Member::host).toList()))
+        .<Consumer<Boolean>>map(
+            address ->
+                open -> {
+                  postgres.admitInside(open);
+                  address.follow(open);
+                })
+        .orElse(postgres::admitInside);
+  }
+
+  private Upstream upstream(Member member, CurrentMembers currentMembers) {
+    return new Upstream(
+        member.name(),
+        member.host(),
+        fence.portTo(member.postgresPort()),
+        currentMembers.usesReservedPorts(member),
+        !currentMembers.inMySite().contains(member.name()));
+  }
+
+  /**
+   * Whether this member connects to other PostgreSQL servers from reserved source ports (512 to
+   * 1023). Those ports let the other member's fence tell replication from client connections.
+   */
+  boolean usesReservedPorts() {
+    int port = settings.me().postgresPort();
+    return fence.portTo(port) != port;
+  }
+
+  /** Passes the coordinator's effects to PostgreSQL and the fence. */
+  interface Actuators {
+    void obey(Effect.ToDatabase order);
+
+    /** Changes how often replication is polled. */
+    void poll(Duration period);
+
+    /** Applies a change of the member list. */
+    void membersChanged();
+  }
+
+  /** Spawns the actors that monitor and control PostgreSQL and the fence. */
+  Actuators spawn(
+      ActorContext<Coordinator.Command> context,
+      CurrentMembers currentMembers,
+      ActorRef<Event> events) {
+    Function<MemberId, Upstream> upstreams =
+        member -> upstream(currentMembers.member(member).orElseThrow(), currentMembers);
+    postgres.locate(
+        name ->
+            currentMembers.otherData().stream()
+                .filter(member -> member.name().name().equals(name))
+                .map(member -> upstream(member, currentMembers))
+                .findFirst());
+    ActorRef<ServerOrders.Command> server =
+        context.spawn(ServerOrders.create(postgres, upstreams, events), "server-orders");
+    ActorRef<Fencing.Command> fencing =
+        context.spawn(
+            Fencing.create(
+                fence,
+                member -> currentMembers.member(member).orElseThrow().host(),
+                accessListener(),
+                events),
+            "fencing");
+    context.spawn(
+        DatabaseProbe.ofHealth(postgres, settings.timing().probeInterval(), events), "probe");
+    ActorRef<Repeated.Command> replicationProbe =
+        context.spawn(
+            DatabaseProbe.ofReplication(postgres, Pace.BRISK.replication(), events),
+            "replication-probe");
+    context.spawn(DiskSpaceProbe.create(postgres::shortage, DISK_SPACE_PERIOD, events), "room");
+    SlotKeeping slotKeeping = new SlotKeeping(postgres::peers, postgres::runMaintenance);
+    ActorRef<Repeated.Command> slots = context.spawn(slotKeeping.every(SLOTS_PERIOD), "slots");
+    postgres.onReplicationLogLine(
+        () -> {
+          replicationProbe.tell(new Repeated.Within(SESSION_END_DELAY));
+          slots.tell(new Repeated.Within(FAILOVER_DELAY));
+        });
+    context.spawn(
+        PromotionRequests.create(settings.postgres().triggerFile(), events),
+        "requests",
+        DispatcherSelector.blocking()); // Checking the trigger file blocks if the disk hangs.
+    ActorRef<Repeated.Command> caveatProbe =
+        context.spawn(
+            CaveatProbe.create(this::lookForCaveats, CAVEATS_PERIOD, caveats::set), "caveats");
+    events.tell(new Event.DirectoryFound(found));
+    return new Actuators() {
+      @Override
+      public void obey(Effect.ToDatabase order) {
+        switch (order) {
+          case Effect.ToFence it -> fencing.tell(new Fencing.Obey(it));
+          case Effect.ToServer it -> {
+            server.tell(new ServerOrders.Obey(it));
+            if (it instanceof Effect.Promote) {
+              caveatProbe.tell(new Repeated.Within(AFTER_PROMOTION));
+            }
+          }
+        }
+      }
+
+      @Override
+      public void poll(Duration period) {
+        replicationProbe.tell(new Repeated.Every(period));
+      }
+
+      @Override
+      public void membersChanged() {
+        List<Upstream> others =
+            currentMembers.otherData().stream().map(it -> upstream(it, currentMembers)).toList();
+        fencing.tell(
+            new Fencing.AdmitPeers(
+                others.stream()
+                    .map(other -> new Fence.Peer(other.host(), other.reservedPorts()))
+                    .toList()));
+        slotKeeping.serve(others);
+        slots.tell(new Repeated.Within(Duration.ZERO));
+      }
+    };
+  }
+}

@@ -1,0 +1,276 @@
+package dev.regent.node.wiring;
+
+import com.typesafe.config.Config;
+import dev.regent.node.cli.Regent;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.witness.Witness;
+import dev.regent.node.disk.StoredFormat;
+import dev.regent.node.network.gossip.Membership;
+import dev.regent.node.observation.history.History;
+import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.LastCrash;
+import dev.regent.node.runtime.LogQueue;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.OverriddenSettings;
+import dev.regent.node.settings.WrittenSettings;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.Member.Role;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.remote.RemoteTransportException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running member. */
+public final class Node {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+  /** The name of the control actor system, which is part of every member's address. */
+  private static final String SYSTEM = "regent";
+
+  /**
+   * The time allowed during a shutdown for stopping all processes and resigning. It is added to the
+   * timeouts for the handover and for PostgreSQL's shutdown. When the total has passed, the process
+   * exits regardless, and the kernel blocks clients.
+   */
+  private static final Duration STOP_RESERVE = Duration.ofSeconds(15);
+
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * How long a shutdown waits for the event history to be written. That takes milliseconds unless
+   * the disk hangs.
+   */
+  private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * The exit status if the fence, the data directory or the witness's record cannot be used
+   * (EX_OSERR).
+   */
+  private static final int CANNOT_START = 71;
+
+  private final NodeSettings settings;
+  private final Watchers watchers;
+  private final ActorSystem<Void> control;
+  private final Guardian.Handles handles;
+  private final CompletableFuture<Effect.Exit> exit;
+
+  private Node(
+      NodeSettings settings,
+      Watchers watchers,
+      ActorSystem<Void> control,
+      Guardian.Handles handles,
+      CompletableFuture<Effect.Exit> exit) {
+    this.settings = settings;
+    this.watchers = watchers;
+    this.control = control;
+    this.handles = handles;
+    this.exit = exit;
+  }
+
+  /**
+   * A member failed to start. The exception carries the exit status for a process that runs only
+   * this member.
+   */
+  static final class StartException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+
+    private StartException(int status, String message) {
+      super(message);
+      this.status = status;
+    }
+
+    private static StartException of(NodeSettings settings, String reason) {
+      return new StartException(
+          CANNOT_START, "%s cannot start: %s".formatted(settings.me().name(), reason));
+    }
+
+    int status() {
+      return status;
+    }
+  }
+
+  /**
+   * Runs the only member of this process until it is stopped or fails. Blocks.
+   *
+   * @return the exit status
+   */
+  public static int run(NodeSettings settings, WrittenSettings written) {
+    // Report in the background, so that startup does not wait for it.
+    Thread.ofPlatform().daemon().start(LastCrash::report);
+    Node node;
+    try {
+      node = start(settings, written, Surroundings.ofProcess(settings));
+    } catch (StartException e) {
+      LOG.error("{}", e.getMessage());
+      return e.status();
+    }
+    CompletableFuture<Integer> ended = new CompletableFuture<>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> node.stop(ended), "stop"));
+    node.watchers.systemd().ready();
+    Effect.Exit last = node.exit.join();
+    node.watchers.systemd().stopping();
+    node.close();
+    LogQueue.drain();
+    ended.complete(last.status());
+    return last.status();
+  }
+
+  /** Starts a member. Blocks for up to a few seconds. */
+  static Node start(NodeSettings settings, WrittenSettings written, Surroundings surroundings)
+      throws StartException {
+    LOG.info(
+        "starting member {} of cluster {}: regent {}, Java {}",
+        settings.me().name(),
+        settings.cluster(),
+        Regent.version(),
+        Runtime.version());
+    written
+        .values()
+        .forEach(
+            (key, value) ->
+                OverriddenSettings.by(key, value, settings.tls())
+                    .ifPresent(
+                        by ->
+                            LOG.warn(
+                                "{} = {} is set by {}, which overrides the file", key, value, by)));
+    try {
+      Witness.verify(Guardian.identity(settings, Optional.empty(), surroundings.record()));
+      StoredFormat.verify(List.of(settings.witnessDirectory().resolve(History.FILE)));
+    } catch (IllegalStateException e) {
+      throw StartException.of(settings, String.valueOf(e.getMessage()));
+    }
+    NodeContext node;
+    try {
+      node = NodeContext.of(settings, written, surroundings);
+    } catch (IOException | GeneralSecurityException e) {
+      throw StartException.of(
+          settings,
+          "no usable certificates in %s: %s"
+              .formatted(settings.tls().folder(), Failures.describeRootCause(e)));
+    }
+    Optional<LocalDatabase> data;
+    try {
+      data =
+          settings.me().role() == Role.DATA
+              ? Optional.of(LocalDatabase.prepare(settings))
+              : Optional.empty();
+    } catch (CompletionException e) {
+      throw StartException.of(settings, Failures.describe(e));
+    }
+    Watchers watchers = new Watchers(settings, Guardian.rules(settings), surroundings);
+    CompletableFuture<Guardian.Handles> started = new CompletableFuture<>();
+    CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
+    ActorSystem<Void> control =
+        startControl(node, Guardian.create(node, data, watchers, started, exit));
+    try {
+      return new Node(settings, watchers, control, started.join(), exit);
+    } catch (CompletionException e) {
+      control.terminate();
+      throw new StartException(exit.join().status(), exit.join().sentence());
+    }
+  }
+
+  private static ActorSystem<Void> startControl(NodeContext node, Behavior<Void> guardian)
+      throws StartException {
+    Member me = node.settings().me();
+    Config config =
+        node.systems().config("control.conf", me.port(), node.surroundings().libraries());
+    try {
+      return node.systems().start(guardian, SYSTEM, config);
+    } catch (RemoteTransportException e) {
+      throw new StartException(
+          ExitStatus.NOT_DONE,
+          "%s cannot start: cannot listen on port %d: %s"
+              .formatted(me.name(), me.port(), Failures.describeRootCause(e)));
+    }
+  }
+
+  /** Completes when the member has to exit. The caller must then call {@link #close}. */
+  CompletionStage<Effect.Exit> ended() {
+    return exit.copy();
+  }
+
+  /** Asks the member to stop. A primary hands over to a standby first (S14). */
+  void stop() {
+    handles.coordinator().tell(new Event.StopRequested());
+  }
+
+  ActorSystem<?> control() {
+    return control;
+  }
+
+  /** The cluster's status, as this member sees it. */
+  CompletionStage<ClusterStatus> status() {
+    return handles.status().get();
+  }
+
+  /**
+   * Waits until the member has to exit, then shuts it down gracefully, so that the other members do
+   * not treat it as failed.
+   */
+  void close() {
+    Effect.Exit last = exit.join();
+    if (last.status() == 0) {
+      LOG.info("{} exits: {}", settings.me().name(), last.sentence());
+    } else {
+      LOG.error("{}", last.sentence());
+    }
+    AskPattern.ask(handles.membership(), Membership.Leave::new, LEAVE_TIMEOUT, control.scheduler())
+        .exceptionally(failure -> Done.done())
+        .toCompletableFuture()
+        .join();
+    control.terminate();
+    watchers.awaitSaved(HISTORY_TIMEOUT);
+  }
+
+  /**
+   * Waits until the ports are free after {@link #close}, so that the member can restart in this
+   * process.
+   */
+  void awaitPorts() {
+    ActorSystems.terminate(control).toCompletableFuture().join();
+  }
+
+  /**
+   * Handles SIGTERM. A primary hands over first (S14), and the process exits when the handover has
+   * completed or failed.
+   */
+  private void stop(CompletableFuture<Integer> ended) {
+    boolean alreadyExiting = exit.isDone();
+    stop();
+    Duration timeout =
+        settings.timing().handover().plus(settings.postgres().stopDeadline()).plus(STOP_RESERVE);
+    try {
+      int status = ended.get(timeout.toSeconds(), TimeUnit.SECONDS);
+      if (!alreadyExiting) {
+        Runtime.getRuntime().halt(status);
+      }
+    } catch (TimeoutException e) {
+      LOG.error("shutdown took too long: exiting now");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException e) {
+      LOG.error("shutdown failed", e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.regent.node.wiring;
+
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.network.tls.CredentialsFolder;
+import dev.regent.node.network.tls.MemberTls;
+import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SettingsInForce;
+import dev.regent.node.settings.WrittenSettings;
+import dev.regent.protocol.values.Member.Role;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The objects that all parts of a node share. */
+record NodeContext(
+    NodeSettings settings,
+    SettingsInForce inForce,
+    CurrentMembers currentMembers,
+    ActorSystems systems,
+    Optional<CredentialsFolder> credentials,
+    Surroundings surroundings) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
+
+  /** Reads the certificates. Blocks. Throws if they cannot be used. */
+  static NodeContext of(NodeSettings settings, WrittenSettings written, Surroundings surroundings)
+      throws IOException, GeneralSecurityException {
+    CurrentMembers currentMembers = new CurrentMembers(settings.me(), settings.memberList());
+    if (!settings.tls().enabled()) {
+      LOG.warn(
+          "members communicate unencrypted, because regent.tls.enabled = false or"
+              + " the directory {} does not exist: anyone who can reach their ports can"
+              + " vote and stop the cluster. To enable encryption, stop all members and"
+              + " create certificates with regent certificates",
+          settings.tls().folder());
+      return new NodeContext(
+          settings,
+          new SettingsInForce(written),
+          currentMembers,
+          surroundings.systems(settings.me(), Optional.empty()),
+          Optional.empty(),
+          surroundings);
+    }
+    CredentialsFolder credentials = CredentialsFolder.open(settings.tls().folder());
+    String host = settings.me().host();
+    if (settings.me().role() == Role.DATA && !credentials.current().isFor(host)) {
+      throw new CertificateException(
+          ("%s is not valid for this member's host, %s, so standbys could not connect"
+                  + " to it: create a new certificate with regent certificates")
+              .formatted(Credentials.CERTIFICATE, host));
+    }
+    MemberTls tls = new MemberTls(credentials, settings.me().name(), currentMembers::memberList);
+    return new NodeContext(
+        settings,
+        new SettingsInForce(written),
+        currentMembers,
+        surroundings.systems(settings.me(), Optional.of(tls)),
+        Optional.of(credentials),
+        surroundings);
+  }
+}

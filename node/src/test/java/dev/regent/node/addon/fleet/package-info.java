@@ -1,0 +1,4 @@
+@NullMarked
+package dev.regent.node.addon.fleet;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package dev.regent.node.addon.pooler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PoolerFilesTest {
+  @TempDir Path folder;
+  private PoolerSettings settings;
+  private PoolerFiles files;
+
+  @BeforeEach
+  void prepare() {
+    settings =
+        new PoolerSettings(folder, Optional.of(folder.resolve("second.ini")), folder, "*", 6432);
+    files = new PoolerFiles(settings, new PgBouncerVersion(1, 24));
+  }
+
+  @Test
+  void passwordsAreTakenAsEditorsSaveThem() throws IOException {
+    Path passwords = Files.createDirectory(folder.resolve("passwords"));
+    Files.writeString(passwords.resolve("app"), "\uFEFFa \"secret\"\r\n");
+    Files.writeString(passwords.resolve("superuser"), "not for applications");
+
+    assertThat(files.update()).isTrue();
+
+    assertThat(settings.users()).hasContent("\"app\" \"a \"\"secret\"\"\"");
+    assertThat(files.update()).isFalse();
+    Files.writeString(passwords.resolve("app"), "changed");
+    assertThat(files.update()).as("PgBouncer must reload").isTrue();
+  }
+
+  @Test
+  void theOperatorsFilesAreMergedUnderOneHeading() throws IOException {
+    Files.writeString(
+        folder.resolve("pgbouncer.ini"),
+        "\uFEFF[PgBouncer]\r\na = 1\r\n[users]\r\n%include more.ini\r\n");
+    Files.writeString(
+        folder.resolve("more.ini"), "app = pool_mode=session\n[pgbouncer]\nb = 2\n[peers]");
+    Files.writeString(folder.resolve("second.ini"), "c = 3");
+
+    files.use(files.readOperatorSettings());
+    files.update();
+
+    assertThat(Files.readString(settings.configuration()))
+        .containsOnlyOnce("[pgbouncer]")
+        .containsSubsequence(
+            "[users]\napp = pool_mode=session\n",
+            "[pgbouncer]",
+            "pool_mode = transaction",
+            "a = 1\nb = 2\nc = 3\n");
+  }
+
+  @Test
+  void anOldPgBouncerIsNamed() throws IOException {
+    assertThat(PgBouncerVersion.parse("PgBouncer 1.18.0\nlibevent 2.1.12").limitation())
+        .get()
+        .asString()
+        .startsWith("PgBouncer 1.18 is too old: prepared statements fail");
+    assertThat(PgBouncerVersion.parse("PgBouncer 1.22.0").limitation())
+        .get()
+        .asString()
+        .doesNotContain("prepared");
+    assertThat(PgBouncerVersion.parse("PgBouncer 1.24.1").limitation()).isEmpty();
+  }
+}

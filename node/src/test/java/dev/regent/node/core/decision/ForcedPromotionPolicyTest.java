@@ -1,0 +1,250 @@
+package dev.regent.node.core.decision;
+
+import static dev.regent.node.core.decision.Fixtures.ARBITER;
+import static dev.regent.node.core.decision.Fixtures.MASTER;
+import static dev.regent.node.core.decision.Fixtures.NOBODY;
+import static dev.regent.node.core.decision.Fixtures.ONLY_SLAVE;
+import static dev.regent.node.core.decision.Fixtures.SLAVE;
+import static dev.regent.node.core.decision.Fixtures.at;
+import static dev.regent.node.core.decision.Fixtures.clusterState;
+import static dev.regent.node.core.decision.Fixtures.epoch;
+import static dev.regent.node.core.decision.Fixtures.lsn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase.Promoting;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Voters;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ForcedPromotionPolicyTest {
+  private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
+  private static final ClusterState ALONE = clusterState(1, 4, MASTER, NOBODY);
+
+  private static Event order(MemberId... off) {
+    return new Event.Ordered(new Order.ForcePromotion(SLAVE, Set.of(off), 7), 77);
+  }
+
+  private static Answer answer(TestNode node) {
+    return node.effects().stream()
+        .filter(Effect.Reply.class::isInstance)
+        .map(effect -> ((Effect.Reply) effect).answer())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static TestNode left() {
+    return TestNode.standby(Fixtures.pair(SLAVE), PAIR).later(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void itAloneCountsInANewGeneration() {
+    TestNode node = left().on(order(MASTER, ARBITER));
+    ClusterState forced = node.phase(Promoting.class).clusterState();
+    assertThat(forced.epoch()).isEqualTo(epoch(7_000_001)).hasToString("7:1");
+    assertThat(forced.primary()).isEqualTo(SLAVE);
+    assertThat(forced.inSync()).isEqualTo(NOBODY);
+    assertThat(forced.voters()).isEqualTo(new Voters(List.of(SLAVE)));
+    assertThat(forced.history()).isEqualTo(PAIR.history());
+    assertThat(answer(node))
+        .isInstanceOfSatisfying(
+            Answer.Accepted.class,
+            accepted -> assertThat(accepted.sentence()).contains("lacks no acknowledged commit"));
+  }
+
+  private static String accepted(TestNode node) {
+    node.later(Duration.ofSeconds(3)).on(order(MASTER, ARBITER));
+    return ((Answer.Accepted) answer(node)).sentence();
+  }
+
+  /** pg-slave, which is not in sync; its copy ends at 0/6000000. */
+  private static TestNode unnamed() {
+    return TestNode.standby(Fixtures.pair(SLAVE), ALONE);
+  }
+
+  @Test
+  void aCopyThatTheSetDoesNotNameSaysWhatIsLost() {
+    assertThat(accepted(unnamed()))
+        .contains("what pg-master acknowledged beyond that is lost (how much is not known");
+  }
+
+  @Test
+  void theGapIsNamedAsFarAsThePrimaryToldIt() {
+    Event streams = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
+    Event detached = Fixtures.standbySees(at(2, "0/6000080"), false);
+    assertThat(accepted(unnamed().knows(streams, detached)))
+        .contains(
+            "its WAL reached 0/6000100 on timeline 2 when it was last heard of: 128 bytes are missing");
+  }
+
+  @Test
+  void theGapIsNamedInSecondsToo() {
+    Event has = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000000"), lsn("0/6000000"));
+    Event lags = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
+    TestNode node = unnamed().knows(has).later(Duration.ofMillis(700));
+    node.knows(lags, Fixtures.heartbeat(MASTER, epoch(1)));
+    assertThat(accepted(node))
+        .contains(
+            "256 bytes are missing, or more; this copy was last known to be up to date 3.7 s ago, and the primary was last heard 3.0 s ago");
+  }
+
+  @Test
+  void theGapIsNamedExactlyWhereThePrimaryResigned() {
+    Resignation end =
+        new Resignation(epoch(1), MASTER, Optional.of(at(2, "0/6000200")), Optional.empty());
+    assertThat(accepted(unnamed().knows(TestNode.resigned(ALONE, end))))
+        .contains("its WAL ended at 0/6000200 on timeline 2: 512 bytes are missing");
+  }
+
+  @Test
+  void theEndOfAnotherTimelineSaysNothingOfTheGap() {
+    Resignation end =
+        new Resignation(epoch(1), MASTER, Optional.of(at(3, "0/6000200")), Optional.empty());
+    assertThat(accepted(unnamed().knows(TestNode.resigned(ALONE, end))))
+        .contains("(how much is not known");
+  }
+
+  @Test
+  void whatAnEarlierPrimaryToldSaysNothingOfTheGap() {
+    Event streams = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
+    ClusterState other = clusterState(2, 1, MASTER, NOBODY);
+    assertThat(accepted(unnamed().knows(streams, TestNode.witnessed(other))))
+        .contains("(how much is not known");
+  }
+
+  @Test
+  void thePrimarysOwnCopyLacksWhatWasNotOnItsDisk() {
+    TestNode node =
+        TestNode.restarted(Fixtures.asynchronousPair(MASTER), PAIR).later(Duration.ofSeconds(3));
+    node.on(new Event.Ordered(new Order.ForcePromotion(MASTER, Set.of(SLAVE, ARBITER), 7), 77));
+    assertThat(((Answer.Accepted) answer(node)).sentence())
+        .endsWith(
+            "and is the primary's own: commits that were not on its disk when it crashed are lost");
+  }
+
+  private static Event ofThePrimary(MemberId... off) {
+    return new Event.Ordered(new Order.ForcePromotion(MASTER, Set.of(off), 7), 77);
+  }
+
+  /** {primary, its lease over} | {standby, arbiter gone} => its own copy goes on. */
+  @Test
+  void aPrimaryWhoseMajorityIsGoneBecomesAStandbyAndIsPromoted() {
+    TestNode node =
+        TestNode.primary(Fixtures.pair(MASTER), PAIR).later(Fixtures.LEASE.plusMillis(1));
+    node.on(ofThePrimary(SLAVE));
+    assertThat(node.effects()).as("the arbiter answers").doesNotContain(new Effect.Kill());
+    node.on(ofThePrimary(SLAVE, ARBITER));
+    assertThat(answer(node))
+        .isInstanceOfSatisfying(Answer.Declined.class, no -> assertThat(no.passing()).isTrue());
+    assertThat(node.effects()).contains(new Effect.BlockClientAccess(), new Effect.Kill());
+    node.on(new Event.Stopped(Optional.empty())).on(new Event.Started(at(2, "0/6000000")));
+    node.later(Fixtures.LEASE.multipliedBy(2)).on(ofThePrimary(SLAVE, ARBITER));
+    assertThat(node.phase(Promoting.class).clusterState().primary()).isEqualTo(MASTER);
+  }
+
+  @Test
+  void aPrimaryThatServesIsLeftAlone() {
+    TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(ofThePrimary(SLAVE, ARBITER));
+    assertThat(answer(node))
+        .isInstanceOfSatisfying(Answer.Declined.class, no -> assertThat(no.passing()).isFalse());
+    assertThat(node.effects()).doesNotContain(new Effect.Kill());
+  }
+
+  @Test
+  void strictHoldsForItToo() {
+    TestNode node = TestNode.standby(Fixtures.strict(Fixtures.pair(SLAVE)), PAIR);
+    assertThat(accepted(node))
+        .endsWith("Clients stay blocked until a standby has confirmed (replication.strict)");
+    assertThat(accepted(TestNode.standby(Fixtures.pair(SLAVE), PAIR))).doesNotContain("strict");
+  }
+
+  @ParameterizedTest(name = "off: {0} => {1}")
+  @CsvSource({
+    "arbiter, pg-master is the recorded primary and may serve clients",
+    "pg-master, 'they are a majority of [arbiter, pg-master, pg-slave]'",
+    "pg-master arbiter pg-slave, is running, but was listed",
+  })
+  void whatCouldServeOrVoteMustBeSaidToBeOff(String off, String reason) {
+    MemberId[] names =
+        Arrays.stream(off.split(" "))
+            .map(MemberId::new)
+            .collect(Collectors.toList())
+            .toArray(MemberId[]::new);
+    assertDeclined(left().on(order(names)), reason);
+  }
+
+  @Test
+  void whileThePrimaryIsHeardNothingIsForced() {
+    TestNode node =
+        TestNode.standby(Fixtures.pair(SLAVE), PAIR)
+            .on(Fixtures.heartbeat(MASTER, epoch(1)))
+            .on(order(MASTER, ARBITER));
+    assertDeclined(node, "pg-master was primary a moment ago");
+  }
+
+  @Test
+  void aPrimaryIsNoStandby() {
+    TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(order(SLAVE, ARBITER));
+    assertDeclined(node, "is the primary already");
+  }
+
+  private static void assertDeclined(TestNode node, String reason) {
+    assertThat(answer(node))
+        .isInstanceOfSatisfying(
+            Answer.Declined.class, no -> assertThat(no.reason()).contains(reason));
+    assertThat(node.phase()).isNotInstanceOf(Promoting.class);
+  }
+
+  /**
+   * The primary had no standby in sync and is gone. A majority responds, but can elect no member.
+   */
+  @Test
+  void whereNobodyCanBeElectedAMajorityIsNoHindrance() {
+    TestNode node =
+        TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY))
+            .later(Duration.ofSeconds(3))
+            .on(order(MASTER));
+    assertThat(answer(node)).isInstanceOf(Answer.Accepted.class);
+  }
+
+  @Test
+  void givenAgainItIsAcceptedAgain() {
+    TestNode node = left().on(order(MASTER, ARBITER)).on(order(MASTER, ARBITER));
+    assertThat(answer(node)).isInstanceOf(Answer.Accepted.class);
+    assertThat(node.phase(Promoting.class).clusterState().epoch()).isEqualTo(epoch(7_000_001));
+  }
+
+  @Test
+  void aGenerationIsAboveEveryEpochOfTheOneBefore() {
+    assertThat(epoch(999_999).nextGeneration(0)).hasToString("1:1");
+    assertThat(epoch(7_000_002).nextGeneration(7)).hasToString("8:1");
+    assertThat(epoch(7_000_002).nextGeneration(9)).hasToString("9:1");
+  }
+
+  @ParameterizedTest(name = "{0}, where the newest is {1} => timeline {2}")
+  @CsvSource({
+    "3, 2, 4",
+    "7000001, 2, 1702",
+    "7000002, 1702, 1703",
+    "8000001, 1703, 1802",
+    "10000001, 1905, 1956",
+    "10000002, 1956, 1957"
+  })
+  void aTimelineNamesItsEpochInEveryGeneration(long epoch, int current, int timeline) {
+    assertThat(PromotionRecord.timelineOf(epoch(epoch), current)).isEqualTo(timeline);
+  }
+}

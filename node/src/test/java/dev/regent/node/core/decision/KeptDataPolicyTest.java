@@ -1,0 +1,167 @@
+package dev.regent.node.core.decision;
+
+import static dev.regent.node.core.decision.Fixtures.MASTER;
+import static dev.regent.node.core.decision.Fixtures.NOBODY;
+import static dev.regent.node.core.decision.Fixtures.ONLY_SLAVE;
+import static dev.regent.node.core.decision.Fixtures.SLAVE;
+import static dev.regent.node.core.decision.Fixtures.THIRD;
+import static dev.regent.node.core.decision.Fixtures.at;
+import static dev.regent.node.core.decision.Fixtures.epoch;
+import static dev.regent.node.core.decision.Fixtures.lsn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.observation.report.StatusBuilder;
+import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** S16, as seen by pg-slave, which followed pg-master on timeline 2 up to 0/6000000. */
+class KeptDataPolicyTest {
+  private static final ClusterState BEFORE = Fixtures.amongThree(1, 4, MASTER, ONLY_SLAVE);
+  private static final String REVERTED = "2 pg-master 0/5000000";
+  private static final String FORCED = "7000001 pg-third 0/5000000";
+  private static final ProcessFailure UNUSABLE = new ProcessFailure("bad data", true, false);
+
+  /** The cluster state after these promotions, each given as epoch, member and LSN. */
+  private static ClusterState after(String promotions) {
+    ClusterState state = BEFORE;
+    for (String promotion : promotions.split("; ", -1)) {
+      String[] parts = promotion.split(" ", -1);
+      var epoch = epoch(Long.parseLong(parts[0]));
+      MemberId primary = new MemberId(parts[1]);
+      int timeline = PromotionRecord.timelineOf(epoch, state.timeline());
+      state =
+          state
+              .succeededBy(epoch, primary, NOBODY)
+              .withPromotion(new PromotionRecord(epoch, primary, timeline, lsn(parts[2])), 200);
+    }
+    return state;
+  }
+
+  private static Event heartbeat(ClusterState state) {
+    return Fixtures.heartbeat(state.primary(), state.epoch());
+  }
+
+  private static TestNode standby(ClusterState state, String replayed) {
+    ReplicationView view =
+        new ReplicationView(true, 2, lsn("0/6000000"), List.of(), false, Lsn.ZERO, lsn(replayed));
+    return TestNode.standby(Fixtures.trio(SLAVE, 1), BEFORE)
+        .knows(new Event.ReplicationSeen(view), TestNode.witnessed(state));
+  }
+
+  private static String outcome(TestNode node) {
+    if (node.phase() instanceof Phase.Rejoining) {
+      return "replaced";
+    }
+    return node.state().facts().data().rejoinAttempts().kept().isPresent() ? "kept" : "follows";
+  }
+
+  @ParameterizedTest(name = "{0} => {1}")
+  @CsvSource({
+    "2 pg-third 0/5000000,                              replaced",
+    "2 pg-master 0/5000000,                             kept",
+    "2 pg-master 0/6000000,                             follows",
+    "7000001 pg-third 0/5000000,                        kept",
+    "7000001 pg-third 0/6000000,                        follows",
+    "2 pg-third 0/5000000; 3 pg-third 0/5000100,        replaced",
+    "2 pg-third 0/5000000; 7000001 pg-master 0/5000100, replaced",
+    "2 pg-third 0/5000000; 7000001 pg-master 0/4000000, kept",
+    "2 pg-third 0/5000000; 3 pg-third 0/4000000,        kept",
+    "2 pg-master 0/5000000; 3 pg-third 0/7000000,       kept",
+    "2 pg-master 0/7000000; 3 pg-master 0/5000000,      kept",
+  })
+  void s16OnlyAFailoverProvesThatSurplusWalWasNotAcknowledged(String promotions, String outcome) {
+    ClusterState state = after(promotions);
+    assertThat(outcome(standby(state, "0/6000000").on(heartbeat(state)))).isEqualTo(outcome);
+  }
+
+  @Test
+  void s16AKeptCopyLeavesThePrimaryAndItsReaders_evenIfItIsInSync() {
+    ClusterState state = after(REVERTED).withInSync(ONLY_SLAVE);
+    TestNode node = standby(state, "0/6000000").knows(new Event.ReaderAccessChanged(true));
+    assertThat(node.on(heartbeat(state)).effects())
+        .containsExactly(new Effect.AdmitReaders(false), new Effect.Detach(epoch(2)));
+    assertThat(node.effects(Effect.Log.class))
+        .singleElement()
+        .asString()
+        .contains("regent reinit pg-slave");
+
+    node.knows(new Event.ReaderAccessChanged(false));
+    assertThat(node.passes(Duration.ofMinutes(1), heartbeat(state)).effects(Effect.class))
+        .isEmpty();
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
+        .contains("16777216 bytes after timeline 3 began", "pg-master was re-elected");
+  }
+
+  @Test
+  void anIncompleteLastRecordIsNoReasonToKeepOrReplaceACopy() {
+    ClusterState state = after(REVERTED);
+    assertThat(outcome(standby(state, "0/5000000").on(heartbeat(state)))).isEqualTo("follows");
+  }
+
+  @ParameterizedTest
+  @CsvSource({REVERTED, FORCED})
+  void s16ACopyThatPostgresqlCannotStreamWithIsKeptAsWell(String promotions) {
+    ClusterState state = after(promotions);
+    TestNode node = standby(state, "0/5000000").on(heartbeat(state));
+    node.on(new Event.Followed(state.primary()), new Event.ProcessFailed(UNUSABLE));
+    assertThat(outcome(node.passes(Duration.ofSeconds(30), heartbeat(state)))).isEqualTo("kept");
+  }
+
+  /** A diverged server may refuse to start once it has fetched the new timeline's history. */
+  @ParameterizedTest(name = "{0} => {1}")
+  @CsvSource({REVERTED + ", kept", FORCED + ", kept", "2 pg-third 0/5000000, replaced"})
+  void s16ACopyThatDoesNotStartIsKeptAsWell(String promotions, String outcome) {
+    ClusterState state = after(promotions);
+    TestNode node =
+        TestNode.started(Fixtures.trio(SLAVE, 1))
+            .on(
+                TestNode.witnessed(state),
+                new Event.DirectoryFound(Fixtures.directory(Fixtures.SLAVES)));
+    for (int attempt = 0; attempt < 3; attempt++) {
+      node.on(
+          new Event.ProcessFailed(UNUSABLE), new Event.Failed(Event.Operation.START, "it exited"));
+    }
+    assertThat(outcome(node.on(heartbeat(state)))).isEqualTo(outcome);
+  }
+
+  @Test
+  void s16ReinitDiscardsAKeptCopy() {
+    ClusterState state = after(FORCED);
+    TestNode node = standby(state, "0/6000000").on(heartbeat(state));
+    node.on(new Event.Ordered(new Order.Reinitialize(SLAVE, false), 7));
+    node.on(new Event.Stopped(Optional.empty()));
+    assertThat(node.effects(Effect.Clone.class)).containsExactly(new Effect.Clone(THIRD));
+
+    node.on(new Event.DirectoryMade(Fixtures.directory(Fixtures.SLAVES_CLONE)));
+    node.on(new Event.Started(at(state.timeline(), "0/7000000")));
+    assertThat(outcome(node)).isEqualTo("follows");
+  }
+
+  @ParameterizedTest(name = "promoted in epoch 2, then {0} => proven: {1}")
+  @CsvSource({
+    "3 pg-third 0/5000000, true",
+    "3 pg-master 0/5000000, false",
+    "2 pg-third 0/5000000, false",
+    "3 pg-third 0/5000000; 7000001 pg-master 0/4000000, false",
+    FORCED + ", false"
+  })
+  void s16AnUnrecordedPromotionServedNoClientIfAFailoverReplacedIt(String then, boolean proven) {
+    assertThat(
+            KeptDataPolicy.doubtAboutOwnPromotion(epoch(2), SLAVE, after(then).history()).isEmpty())
+        .isEqualTo(proven);
+  }
+}

@@ -1,0 +1,288 @@
+package dev.regent.node.core.decision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Pace;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Phase.ServerState;
+import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Refusal;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** One member under test: the test tells it events and moves its clock. */
+public final class TestNode {
+  private final Rules rules;
+  private State state;
+  private long now = 1_000_000_000_000_000L;
+  private List<Effect> effects = List.of();
+
+  private TestNode(Rules rules) {
+    this.rules = rules;
+    this.state = State.initial(now);
+  }
+
+  /** A member that has just started. */
+  static TestNode started(Rules rules) {
+    return new TestNode(rules);
+  }
+
+  /** A standby that streams from the recorded primary and hears its heartbeats. */
+  public static TestNode standby(Rules rules, ClusterState clusterState) {
+    return standby(rules, clusterState, Fixtures.copyOf(rules.me()));
+  }
+
+  /** The same with another copy of the data than the usual one. */
+  public static TestNode standby(Rules rules, ClusterState clusterState, Copy copy) {
+    TestNode node = new TestNode(rules);
+    node.knows(
+        witnessed(clusterState),
+        Fixtures.heartbeat(clusterState.primary(), clusterState.epoch()),
+        new Event.DirectoryFound(Fixtures.directory(copy)),
+        Fixtures.standbySees(
+            new Position(clusterState.timeline(), Fixtures.lsn("0/6000000")), true));
+    return node.in(
+        new Standby(
+            ServerState.RUNNING,
+            Optional.of(clusterState.primary()),
+            Phase.UpstreamChange.DONE,
+            node.now,
+            node.now,
+            node.now,
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  /** In recovery after a restart, without an upstream: the recorded primary itself, for one. */
+  static TestNode restarted(Rules rules, ClusterState clusterState) {
+    TestNode node = standby(rules, clusterState);
+    return node.in(Standby.begin(ServerState.RUNNING, node.now, node.now));
+  }
+
+  /** The recorded primary, after a restart, with another copy than the recorded one. */
+  static TestNode displaced(ClusterState clusterState) {
+    TestNode node =
+        standby(Fixtures.pair(Fixtures.MASTER), clusterState, Fixtures.MASTERS_RESTORED);
+    node.later(Duration.ofSeconds(2))
+        .knows(Fixtures.standbySees(Fixtures.at(2, "0/3000000"), false));
+    return node.in(Standby.begin(ServerState.RUNNING, node.now, node.now));
+  }
+
+  /** A primary whose first cluster state is in force and that has done nothing since. */
+  static TestNode newPrimary(Rules rules, ClusterState clusterState) {
+    TestNode node = new TestNode(rules);
+    node.knows(
+        witnessed(clusterState),
+        new Event.DirectoryFound(Fixtures.directory(Fixtures.copyOf(rules.me()))));
+    DecisionContext context = new DecisionContext(rules, node.state.facts(), node.now);
+    return node.in(PrimaryPolicy.begin(clusterState, clusterState.history().getLast(), context));
+  }
+
+  /** A primary whose list is in force and confirmed, with a lease: clients are accepted. */
+  static TestNode primary(Rules rules, ClusterState clusterState) {
+    TestNode node = newPrimary(rules, clusterState);
+    ReplicationView.Standby[] standbys =
+        clusterState.inSync().copies().stream()
+            .map(copy -> Fixtures.streaming(copy, "0/6000000"))
+            .toArray(ReplicationView.Standby[]::new);
+    node.on(Fixtures.primarySees("0/6000000", standbys));
+    node.on(new Event.SyncStandbysSet(clusterState.inSync(), Fixtures.lsn("0/6000000")));
+    node.on(new Event.LeaseExtended(clusterState.epoch(), node.leaseFromNow()));
+    node.on(new Event.ClientAccessChanged(true));
+    node.effects = List.of();
+    return node;
+  }
+
+  public static Event.WitnessReported witnessed(ClusterState clusterState) {
+    return witnessed(clusterState.epoch().number(), clusterState);
+  }
+
+  public static Event.WitnessReported witnessed(long promise, ClusterState clusterState) {
+    return new Event.WitnessReported(
+        new Epoch(promise), Optional.of(clusterState), Optional.empty(), Epoch.NONE);
+  }
+
+  public static Event.WitnessReported resigned(ClusterState clusterState, Resignation resignation) {
+    return new Event.WitnessReported(
+        clusterState.epoch(), Optional.of(clusterState), Optional.of(resignation), Epoch.NONE);
+  }
+
+  static Event.WitnessReported detached(long epoch, ClusterState clusterState) {
+    return new Event.WitnessReported(
+        new Epoch(epoch), Optional.of(clusterState), Optional.empty(), new Epoch(epoch));
+  }
+
+  TestNode in(Phase phase) {
+    state = new State(state.facts(), phase);
+    return this;
+  }
+
+  /** Lets it learn without deciding. */
+  TestNode knows(Event... events) {
+    for (Event event : events) {
+      state = new State(state.facts().learn(event, now), state.phase());
+    }
+    return this;
+  }
+
+  TestNode holds(Directory directory) {
+    return knows(new Event.DirectoryFound(directory));
+  }
+
+  /** How often it looks at its deadlines and at its PostgreSQL. */
+  Pace pace() {
+    return Pace.of(rules, state, now);
+  }
+
+  /** Moves the clock and lets nothing else happen. */
+  public TestNode later(Duration by) {
+    now += by.toNanos();
+    return this;
+  }
+
+  /** Tells it these; the effects of all of them are kept for the assertions. */
+  public TestNode on(Event... events) {
+    List<Effect> all = new ArrayList<>();
+    for (Event event : events) {
+      Transition transition = FailoverPolicy.decide(rules, state, event, now);
+      state = transition.next();
+      all.addAll(transition.effects());
+    }
+    effects = all;
+    return this;
+  }
+
+  /** Lets so much time pass, tick by tick; these events come with every tick. */
+  TestNode passes(Duration time, Event... alongside) {
+    List<Effect> all = new ArrayList<>();
+    long end = now + time.toNanos();
+    while (now < end) {
+      later(Fixtures.TICK);
+      on(alongside);
+      all.addAll(effects);
+      on(new Event.Ticked());
+      all.addAll(effects);
+    }
+    effects = all;
+    return this;
+  }
+
+  /** An answer to the last request. */
+  TestNode answered(MemberId from, Answer answer) {
+    return on(new Event.Answered(round(), from, answer));
+  }
+
+  TestNode granted(MemberId from, long epoch, ClusterState known) {
+    return answered(
+        from, new Answer.VoteGranted(new Epoch(epoch), Optional.of(known), Optional.empty()));
+  }
+
+  TestNode refused(MemberId from, long promise, ClusterState known, Refusal reason) {
+    return answered(
+        from, new Answer.Refused(new Epoch(promise), Optional.of(known), Optional.empty(), reason));
+  }
+
+  /** All these witnesses have recorded what was last sent to them, this member first. */
+  TestNode recordedBy(MemberId... witnesses) {
+    List<Effect> all = new ArrayList<>();
+    for (MemberId witness : witnesses) {
+      ClusterState clusterState =
+          state.phase() instanceof Phase.HandingOver handing
+              ? handing.clusterState()
+              : ((Phase.Writable) state.phase()).clusterState();
+      answered(
+          witness, new Answer.ClusterStateRecorded(clusterState.epoch(), clusterState.revision()));
+      all.addAll(effects);
+    }
+    effects = all;
+    return this;
+  }
+
+  /** Pre-vote, own promise, and the other's vote: elected in this epoch. */
+  TestNode electedIn(long epoch, MemberId by, ClusterState known) {
+    on(new Event.Ticked());
+    granted(rules.me(), epoch, known).granted(by, epoch, known); // Pre-vote.
+    granted(rules.me(), epoch, known); // Its own promise.
+    return granted(by, epoch, known);
+  }
+
+  /** Its copy is detached, and its witness has that on disk. */
+  TestNode detachedIn(long epoch, Position position) {
+    on(new Event.Detached(new Epoch(epoch), position));
+    List<Effect> all = new ArrayList<>(effects);
+    on(new Event.DetachmentRecorded(new Epoch(epoch)));
+    all.addAll(effects);
+    effects = all;
+    return this;
+  }
+
+  public long now() {
+    return now;
+  }
+
+  public long leaseFromNow() {
+    return now + rules.lease();
+  }
+
+  public long round() {
+    return state.facts().round();
+  }
+
+  public State state() {
+    return state;
+  }
+
+  public Rules rules() {
+    return rules;
+  }
+
+  public Phase phase() {
+    return state.phase();
+  }
+
+  <T extends Phase> T phase(Class<T> kind) {
+    assertThat(state.phase()).isInstanceOf(kind);
+    return kind.cast(state.phase());
+  }
+
+  /** The effects of the last step, without log lines. */
+  List<Effect> effects() {
+    return effects.stream().filter(effect -> !(effect instanceof Effect.Log)).toList();
+  }
+
+  <T> List<T> effects(Class<T> kind) {
+    return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /** What was asked in the last step, and of whom. */
+  List<Asked> asked() {
+    return effects(Effect.Ask.class).stream()
+        .map(ask -> new Asked(ask.to(), ask.request()))
+        .toList();
+  }
+
+  record Asked(Set<MemberId> members, Request request) {}
+
+  static Asked asked(Request request, MemberId... members) {
+    return new Asked(Set.of(members), request);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.regent.node.core.witness;
+
+import dev.regent.node.disk.Disk;
+import dev.regent.node.disk.LocalDisk;
+import dev.regent.protocol.values.ClusterHash;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Voters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Witness records of the examples: the arbiter's. */
+public final class Records {
+  static final MemberId MASTER = new MemberId("pg-master");
+  static final MemberId SLAVE = new MemberId("pg-slave");
+  static final MemberId ARBITER = new MemberId("arbiter");
+  static final ClusterHash CLUSTER = ClusterHash.of("regent");
+
+  static final List<MemberId> CONFIGURED = List.of(MASTER, SLAVE, ARBITER);
+  static final Voters EVERYBODY = Voters.of(CONFIGURED);
+
+  private Records() {}
+
+  /** As in a file that needs no journal. */
+  static byte[] render(WitnessRecord record) {
+    return RecordFormat.render(new RecordFormat.Content(record, Optional.empty()));
+  }
+
+  /** The file of the full one. */
+  public static byte[] file() {
+    return render(full());
+  }
+
+  /** Leaves the full one in its file. */
+  public static void keep(Path folder) throws IOException {
+    new RecordFile(new LocalDisk(), Files.createDirectories(folder)).write(full());
+  }
+
+  /** Leaves the full one in the journal only, as a crash does. */
+  public static void keepInJournal(Path folder, Path journal) throws IOException {
+    Disk disk = new LocalDisk();
+    DiskScheduler atOnce =
+        (delay, task) -> {
+          if (delay.toSeconds() == 0) {
+            task.run();
+          }
+        };
+    KeptRecord record =
+        new KeptRecord(
+            disk,
+            atOnce,
+            folder,
+            Optional.of(new Journal(new JournalFolder(disk, journal), atOnce).begin()));
+    Files.createDirectories(folder);
+    record.write(empty()).join();
+    record.write(full()).join();
+  }
+
+  static WitnessRecord empty() {
+    return WitnessRecord.empty(CLUSTER, ARBITER);
+  }
+
+  /** 2.3 = {pg-slave, R={pg-master}, k=1}, after a failover. */
+  static ClusterState clusterState() {
+    return new ClusterState(
+        new Epoch(2),
+        3,
+        SLAVE,
+        Optional.of(new Copy(SLAVE, "00000000000000bb")),
+        new InSyncSet(List.of(new Copy(MASTER, "00000000000000aa")), 1),
+        Optional.of("7300000000000000001"),
+        List.of(
+            new PromotionRecord(new Epoch(1), MASTER, 2, new Lsn(0x2000000)),
+            new PromotionRecord(new Epoch(2), SLAVE, 3, new Lsn(0xFFFF_FFFF_0000_0001L))),
+        false,
+        EVERYBODY,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  static MemberList memberList() {
+    Member member =
+        new Member(
+            SLAVE, Member.Role.DATA, "172.28.76.12", 7355, 7356, 5432, 7626, 10, true, false);
+    return new MemberList(List.of(member, member.asLeaving()));
+  }
+
+  static Resignation resignation() {
+    return new Resignation(
+        new Epoch(1), MASTER, Optional.of(new Position(2, new Lsn(0x5000000))), Optional.of(SLAVE));
+  }
+
+  /** One with something in every field. */
+  static WitnessRecord full() {
+    return empty()
+        .acknowledging(new Epoch(2), SLAVE, 1_000_000_000)
+        .recording(clusterState())
+        .resigned(resignation())
+        .promising(new Epoch(3), Optional.of(MASTER))
+        .detached(new Epoch(2))
+        .ring(4, Optional.of(ARBITER));
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.regent.node.fleet;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,71 @@
+package dev.regent.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.http.health.HealthPolicy;
+import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.messages.Order;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every route, command and field must be described in the OpenAPI document. */
+class ApiDocumentTest {
+  private static final Path ROUTES = Path.of("src/main/java/dev/regent/node/http");
+
+  /** How routes name their paths: {@code segment("regent").slash("status")}, {@code "alive"}. */
+  private static final Pattern PATH =
+      Pattern.compile("segment\\(\"(regent)\"\\)\\.slash\\(\"(\\w+)\"\\)|path\\(\\s*\"(\\w+)\"");
+
+  private final ApiDocument document = ApiDocument.read();
+
+  ApiDocumentTest() throws IOException {}
+
+  @Test
+  void everyRouteIsInIt_andNothingElse() throws IOException {
+    Set<String> routes = new TreeSet<>();
+    HealthPolicy.PATHS.forEach(check -> routes.add("/" + check));
+    try (Stream<Path> files = Files.walk(ROUTES)) {
+      for (Path file : files.filter(each -> each.toString().endsWith("Routes.java")).toList()) {
+        PATH.matcher(Files.readString(file))
+            .results()
+            .map(it -> it.group(3) == null ? "/regent/" + it.group(2) : "/" + it.group(3))
+            .forEach(routes::add);
+      }
+    }
+    assertThat(document.paths()).isEqualTo(routes);
+  }
+
+  @Test
+  void aMemberServesIt() throws Exception {
+    try (Pages pages = Pages.open(ApiRoutes.routes())) {
+      assertThat(
+              new ObjectMapper()
+                  .readTree(pages.get("/regent/openapi").body())
+                  .path("openapi")
+                  .asText())
+          .isEqualTo("3.1.0");
+    }
+  }
+
+  @Test
+  void theStatus_ofWhoAnswers_andOfWhoDoesNot() {
+    document.describes(
+        Statuses.document(Statuses.primary(true), Statuses.standby(Statuses.COPY_OF_S)), "Status");
+    document.describes(Statuses.document(), "Status");
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.regent.node.http.OrderDocumentTest#orders")
+  void everyOrder(Order order) throws IOException {
+    document.describes(new ObjectMapper().readTree(OrderDocument.write(order)), "Order");
+  }
+}

@@ -1,0 +1,47 @@
+package dev.regent.node.http;
+
+import dev.regent.node.observation.report.Observation;
+import dev.regent.node.observation.report.Observation.Lag;
+import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.messages.MemberStatus;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Members as health checks and metrics see them. */
+public final class Observations {
+  private Observations() {}
+
+  /** A primary that serves clients, or is cut off. */
+  public static Observation primary(boolean serves) {
+    return new Observation(
+        Statuses.primary(serves),
+        true,
+        false,
+        false,
+        false,
+        Optional.empty(),
+        Set.of(Statuses.P, Statuses.A),
+        Map.of(Statuses.S, 0.25));
+  }
+
+  /** A standby that has all WAL, and has yet to replay so many bytes of it. */
+  public static Observation standby(boolean inSync, long unreplayed) {
+    return standby(inSync, Optional.of(new Lag(0, unreplayed)));
+  }
+
+  /** One that receives nothing, and does not know how far it lags. */
+  public static Observation cutOff() {
+    return standby(false, Optional.empty());
+  }
+
+  private static Observation standby(boolean inSync, Optional<Lag> lag) {
+    MemberStatus status = Statuses.standby(Statuses.COPY_OF_S);
+    return new Observation(status, true, true, lag.isPresent(), inSync, lag, Set.of(), Map.of());
+  }
+
+  public static Observation arbiter() {
+    return new Observation(
+        Statuses.arbiter(), false, false, false, false, Optional.empty(), Set.of(), Map.of());
+  }
+}

@@ -1,0 +1,77 @@
+package dev.regent.node.observation.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.observation.doctor.check.WithLogin;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class ExaminationTest {
+  private static final Finding FOUND =
+      Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it");
+
+  @Test
+  void whatHangsOrFails_isAFinding_andHidesNoOther() {
+    CountDownLatch never = new CountDownLatch(1);
+    Check hangs =
+        () -> {
+          never.await();
+          return List.of();
+        };
+    Check fails =
+        () -> {
+          throw new IllegalStateException("no such table");
+        };
+
+    List<Finding> findings =
+        new Examination(List.of(hangs, fails, () -> List.of(FOUND))).findings().join();
+    never.countDown();
+
+    assertThat(findings).hasSize(3).contains(FOUND);
+    assertThat(findings.get(0).problem()).endsWith("no result within 5 s");
+    assertThat(findings.get(1).problem()).endsWith("no such table");
+  }
+
+  @Test
+  void whyNobodyCanLogIn_isToldOnce() {
+    Check never =
+        () -> {
+          throw new AssertionError("asked without a login");
+        };
+    Check hindered =
+        new WithLogin(
+            () ->
+                Optional.of(
+                    Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it")),
+            never);
+
+    assertThat(new Examination(List.of(hindered, hindered)).findings().join())
+        .containsExactly(FOUND);
+  }
+
+  @Test
+  void whoeverAsksAtTheSameTime_costsNothingMore() {
+    AtomicInteger runs = new AtomicInteger();
+    CountDownLatch both = new CountDownLatch(1);
+    Examination examination =
+        new Examination(
+            List.of(
+                () -> {
+                  both.await();
+                  runs.incrementAndGet();
+                  return List.of(FOUND);
+                }));
+
+    var first = examination.findings();
+    var second = examination.findings();
+    both.countDown();
+
+    assertThat(first.join()).isEqualTo(second.join()).containsExactly(FOUND);
+    assertThat(runs).hasValue(1);
+  }
+}

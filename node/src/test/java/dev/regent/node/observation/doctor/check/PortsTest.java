@@ -1,0 +1,106 @@
+package dev.regent.node.observation.doctor.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.http.Observations;
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.observation.report.Observation;
+import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberBuilder;
+import dev.regent.protocol.values.MemberList;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Of the cluster state's primary P, the standby S and the arbiter. */
+class PortsTest {
+  private static final int NOBODYS = 1;
+
+  private final Member primary = Statuses.settings(7626).member(Statuses.P);
+  private final Member standby = Statuses.settings(7626).member(Statuses.S);
+
+  @Test
+  void aPortThatNobodyAnswers() throws IOException {
+    try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Member reached = at(primary, open.getLocalPort(), open.getLocalPort());
+      assertThat(findings(standby, reached)).isEmpty();
+
+      Member closed = at(primary, open.getLocalPort(), NOBODYS);
+      assertThat(findings(standby, closed))
+          .extracting(Finding::problem)
+          .containsExactly("cannot connect to p (127.0.0.1), port 1");
+    }
+  }
+
+  /** After a switchover the new primary's fence refuses the way to the old one's PostgreSQL. */
+  @Test
+  void aStandbysPostgresMayRefuse() throws IOException {
+    try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      assertThat(findings(primary, at(standby, open.getLocalPort(), NOBODYS))).isEmpty();
+    }
+  }
+
+  /** Just after that member's start. */
+  @Test
+  void theGossipPortMayRefuse() throws IOException {
+    try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Member starting = at(primary, open.getLocalPort(), open.getLocalPort());
+      assertThat(findings(standby, MemberBuilder.from(starting).ringPort(NOBODYS).build()))
+          .isEmpty();
+    }
+  }
+
+  /** Runs the function of {@code regent setup} that reads this finding from a member's report. */
+  @Test
+  void setupRecognizesTheFindingByItsCode() throws Exception {
+    Finding finding = findings(standby, at(primary, NOBODYS, NOBODYS)).getFirst();
+    ObjectNode reworded = PlainJson.mapper().valueToTree(finding);
+    reworded.put("problem", "other words");
+    ObjectNode withoutCode = PlainJson.mapper().valueToTree(finding);
+    withoutCode.remove(List.of("code", "details"));
+
+    assertThat(setupReads(reworded, "p")).isEqualTo("closed: 1");
+    reworded.withObject("/details").put("ports", "7355, 5432");
+    assertThat(setupReads(reworded, "p")).isEqualTo("closed: 7355, 5432");
+    assertThat(setupReads(withoutCode, "p")).isEqualTo("closed: 1");
+    assertThat(setupReads(reworded, "a")).isEqualTo("open");
+  }
+
+  private static String setupReads(ObjectNode report, String member) throws Exception {
+    String script =
+        """
+        eval "$(sed -n '/^is_reached_by()/,/^}/p' ../machines/src/setup)"
+        report=$1
+        ask_member() { echo "$report"; }
+        if is_reached_by host "$2"; then echo open; else echo "closed: $closed"; fi
+        """;
+    Process bash =
+        new ProcessBuilder("bash", "-euc", script, "setup", report.toPrettyString(), member)
+            .redirectErrorStream(true)
+            .start();
+    return new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  }
+
+  private static Member at(Member member, int port, int postgresPort) {
+    return MemberBuilder.from(member)
+        .host("127.0.0.1")
+        .port(port)
+        .ringPort(port)
+        .managementPort(port)
+        .postgresPort(postgresPort)
+        .build();
+  }
+
+  private static List<Finding> findings(Member me, Member other) {
+    Observation now = Observations.primary(true);
+    CurrentMembers members = new CurrentMembers(me, new MemberList(List.of(me, other)));
+    return new Ports(() -> now, members).findings();
+  }
+}

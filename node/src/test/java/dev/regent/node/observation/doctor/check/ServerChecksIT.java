@@ -1,0 +1,164 @@
+package dev.regent.node.observation.doctor.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.Binaries;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a real server tells the doctor. */
+@NeedsPostgres
+class ServerChecksIT {
+  @TempDir Path folder;
+
+  @Test
+  void clientsThatTakeWhatIsForMembersAreNoticedBeforeTheLastOne() throws Exception {
+    Map<String, String> few = Map.of("max_replication_slots", "0");
+    try (TestMember one = TestMember.member("one", folder, few).asFirstPrimary()) {
+      TakenByClients check = new TakenByClients(one.postgres::ask);
+      assertThat(check.findings()).isEmpty();
+      assertThat(new CloneRoom(one.postgres::ask, folder).findings()).as("a primary").isEmpty();
+      try (Session session = one.superuser()) {
+        session.run(
+            "select pg_create_physical_replication_slot('client_' || n) from generate_series(1, 10)"
+                + " n");
+      }
+      List<Finding> findings = check.findings();
+      assertThat(findings)
+          .extracting(Finding::problem)
+          .containsExactly(
+              "10 of max_replication_slots = 10 are in use: a returning standby may find none free");
+    }
+  }
+
+  @Test
+  void databasesWhoseTextIsSortedByOtherRulesNowAreNamed() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.superuser()) {
+      SortingRules check = new SortingRules(one.postgres::ask);
+      session.run("create database words template template0 locale_provider icu icu_locale 'en'");
+      assertThat(check.findings()).isEmpty();
+      session.run("update pg_database set datcollversion = '1' where datname = 'words'");
+      assertThat(check.findings())
+          .extracting(Finding::problem)
+          .containsExactly(
+              "the collation version differs from the one that these databases were created with, so text indexes may miss rows: words");
+    }
+  }
+
+  /** The check also runs on a standby, where the problem would go unnoticed until a failover. */
+  @Test
+  void archivingThatCannotWorkIsNoticedBeforeItFails() throws Exception {
+    Map<String, String> own =
+        Map.of("archive_mode", "on", "archive_command", "no-such-archiver push %p");
+    try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
+        TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
+      for (TestMember each : List.of(one, two)) {
+        assertThat(each.ask("caveats", each.postgres.caveats()))
+            .extracting(Finding::problem)
+            .anyMatch(problem -> problem.contains("archive_command needs no-such-archiver"));
+      }
+    }
+    Map<String, String> without = Map.of("archive_mode", "on");
+    try (TestMember three = TestMember.member("three", folder, without).asFirstPrimary()) {
+      assertThat(three.ask("caveats", three.postgres.caveats()))
+          .extracting(Finding::problem)
+          .containsExactly(
+              "archive_mode is on without an archive_command: WAL stays on the disk until it fills up");
+    }
+  }
+
+  @Test
+  void databasesThatNobodyCanEnterAreNamed() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.superuser()) {
+      assertThat(one.ask("caveats", one.postgres.caveats())).isEmpty();
+      session.run("create database shop");
+      session.run("create database half");
+      session.run("update pg_database set datcollate = 'xx_YY.utf8' where datname = 'shop'");
+      session.run("update pg_database set datconnlimit = -2 where datname = 'half'");
+
+      assertThat(one.ask("caveats", one.postgres.caveats()))
+          .satisfiesExactly(
+              closed ->
+                  assertThat(closed.problem()).isEqualTo("databases that refuse all clients: half"),
+              foreign -> {
+                assertThat(foreign.problem())
+                    .contains("the database shop rejects", "lacks the locale xx_YY.utf8");
+                assertThat(foreign.remedy()).endsWith("localedef -c -i xx_YY -f UTF-8 xx_YY.utf8");
+              });
+    }
+  }
+
+  @Test
+  void aLogicalSlotWithoutAReaderIsNoticedLongBeforeItFillsTheDisk() throws Exception {
+    Map<String, String> logical = Map.of("wal_level", "logical");
+    try (TestMember one = TestMember.member("one", folder, logical).asFirstPrimary();
+        Session session = one.superuser()) {
+      session.run("select pg_create_logical_replication_slot('forgotten', 'test_decoding')");
+      UnreadSlots check = new UnreadSlots(anHourLater(one));
+      session.run("select pg_logical_emit_message(false, '', repeat('x', 17 << 20))");
+      assertThat(check.findings())
+          .extracting(Finding::problem)
+          .singleElement()
+          .asString()
+          .endsWith("system catalogs: forgotten");
+    }
+  }
+
+  /** PostgreSQL knows since when from version 17 on. */
+  private static Function<String, CompletionStage<List<List<String>>>> anHourLater(
+      TestMember member) {
+    return query -> member.postgres.ask(query.replace("'1 hour'", "'0 s'"));
+  }
+
+  /** An update of packages may have taken it away while PostgreSQL runs. */
+  @Test
+  void aPreloadedLibraryThatIsGoneIsNoticedBeforeTheNextStart() throws Exception {
+    // The test deletes a copy, because other tests share the installation.
+    Path library = Files.copy(installedLibrary("pg_prewarm.so"), folder.resolve("preloaded.so"));
+    try (TestMember one =
+        TestMember.ofVersion(17, "one", folder, "auto_explain, " + library).asFirstPrimary()) {
+      PreloadedLibraries check = new PreloadedLibraries(one.postgres::ask);
+      assertThat(check.findings()).isEmpty();
+      Files.delete(library);
+      assertThat(check.findings())
+          .extracting(Finding::problem)
+          .singleElement()
+          .asString()
+          .endsWith("missing here: " + library);
+    }
+  }
+
+  private static Path installedLibrary(String name) throws Exception {
+    Path lib = Binaries.of(17).resolveSibling("lib");
+    try (Stream<Path> found = Files.find(lib, 2, (file, attributes) -> file.endsWith(name))) {
+      return found.findFirst().orElseThrow();
+    }
+  }
+
+  @Test
+  void whatMembersCompareIsWhatTheirDatabasesUse() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.superuser()) {
+      session.run("create database words template template0 locale_provider icu icu_locale 'en'");
+      InstalledSoftware installed =
+          new InstalledSoftware(one.postgres::ask, () -> Map.of("plpgsql", List.of("app")));
+      assertThat(installed.findings()).isEmpty();
+      assertThat(installed.versions())
+          .containsOnlyKeys("extension plpgsql", "shared_preload_libraries", "sorting rules of ICU")
+          .containsEntry("extension plpgsql", "1.0");
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package dev.regent.node.observation.doctor.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NeedsPostgres
+class VacuumHorizonIT {
+  @Test
+  void namesEveryKindOfHolderAndOldDatabases(@TempDir Path folder) throws Exception {
+    Map<String, String> settings = Map.of("wal_level", "logical", "max_prepared_transactions", "1");
+    try (TestMember one = TestMember.member("one", folder, settings).asFirstPrimary();
+        Session admin = one.superuser();
+        Connection client = one.app();
+        Statement report = client.createStatement()) {
+      admin.run("select pg_create_logical_replication_slot('forgotten', 'pgoutput')");
+      admin.run("begin; select pg_current_xact_id(); prepare transaction 'order 7'");
+      report.execute("begin isolation level repeatable read; select 1");
+      for (int i = 0; i < 10; i++) {
+        admin.run("select pg_current_xact_id()");
+      }
+      assertThat(new VacuumHorizon(one.postgres::ask).findings()).as("all are recent").isEmpty();
+
+      List<Finding> later =
+          new VacuumHorizon(
+                  query ->
+                      one.postgres.ask(
+                          query.replaceAll("> 1000000(000)?", "> 5").replace("1 minute", "0 s")))
+              .findings();
+
+      assertThat(later)
+          .extracting(Finding::code)
+          .containsExactly(ProblemCode.VACUUM_HELD_BACK, ProblemCode.WRAPAROUND_APPROACHING);
+      assertThat(later.getFirst().problem())
+          .contains("of role app", "prepared transaction 'order 7'", "replication slot forgotten")
+          .doesNotContain("of role regent");
+    }
+  }
+}

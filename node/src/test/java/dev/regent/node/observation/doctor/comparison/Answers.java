@@ -1,0 +1,30 @@
+package dev.regent.node.observation.doctor.comparison;
+
+import dev.regent.node.observation.doctor.Report;
+import java.util.List;
+import java.util.Map;
+
+/** What members have answered. */
+final class Answers {
+  /** When all of them were asked; they answered a second later. */
+  static final long ASKED = 1_000_000;
+
+  private Answers() {}
+
+  static Answer of(String member, String postgres, Map<String, String> settings) {
+    return at(new Report(member, ASKED, postgres, settings, Map.of(), List.of()));
+  }
+
+  /** A data member with these versions of what databases need. */
+  static Answer having(String member, Map<String, String> installed) {
+    return at(new Report(member, ASKED, "17.9", Map.of(), installed, List.of()));
+  }
+
+  static Answer withClock(long millis) {
+    return at(new Report("pg-1", millis, "", Map.of(), Map.of(), List.of()));
+  }
+
+  private static Answer at(Report report) {
+    return new Answer(report, ASKED, ASKED + 1000);
+  }
+}

@@ -1,0 +1,17 @@
+package dev.regent.node.observation.doctor.comparison;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClocksTest {
+  /** The second between question and answer is no difference. */
+  @ParameterizedTest
+  @CsvSource({"-1001, 1", "-1000, 0", "500, 0", "2000, 0", "2001, 1"})
+  void aClockThatWasNotBetweenQuestionAndAnswer(long afterQuestion, int findings) {
+    assertThat(new Clocks().findings(List.of(Answers.withClock(Answers.ASKED + afterQuestion))))
+        .hasSize(findings);
+  }
+}

@@ -1,0 +1,135 @@
+package dev.regent.node.observation.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.http.MetricsRoutes;
+import dev.regent.node.http.Observations;
+import dev.regent.node.http.Pages;
+import dev.regent.node.observation.report.Change;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.protocol.values.Epoch;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class MetricsTest {
+  private static final WalUsage USAGE =
+      new WalUsage(
+          List.of(new WalUsage.Slot("regent_s", true, 4096, Optional.empty())),
+          Optional.of(new WalUsage.Archive(1.7e9, 12, 3, false, 2, 1_600_000_000, true)));
+
+  private final Tally tally = new Tally(Duration.ofSeconds(1));
+
+  @Test
+  void a_primary_in_numbers() throws Exception {
+    tally.count(new Event.LeaseExtended(new Epoch(2), 1_000_000_000L), 2_000_000L);
+    tally.count(
+        new Change(
+            Change.Kind.FAILOVER,
+            "",
+            Map.of("cause", "silent", "stagesMillis", Map.of("voted", 20L))));
+    tally.countRejected();
+    Metrics metrics =
+        new Metrics(
+            () -> Observations.primary(true),
+            () -> CompletableFuture.completedFuture(USAGE),
+            tally);
+    metrics.withSites(
+        member -> Optional.ofNullable(Map.of("s", "b", "archived", "c", "old", "").get(member)),
+        () -> Map.of("s", 1L, "archived", 900L, "old", 50L, "removed", 2L));
+
+    try (Pages pages = Pages.open(new MetricsRoutes(metrics).routes())) {
+      HttpResponse<String> page = pages.get("/metrics");
+
+      assertThat(page.headers().firstValue("content-type").orElse("")).startsWith("text/plain");
+      assertThat(page.body().lines())
+          .contains(
+              "regent_role{role=\"primary\"} 1.0",
+              "regent_role{role=\"standby\"} 0.0",
+              "regent_epoch 2.0",
+              "regent_client_access 1.0",
+              "regent_lease_remaining_seconds 0.84",
+              "regent_witnesses_answering 2.0",
+              "regent_heartbeat_round_trip_seconds 0.002",
+              "regent_standby_lag_bytes{standby=\"s\"} 72.0",
+              "regent_site_lag_bytes{site=\"b\"} 72.0",
+              "regent_site_lag_bytes{site=\"c\"} 900.0",
+              "regent_site_lag_bytes{site=\"\"} 50.0",
+              "regent_standby_lag_seconds{standby=\"s\"} 0.25",
+              "regent_promotions_total{cause=\"silent\",kind=\"failover\"} 1.0",
+              "regent_promotion_stage_seconds_sum{stage=\"voted\"} 0.02",
+              "regent_requests_refused_total{request=\"heartbeat\"} 0.0",
+              "regent_messages_rejected_total 1.0",
+              "regent_replication_slot_retained_bytes{slot=\"regent_s\"} 4096.0",
+              "regent_archive_last_success_timestamp_seconds 1.7E9",
+              "regent_archive_failures_total 3.0",
+              "regent_archive_waiting_segments 2.0",
+              "regent_backup_last_end_timestamp_seconds 1.6E9");
+      assertThat(page.body()).contains("jvm_memory_used_bytes", "process_cpu_seconds_total");
+    }
+  }
+
+  @Test
+  void many_scrapes_are_one_question() {
+    AtomicInteger questions = new AtomicInteger();
+    Metrics metrics =
+        new Metrics(
+            Observations::arbiter,
+            () -> {
+              questions.incrementAndGet();
+              return new CompletableFuture<>();
+            },
+            tally);
+    for (int i = 0; i < 20; i++) {
+      metrics.scrape("");
+    }
+
+    assertThat(questions).hasValue(1);
+  }
+
+  @Test
+  void an_archive_that_never_got_anything_has_no_last_time() {
+    WalUsage usage =
+        new WalUsage(List.of(), Optional.of(new WalUsage.Archive(0, 0, 3, true, 0, 0, true)));
+    Metrics metrics =
+        new Metrics(Observations::arbiter, () -> CompletableFuture.completedFuture(usage), tally);
+
+    assertThat(metrics.scrape("").toCompletableFuture())
+        .succeedsWithin(Duration.ofSeconds(10))
+        .satisfies(
+            page ->
+                assertThat(page.content())
+                    .contains("regent_archive_failures_total 3.0")
+                    .doesNotContain("regent_archive_last_success_timestamp_seconds 0"));
+  }
+
+  @Test
+  void a_certificate_expires() {
+    Metrics metrics =
+        new Metrics(Observations::arbiter, CompletableFuture::new, tally)
+            .withCertificate(() -> Instant.ofEpochSecond(2_000_000_000));
+
+    assertThat(metrics.scrape("").toCompletableFuture())
+        .succeedsWithin(Duration.ofSeconds(10))
+        .satisfies(
+            page ->
+                assertThat(page.content())
+                    .contains("regent_certificate_expiration_timestamp_seconds 2.0E9"));
+  }
+
+  @Test
+  void a_postgres_that_hangs_is_not_waited_for() {
+    Metrics metrics = new Metrics(Observations::arbiter, CompletableFuture::new, tally);
+
+    assertThat(metrics.scrape("").toCompletableFuture())
+        .succeedsWithin(Duration.ofSeconds(10))
+        .satisfies(page -> assertThat(page.content()).contains("regent_ready 1.0"));
+  }
+}

@@ -1,0 +1,71 @@
+package dev.regent.node.postgres.actors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.protocol.values.Lsn;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class DatabaseProbeTest {
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final TestProbe<Event> coordinator = kit.createTestProbe(Event.class);
+  private final BlockingQueue<CompletableFuture<ReplicationView>> questions =
+      new LinkedBlockingQueue<>();
+  private final ActorRef<Repeated.Command> probe =
+      kit.spawn(
+          DatabaseProbe.ofReplication(
+              (Postgres)
+                  Proxy.newProxyInstance(
+                      Postgres.class.getClassLoader(),
+                      new Class<?>[] {Postgres.class},
+                      (self, method, arguments) -> {
+                        CompletableFuture<ReplicationView> question = new CompletableFuture<>();
+                        questions.add(question);
+                        return question;
+                      }),
+              Duration.ofHours(1),
+              coordinator.ref()));
+
+  @AfterEach
+  void shutDown() {
+    kit.shutdownTestKit();
+  }
+
+  private void answer() throws InterruptedException {
+    CompletableFuture<ReplicationView> question = questions.poll(1, TimeUnit.MINUTES);
+    assertThat(question).isNotNull();
+    question.complete(
+        new ReplicationView(false, 1, Lsn.ZERO, List.of(), false, Lsn.ZERO, Lsn.ZERO));
+    coordinator.expectMessageClass(Event.ReplicationSeen.class);
+  }
+
+  @Test
+  void asksBeforeItsPeriodEndsWhenSomethingMayHaveChanged() throws Exception {
+    answer();
+    probe.tell(new Repeated.Within(Duration.ofMillis(10)));
+    answer();
+    probe.tell(new Repeated.Every(Duration.ofMillis(1)));
+    answer();
+  }
+
+  /** {a question is under way, a standby's session ends} => its answer may still have that one. */
+  @Test
+  void asksOnceMoreWhenTheAnswerMayBeOld() throws Exception {
+    probe.tell(new Repeated.Within(Duration.ofMillis(10)));
+    answer();
+    answer();
+  }
+}

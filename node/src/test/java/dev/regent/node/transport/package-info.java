@@ -1,5 +1,0 @@
-/** Tests of what the actors run on. */
-@NullMarked
-package dev.regent.node.transport;
-
-import org.jspecify.annotations.NullMarked;
