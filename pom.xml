@@ -46,7 +46,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <!-- Draws the page's charts; PageRoutes names its files. -->
+    <!-- Draws the page's charts; WebUiRoutes names its files. -->
     <uplot.version>1.6.30</uplot.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-compress.version>1.28.0</commons-compress.version>

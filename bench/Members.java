@@ -2,7 +2,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.witness.KeptRecord;
+import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.network.certificates.Authority;
@@ -141,7 +141,7 @@ class Members {
           context -> {
             Peers peers = new Peers(context.getSystem(), ClusterHash.of(cluster), members, false);
             var identity =
-                new WitnessIdentity(ClusterHash.of(cluster), me.name(), all.names(), false, Optional.empty(), LEASE, KeptRecord.in(record));
+                new WitnessIdentity(ClusterHash.of(cluster), me.name(), all.names(), false, Optional.empty(), LEASE, DurableRecord.in(record));
             var voter = context.spawn(Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");
             witness.complete(voter);
             asking.complete(context.spawn(ScatterGather.create(peers), "scatter-gather"));

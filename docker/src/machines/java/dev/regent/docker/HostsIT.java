@@ -36,14 +36,14 @@ final class HostsIT {
     try {
       ALL.forEach(Host::addDockersFirewallRules);
       PAGE.type("One container per host", HostsIT::type);
-      await(ALL, "pg-2 is in sync", now -> now.serves("pg-1") && now.standsBy("pg-2"));
+      await(ALL, "pg-2 is in sync", now -> now.serves("pg-1") && now.canTakeOver("pg-2"));
       assertThat(ARBITER.type("docker compose exec member regent doctor"))
           .startsWith("No problems found");
 
       PAGE.type(
           "One container per host",
           (host, lines) -> named(second, host).type(lines.replace("setup --data", OTHER_PORTS)));
-      await(second, "pg-2 is in sync", now -> now.serves("pg-1") && now.standsBy("pg-2"));
+      await(second, "pg-2 is in sync", now -> now.serves("pg-1") && now.canTakeOver("pg-2"));
 
       assertThat(FIRST.letsClientsIn()).isTrue();
       FIRST.type("docker compose exec member sh -c 'kill -STOP $(pidof java)'"); // PostgreSQL goes on.
@@ -52,7 +52,7 @@ final class HostsIT {
       FIRST.type("docker compose kill");
       assertThat(status(second).serves("pg-1")).as("the other cluster goes on").isTrue();
       FIRST.type("docker compose up --detach");
-      await(ALL, "pg-1 is in sync", now -> now.serves("pg-2") && now.standsBy("pg-1"));
+      await(ALL, "pg-1 is in sync", now -> now.serves("pg-2") && now.canTakeOver("pg-1"));
       assertThat(named(second, "arbiter").type("docker compose exec member regent doctor"))
           .startsWith("No problems found");
     } finally {

@@ -102,6 +102,6 @@ final class MachineCluster {
                     now ->
                         Stream.of(data)
                             .map(Machine::name)
-                            .allMatch(each -> now.serves(each) || now.standsBy(each))));
+                            .allMatch(each -> now.serves(each) || now.canTakeOver(each))));
   }
 }

@@ -65,7 +65,7 @@ record Status(dev.regent.playground.cluster.Status all) {
   }
 
   private boolean isInSync(Member standby) {
-    return all.standsBy(standby.service())
+    return all.canTakeOver(standby.service())
         && row(standby).filter(row -> row.lagBytes().isPresent()).isPresent();
   }
 }

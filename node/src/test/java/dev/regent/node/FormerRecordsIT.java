@@ -118,8 +118,8 @@ class FormerRecordsIT {
             () -> {
               assertThat(node.isAlive()).as("the node runs: %s", Files.readString(log)).isTrue();
               if (client.ask("127.0.0.1:" + port).join()
-                  instanceof MemberClient.Answer.Told<JsonNode> told) {
-                found.add(told.document().path("clusterState"));
+                  instanceof MemberClient.Answer.Received<JsonNode> received) {
+                found.add(received.document().path("clusterState"));
               }
               return !found.isEmpty() && found.getLast().isObject();
             });

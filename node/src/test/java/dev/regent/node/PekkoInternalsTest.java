@@ -30,7 +30,7 @@ class PekkoInternalsTest {
           "network.gossip.LivenessDetector",
           "network.gossip.ReachabilityTable",
           "network.gossip.RingProvider",
-          "network.tls.UnprovenConnections",
+          "network.tls.UnauthenticatedConnections",
           "addon.fleet.transport.ControlProvider",
           "addon.fleet.transport.FrameReader",
           "addon.fleet.transport.SharedCbor",

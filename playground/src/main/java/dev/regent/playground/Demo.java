@@ -109,7 +109,7 @@ final class Demo {
         awaitRows(load, RATE);
         say("the writer's first rows are acknowledged; it continues with " + RATE + " rows/s");
         Pause.of(STEADY_LOAD);
-        return strike(cluster, load, cluster.awaitRedundant(TIMEOUT));
+        return injectFault(cluster, load, cluster.awaitRedundant(TIMEOUT));
       }
     }
   }
@@ -123,11 +123,11 @@ final class Demo {
     }
   }
 
-  private Result strike(Cluster cluster, Load load, Status before) {
+  private Result injectFault(Cluster cluster, Load load, Status before) {
     Member primary = cluster.member(before.primary().orElseThrow());
     screen.incident(primary.name() + ": " + fault.sentence());
     long struck = System.nanoTime();
-    fault.strike(primary);
+    fault.inject(primary);
     Status served =
         cluster.await(
             "a primary that serves clients in a new epoch",
@@ -137,8 +137,8 @@ final class Demo {
     awaitRows(load, load.acknowledged() + RATE);
     say("writes continue: %d rows so far".formatted(load.acknowledged()));
     Pause.of(STEADY_LOAD);
-    screen.incident(primary.name() + ": " + fault.bringBack(primary));
-    long began = fault.comesBackByItself() ? struck : System.nanoTime();
+    screen.incident(primary.name() + ": " + fault.undo(primary));
+    long began = fault.recoversAutomatically() ? struck : System.nanoTime();
     Status after = cluster.awaitRedundant(TIMEOUT);
     Duration back = Duration.ofNanos(System.nanoTime() - began);
     say("redundant again: " + summary(after));
@@ -153,7 +153,7 @@ final class Demo {
 
   private static void awaitRows(Load load, long rows) {
     long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (load.goesOn() && load.acknowledged() < rows) {
+    while (load.isRunning() && load.acknowledged() < rows) {
       if (System.nanoTime() - end > 0) {
         throw new ClusterException(
             "the writer has only %d acknowledged rows after %d s; expected %d"

@@ -114,14 +114,15 @@ final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!COMMIT_LEVELS.contains(commit)) {
-      throw wrong("--commit %s: one of %s".formatted(commit, String.join(", ", COMMIT_LEVELS)));
+      throw usageError(
+          "--commit %s: one of %s".formatted(commit, String.join(", ", COMMIT_LEVELS)));
     }
     if (standbys < 1 || standbys > MAX_STANDBYS) {
-      throw wrong("--standbys %d: from 1 to %d".formatted(standbys, MAX_STANDBYS));
+      throw usageError("--standbys %d: from 1 to %d".formatted(standbys, MAX_STANDBYS));
     }
     int voters = standbys + 1 + arbiters();
     if (arbiters() < 0 || voters < 3 || voters > MAX_MEMBERS) {
-      throw wrong(
+      throw usageError(
           "--arbiters %d: %d members; a cluster has from 3 to %d"
               .formatted(arbiters(), voters, MAX_MEMBERS));
     }
@@ -159,17 +160,17 @@ final class DemoCommand implements Callable<Integer> {
 
   private PostgresBinaries binaries(StateFolder state) {
     return switch (postgres) {
-      case "auto" -> state.alone(() -> PostgresBinaries.choose(state::embeddedPostgres));
-      case "embedded" -> state.alone(() -> PostgresBinaries.embedded(state::embeddedPostgres));
+      case "auto" -> state.withLock(() -> PostgresBinaries.choose(state::embeddedPostgres));
+      case "embedded" -> state.withLock(() -> PostgresBinaries.embedded(state::embeddedPostgres));
       case String version when KNOWN.contains(version) ->
-          state.alone(
+          state.withLock(
               () ->
                   PostgresBinaries.ofVersion(
                       Integer.parseInt(version), Demo.CHECKOUT, state::embeddedPostgres));
       case String folder when Files.isDirectory(Path.of(folder)) ->
           PostgresBinaries.at(Path.of(folder).toAbsolutePath());
       case String other ->
-          throw wrong(
+          throw usageError(
               "--postgres %s: auto, embedded, one of %s, or a folder"
                   .formatted(other, String.join(", ", KNOWN)));
     };
@@ -190,7 +191,7 @@ final class DemoCommand implements Callable<Integer> {
     return 0;
   }
 
-  private ParameterException wrong(String message) {
+  private ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -6,41 +6,41 @@ import dev.regent.playground.cluster.Member;
 enum Fault {
   stop("asked to stop (SIGTERM): a planned handover") {
     @Override
-    void strike(Member primary) {
+    void inject(Member primary) {
       primary.stop();
     }
   },
   kill("SIGKILL to its node and to its PostgreSQL, as if the machine were gone") {
     @Override
-    void strike(Member primary) {
+    void inject(Member primary) {
       primary.kill();
     }
   },
   hang("SIGSTOP to its node, so that it hangs: its guard process must block clients") {
     @Override
-    void strike(Member primary) {
+    void inject(Member primary) {
       primary.freeze();
     }
 
     @Override
-    String bringBack(Member old) {
+    String undo(Member old) {
       old.thaw();
       return "its node runs again (SIGCONT)";
     }
   },
   crash("SIGKILL to its PostgreSQL server only") {
     @Override
-    void strike(Member primary) {
+    void inject(Member primary) {
       primary.crashPostgres();
     }
 
     @Override
-    String bringBack(Member old) {
+    String undo(Member old) {
       return "its node has restarted PostgreSQL";
     }
 
     @Override
-    boolean comesBackByItself() {
+    boolean recoversAutomatically() {
       return true;
     }
   };
@@ -51,15 +51,15 @@ enum Fault {
     this.sentence = sentence;
   }
 
-  abstract void strike(Member primary);
+  abstract void inject(Member primary);
 
   /** Undoes the fault and returns a description of what was done. */
-  String bringBack(Member old) {
+  String undo(Member old) {
     old.start();
     return "its node is restarted";
   }
 
-  boolean comesBackByItself() {
+  boolean recoversAutomatically() {
     return false;
   }
 

@@ -50,7 +50,7 @@ record Result(
         screen,
         "redundant again",
         seconds(back)
-            + (fault.comesBackByItself()
+            + (fault.recoversAutomatically()
                 ? " after the fault"
                 : " after the old primary came back"));
     line(

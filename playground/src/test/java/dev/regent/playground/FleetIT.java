@@ -86,7 +86,8 @@ final class FleetIT {
 
   private void prepare() throws IOException {
     Account account = Account.choose();
-    PostgresBinaries postgres = state.alone(() -> PostgresBinaries.choose(state::embeddedPostgres));
+    PostgresBinaries postgres =
+        state.withLock(() -> PostgresBinaries.choose(state::embeddedPostgres));
     Plan plan = new Plan("remote_apply", 1, CLUSTERS > MANY ? 1 : 2, account, postgres);
     for (int i = 0; i < CLUSTERS; i++) {
       claims.add(state.create());
@@ -121,7 +122,7 @@ final class FleetIT {
     List<String> program = new ArrayList<>(first.installation().program("node", List.of("-Xmx1g")));
     program.addAll(List.of(words));
     ProcessBuilder builder =
-        new ProcessBuilder(first.plan().account().commandApart(program))
+        new ProcessBuilder(first.plan().account().detachedCommand(program))
             .redirectErrorStream(true)
             .redirectOutput(output)
             .directory(Path.of("/").toFile());
@@ -161,8 +162,8 @@ final class FleetIT {
   }
 
   private static FleetStatus fleet(Arbiter arbiter) {
-    return ask(arbiter) instanceof Answer.Told<FleetStatus> told
-        ? told.document()
+    return ask(arbiter) instanceof Answer.Received<FleetStatus> received
+        ? received.document()
         : FleetStatus.NOTHING;
   }
 
@@ -358,7 +359,7 @@ final class FleetIT {
     awaitFleet(
         from,
         "all clusters are well, and the other arbiter runs",
-        fleet -> isWell(fleet, CLUSTERS) && ask(to) instanceof Answer.Told<FleetStatus>);
+        fleet -> isWell(fleet, CLUSTERS) && ask(to) instanceof Answer.Received<FleetStatus>);
     Process move =
         program(
                 Redirect.PIPE,

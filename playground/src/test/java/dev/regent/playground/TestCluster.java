@@ -44,7 +44,7 @@ final class TestCluster implements AutoCloseable {
   static TestCluster open(OnPlayground wanted) {
     StateFolder state = StateFolder.open(Path.of(System.getProperty("java.io.tmpdir")));
     PostgresBinaries postgres =
-        state.alone(
+        state.withLock(
             () ->
                 wanted.older()
                     ? PostgresBinaries.at(OLDER)
@@ -115,18 +115,18 @@ final class TestCluster implements AutoCloseable {
 
   /** Waits until the readers are served by a standby, all of them. */
   void readsFromStandby(Load load) {
-    await("readers are on a standby", now -> load.goesOn() && load.readsFromStandbysOnly());
+    await("readers are on a standby", now -> load.isRunning() && load.readsFromStandbysOnly());
   }
 
   /** Waits until the readers are served by the primary, all of them. */
   void readsFromPrimary(Load load) {
-    await("readers are on the primary", now -> load.goesOn() && load.readsFromPrimaryOnly());
+    await("readers are on the primary", now -> load.isRunning() && load.readsFromPrimaryOnly());
   }
 
   /** Waits until more rows are acknowledged. */
   void goesOn(Load load) {
     long enough = load.acknowledged() + PROOF;
-    await("writes go on", now -> load.goesOn() && load.acknowledged() >= enough);
+    await("writes go on", now -> load.isRunning() && load.acknowledged() >= enough);
   }
 
   /** Stops the writer; fails unless each acknowledged row exists once. */

@@ -55,7 +55,7 @@ final class TruthWatch {
     for (Member member : cluster.members()) {
       if (member.runs()
           && client.ask(member.managementAddress()).join()
-              instanceof Answer.Told<ClusterStatus>(String text, ClusterStatus status)) {
+              instanceof Answer.Received<ClusterStatus>(String text, ClusterStatus status)) {
         said.put(member.name(), status.summary().getFirst().text());
       }
     }

@@ -30,7 +30,7 @@ public final class MemberClient<T> {
   private static final int OK = 200;
 
   /** The maximum size of a response in bytes. Even several years of history are smaller. */
-  public static final int LONGEST = 16 << 20;
+  public static final int MAX_RESPONSE_BYTES = 16 << 20;
 
   private final Connector connector;
   private final Duration deadline;
@@ -64,15 +64,15 @@ public final class MemberClient<T> {
   /** A member's response, or the reason why there is none. */
   public sealed interface Answer<T> {
     /** The member's answer, as text and parsed. */
-    record Told<T>(String text, T document) implements Answer<T> {}
+    record Received<T>(String text, T document) implements Answer<T> {}
 
     /** The member sent no usable answer. */
-    record Silent<T>(String why) implements Answer<T> {}
+    record Missing<T>(String reason) implements Answer<T> {}
   }
 
   /**
    * Requests the document from the member at {@code host:port}. The future never fails; errors are
-   * returned as {@link Answer.Silent}.
+   * returned as {@link Answer.Missing}.
    */
   public CompletableFuture<Answer<T>> ask(String address) {
     return CompletableFuture.supplyAsync(
@@ -87,13 +87,13 @@ public final class MemberClient<T> {
       int status = connection.getResponseCode();
       if (status != OK) {
         connection.disconnect();
-        return new Answer.Silent<>("it answered with HTTP status " + status);
+        return new Answer.Missing<>("it answered with HTTP status " + status);
       }
       try (InputStream body = connection.getInputStream()) {
-        return read(BoundedText.whole(body, LONGEST));
+        return read(BoundedText.readAll(body, MAX_RESPONSE_BYTES));
       }
     } catch (IOException e) {
-      return new Answer.Silent<>(why(e));
+      return new Answer.Missing<>(describe(e));
     }
   }
 
@@ -101,15 +101,15 @@ public final class MemberClient<T> {
     try {
       @Nullable T document = PlainJson.read(JSON, text, type);
       if (document != null) {
-        return new Answer.Told<>(text, document);
+        return new Answer.Received<>(text, document);
       }
     } catch (JsonProcessingException e) {
       // Malformed JSON is reported in the same way as an empty response.
     }
-    return new Answer.Silent<>("its response is not in the format that this version expects");
+    return new Answer.Missing<>("its response is not in the format that this version expects");
   }
 
-  private static String why(IOException failure) {
+  private static String describe(IOException failure) {
     return switch (failure) {
       case ConnectException refused -> "connection refused, its node does not run";
       case SocketTimeoutException late -> "no answer in time";

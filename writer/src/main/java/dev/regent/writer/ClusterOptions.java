@@ -85,20 +85,20 @@ final class ClusterOptions {
 
   Target target(CommandSpec command) {
     if (url != null && command.commandLine().getParseResult().hasMatchedOption("--hosts")) {
-      throw wrong(command, "give --hosts or --url, not both");
+      throw usageError(command, "give --hosts or --url, not both");
     }
     atLeast(command, "--socket-timeout", socketTimeout, 1);
     atLeast(command, "--settle", settle, 0);
     atLeast(command, "--progress", progress, 100);
     if (!Files.isReadable(passwordFile)) {
-      throw wrong(command, "--password-file: '" + passwordFile + "' cannot be read");
+      throw usageError(command, "--password-file: '" + passwordFile + "' cannot be read");
     }
     try {
       List<Address> addresses = url == null ? Address.parseAll(hosts) : List.of();
       Target target = new Target(addresses, database, user, passwordFile, Map.of());
       return url == null ? target : target.withUrl(url);
     } catch (IllegalArgumentException e) {
-      throw wrong(command, (url == null ? "--hosts: " : "--url: ") + e.getMessage());
+      throw usageError(command, (url == null ? "--hosts: " : "--url: ") + e.getMessage());
     }
   }
 
@@ -116,11 +116,11 @@ final class ClusterOptions {
 
   static void atLeast(CommandSpec command, String option, double value, double least) {
     if (!(value >= least)) {
-      throw wrong(command, option + " must be " + (long) least + " or more");
+      throw usageError(command, option + " must be " + (long) least + " or more");
     }
   }
 
-  static ParameterException wrong(CommandSpec command, String message) {
+  static ParameterException usageError(CommandSpec command, String message) {
     return new ParameterException(command.commandLine(), message);
   }
 }

@@ -37,22 +37,22 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!command.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
-      throw ClusterOptions.wrong(command, "put the options after the word 'verify'");
+      throw ClusterOptions.usageError(command, "put the options after the word 'verify'");
     }
     Target target = cluster.target(command);
-    RunStatistics statistics = recall();
+    RunStatistics statistics = readLedger();
     LoadSettings settings =
         LoadSettings.verifying(statistics.run(), cluster.socketTimeout(), cluster.settle());
     return new Execution(cluster, target).run(statistics, parts -> LoadRun.verify(settings, parts));
   }
 
-  private RunStatistics recall() {
+  private RunStatistics readLedger() {
     try {
-      return RunStatistics.recall(ledger);
+      return RunStatistics.fromLedger(ledger);
     } catch (IOException e) {
-      throw ClusterOptions.wrong(command, "--ledger: '" + ledger + "' cannot be read");
+      throw ClusterOptions.usageError(command, "--ledger: '" + ledger + "' cannot be read");
     } catch (IllegalArgumentException e) {
-      throw ClusterOptions.wrong(command, "--ledger: " + e.getMessage());
+      throw ClusterOptions.usageError(command, "--ledger: " + e.getMessage());
     }
   }
 }

@@ -137,7 +137,7 @@ final class WriteCommand implements Callable<Integer> {
     try {
       return LedgerFile.create(path, new Fact.Started(run, System.currentTimeMillis()));
     } catch (IOException e) {
-      throw ClusterOptions.wrong(
+      throw ClusterOptions.usageError(
           command, "--ledger: '" + path + "' cannot be created: " + e.getMessage());
     }
   }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.OwnNode;
+import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.api.PostgresException;
@@ -99,7 +99,7 @@ final class AdoptCommand extends ResultCommand {
    * compared too, because a member of another cluster may be using the same port.
    */
   private static boolean isRunning(NodeSettings settings) {
-    return new OwnNode(settings)
+    return new LocalNodeClient(settings)
         .status()
         .filter(status -> status.cluster().equals(settings.cluster()))
         .filter(status -> status.answeredBy().equals(settings.me().name().name()))
@@ -126,11 +126,11 @@ final class AdoptCommand extends ResultCommand {
   }
 
   private int adopt(AdoptionRequest request, NodeSettings settings) throws Exception {
-    if (request.isToRecover() && !dryRun) {
+    if (request.needsRecovery() && !dryRun) {
       say("Recovering the backup to the target in its recovery settings.");
       request.recover();
     }
-    AdoptionRequest.Assessment found = request.look();
+    AdoptionRequest.Assessment found = request.assess();
     Names given = Names.NONE;
     if (found.obstacles().isEmpty() && found.server().isPresent() && stop && !dryRun) {
       if (!mayEmpty(found.unlogged())) {
@@ -141,7 +141,7 @@ final class AdoptCommand extends ResultCommand {
           "Stopping its PostgreSQL (process %d): clients are disconnected."
               .formatted(found.server().getAsLong()));
       request.stop();
-      found = request.look();
+      found = request.assess();
     }
     say(found.title());
     found.remarks().forEach(remark -> say("  " + remark));

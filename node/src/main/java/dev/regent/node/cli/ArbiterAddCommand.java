@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.regent.node.addon.fleet.Bundle;
 import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.addon.fleet.ClusterFolder;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Printed;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedInputStream;
@@ -62,7 +62,7 @@ final class ArbiterAddCommand implements Callable<Integer> {
     try (InputStream in = bundle.equals("-") ? System.in : Files.newInputStream(Path.of(bundle))) {
       ClusterFile added =
           Bundle.read(new BufferedInputStream(in)).unpack(new ClusterFolder(folder), name);
-      Printed.line(
+      CommandOutput.line(
           spec,
           json
               ? JsonNodeFactory.instance.objectNode().put("cluster", added.name())

@@ -8,9 +8,9 @@ import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.addon.fleet.Departures;
 import dev.regent.node.addon.fleet.Destination;
 import dev.regent.node.addon.fleet.RemoteDestination;
+import dev.regent.node.cli.admin.MoveRequest;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Printed;
-import dev.regent.node.cli.order.MoveOrder;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedReader;
@@ -159,7 +159,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
             destination,
             to,
             address,
-            (cluster, at) -> MoveOrder.give(cluster.settings(), at));
+            (cluster, at) -> MoveRequest.send(cluster.settings(), at));
     List<String> wanted = new ArrayList<>(all ? known : new TreeSet<>(clusters));
     try {
       for (int i = 0; i < wanted.size(); i++) {
@@ -204,7 +204,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
 
   private void say(String sentence) {
     if (!json) {
-      Printed.line(spec, sentence);
+      CommandOutput.line(spec, sentence);
     }
   }
 
@@ -213,7 +213,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
       ObjectNode result = JsonNodeFactory.instance.objectNode();
       result.set("moved", moved);
       result.set("failed", failed);
-      Printed.line(spec, result);
+      CommandOutput.line(spec, result);
     }
   }
 }

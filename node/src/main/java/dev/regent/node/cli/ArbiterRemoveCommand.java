@@ -2,8 +2,8 @@ package dev.regent.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.regent.node.addon.fleet.ClusterFolder;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Printed;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class ArbiterRemoveCommand implements Callable<Integer> {
       }
       Durable.delete(clusters.file(name));
       Path home = clusters.home(name);
-      Printed.line(
+      CommandOutput.line(
           spec,
           json
               ? JsonNodeFactory.instance.objectNode().put("cluster", name)

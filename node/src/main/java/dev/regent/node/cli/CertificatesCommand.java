@@ -2,8 +2,8 @@ package dev.regent.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Printed;
 import dev.regent.node.network.certificates.Authority;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
@@ -94,7 +94,7 @@ final class CertificatesCommand implements Callable<Integer> {
         say("operator %s: %s".formatted(name, place));
       }
       if (json) {
-        Printed.line(spec, made);
+        CommandOutput.line(spec, made);
       }
       return ExitStatus.OK;
     } catch (IOException | GeneralSecurityException e) {
@@ -104,7 +104,7 @@ final class CertificatesCommand implements Callable<Integer> {
 
   private void say(String sentence) {
     if (!json) {
-      Printed.line(spec, sentence);
+      CommandOutput.line(spec, sentence);
     }
   }
 

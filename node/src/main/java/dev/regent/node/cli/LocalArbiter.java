@@ -4,7 +4,7 @@ import dev.regent.node.addon.fleet.Arrivals;
 import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.cli.command.ArbiterPage;
-import dev.regent.node.cli.command.OwnNode;
+import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.FleetStatus;
@@ -40,8 +40,8 @@ record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements Arriv
   private Optional<FleetStatus> status() {
     try {
       String page = Files.readString(folder.page());
-      return ArbiterPage.client().ask(page).join() instanceof Answer.Told<FleetStatus> told
-          ? Optional.of(told.document())
+      return ArbiterPage.client().ask(page).join() instanceof Answer.Received<FleetStatus> received
+          ? Optional.of(received.document())
           : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
@@ -52,7 +52,7 @@ record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements Arriv
   public Optional<String> trouble(ClusterFile cluster) {
     String me = cluster.settings().me().name().name();
     try {
-      return new OwnNode(cluster.settings())
+      return new LocalNodeClient(cluster.settings())
               .await(REACHABLE_TIMEOUT, told -> isReady(told, me))
               .isPresent()
           ? Optional.empty()

@@ -3,8 +3,8 @@ package dev.regent.node.cli;
 import dev.regent.node.addon.pooler.Follower;
 import dev.regent.node.addon.pooler.MemberSource;
 import dev.regent.node.addon.pooler.PoolerSettings;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Printed;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ final class PoolerCommand implements Callable<Integer> {
             port);
     try {
       Follower follower =
-          Follower.of(program.get(), source, settings, line -> Printed.line(spec, line));
+          Follower.of(program.get(), source, settings, line -> CommandOutput.line(spec, line));
       Thread stop = new Thread(follower::stop, "stop");
       Runtime.getRuntime().addShutdownHook(stop);
       try {

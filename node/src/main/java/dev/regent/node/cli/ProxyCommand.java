@@ -2,8 +2,8 @@ package dev.regent.node.cli;
 
 import dev.regent.node.addon.pooler.MemberSource;
 import dev.regent.node.addon.pooler.Proxy;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Printed;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ final class ProxyCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), Failures.describe(e), e);
     }
     Proxy.Settings settings = new Proxy.Settings(listen, port, readPort, MAX_WAIT);
-    try (Proxy proxy = new Proxy(source, settings, line -> Printed.line(spec, line))) {
+    try (Proxy proxy = new Proxy(source, settings, line -> CommandOutput.line(spec, line))) {
       proxy.listen();
       proxy.run();
       return ExitStatus.OK;

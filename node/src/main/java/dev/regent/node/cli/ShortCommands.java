@@ -29,7 +29,7 @@ import picocli.CommandLine;
 public final class ShortCommands implements CommandRoutes.Commands {
   private static final Set<String> READING =
       Set.of("status", "url", "history", "events", "doctor", "explain");
-  private static final Set<String> ORDERS = Set.of("pause", "resume", "reload");
+  private static final Set<String> WRITING = Set.of("pause", "resume", "reload");
 
   /**
    * Commands that retry until they take effect. If such a command does not succeed quickly inside
@@ -60,7 +60,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
       boolean order, List<String> words, boolean terminal) {
     boolean here =
         !words.isEmpty()
-            && ((order ? ORDERS : READING).contains(words.getFirst())
+            && ((order ? WRITING : READING).contains(words.getFirst())
                 || (!order && !Regent.isCommand(words.getFirst())))
             && words.stream().noneMatch(word -> ENDLESS.contains(word.replaceFirst("=.*", "")));
     return here && free.tryAcquire()

@@ -30,7 +30,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /** Messages to this actor. */
   public sealed interface Command {}
 
-  public record Obey(Effect.ToFence order) implements Command {}
+  public record Execute(Effect.ToFence effect) implements Command {}
 
   /** Sets the other members, which always have access. */
   public record AdmitPeers(List<Fence.Peer> others) implements Command {}
@@ -38,9 +38,9 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   private record PeersAdmitted(List<Fence.Peer> others, Optional<String> failure)
       implements Command {}
 
-  private record Done(Effect.ToFence order, Optional<Boolean> open) implements Command {}
+  private record Done(Effect.ToFence effect, Optional<Boolean> open) implements Command {}
 
-  private record Failed(Effect.ToFence order, Throwable failure) implements Command {}
+  private record Failed(Effect.ToFence effect, Throwable failure) implements Command {}
 
   private enum Timer implements Command {
     VERIFY,
@@ -62,7 +62,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
   private final Fence fence;
   private final Function<MemberId, String> addresses;
-  private final Consumer<Boolean> insideClients;
+  private final Consumer<Boolean> internalWriters;
   private final ActorRef<Event> coordinator;
   private final TimerScheduler<Command> timers;
   private final Deque<Effect.ToFence> waiting = new ArrayDeque<>();
@@ -74,14 +74,14 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   private Fencing(
       Fence fence,
       Function<MemberId, String> addresses,
-      Consumer<Boolean> insideClients,
+      Consumer<Boolean> internalWriters,
       ActorRef<Event> coordinator,
       ActorContext<Command> context,
       TimerScheduler<Command> timers) {
     super(context);
     this.fence = fence;
     this.addresses = addresses;
-    this.insideClients = insideClients;
+    this.internalWriters = internalWriters;
     this.coordinator = coordinator;
     this.timers = timers;
   }
@@ -89,14 +89,14 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /**
    * Creates the actor for an installed fence.
    *
-   * @param insideClients receives whether background workers and other writers inside the server
+   * @param internalWriters receives whether background workers and other writers inside the server
    *     may run. They are controlled separately, because no fence can block them. This callback
    *     must not block
    */
   public static Behavior<Command> create(
       Fence fence,
       Function<MemberId, String> addresses,
-      Consumer<Boolean> insideClients,
+      Consumer<Boolean> internalWriters,
       ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
@@ -106,7 +106,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
                   timers.startTimerWithFixedDelay(Timer.VERIFY, Duration.ofSeconds(1));
                   fence.onKill(() -> coordinator.tell(new Event.Killed()));
                   Fencing fencing =
-                      new Fencing(fence, addresses, insideClients, coordinator, context, timers);
+                      new Fencing(fence, addresses, internalWriters, coordinator, context, timers);
                   fence.onCut(() -> fencing.changed(false));
                   return fencing;
                 }));
@@ -115,30 +115,30 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   @Override
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
-      case Obey(Effect.ToFence order) -> {
-        waiting.removeIf(older -> replaces(order, older));
-        waiting.add(order);
-        if (busy && order instanceof Effect.OpenClientAccess(long until)) {
+      case Execute(Effect.ToFence effect) -> {
+        waiting.removeIf(older -> replaces(effect, older));
+        waiting.add(effect);
+        if (busy && effect instanceof Effect.OpenClientAccess(long until)) {
           fence.renewed(until);
         }
       }
-      case Done(Effect.ToFence order, Optional<Boolean> open) -> {
+      case Done(Effect.ToFence effect, Optional<Boolean> open) -> {
         busy = false;
         open.ifPresent(this::changed);
-        if (order instanceof Effect.AdmitReaders(boolean admitted)) {
+        if (effect instanceof Effect.AdmitReaders(boolean admitted)) {
           coordinator.tell(new Event.ReaderAccessChanged(admitted));
         }
-        if (order instanceof Effect.OpenClientAccess(long until)) {
+        if (effect instanceof Effect.OpenClientAccess(long until)) {
           Duration left = Duration.ofNanos(Math.max(1, until - System.nanoTime()));
           timers.startSingleTimer(
               Timer.LEASE_EXPIRED, left); // The kernel blocks access at that time.
         }
       }
-      case Failed(Effect.ToFence order, Throwable failure) -> {
+      case Failed(Effect.ToFence effect, Throwable failure) -> {
         getContext().getLog().error("the fence failed: {}", reason(failure));
-        boolean replaced = waiting.stream().anyMatch(later -> replaces(later, order));
-        if (!replaced && !(order instanceof Effect.OpenClientAccess)) {
-          waiting.addFirst(order);
+        boolean replaced = waiting.stream().anyMatch(later -> replaces(later, effect));
+        if (!replaced && !(effect instanceof Effect.OpenClientAccess)) {
+          waiting.addFirst(effect);
         }
         // The actor stays busy until the retry is due.
         timers.startSingleTimer(Timer.RETRY_COMMAND, RETRY_DELAY);
@@ -166,25 +166,25 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   }
 
   private void changed(boolean open) {
-    insideClients.accept(open);
+    internalWriters.accept(open);
     coordinator.tell(new Event.ClientAccessChanged(open));
   }
 
   private void next() {
-    Effect.ToFence order = busy ? null : waiting.poll();
-    if (order == null) {
+    Effect.ToFence effect = busy ? null : waiting.poll();
+    if (effect == null) {
       return;
     }
     busy = true;
     getContext()
         .pipeToSelf(
-            obey(order),
+            execute(effect),
             (open, failure) ->
-                failure == null ? new Done(order, open) : new Failed(order, failure));
+                failure == null ? new Done(effect, open) : new Failed(effect, failure));
   }
 
-  private CompletionStage<Optional<Boolean>> obey(Effect.ToFence order) {
-    return switch (order) {
+  private CompletionStage<Optional<Boolean>> execute(Effect.ToFence effect) {
+    return switch (effect) {
       case Effect.OpenClientAccess(long until) -> fence.open(until).thenApply(Optional::of);
       case Effect.BlockClientAccess close -> fence.close().thenApply(done -> Optional.of(false));
       case Effect.AdmitReaders(boolean admitted) ->
@@ -248,7 +248,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     return isLease(later) ? isLease(earlier) : later.getClass().equals(earlier.getClass());
   }
 
-  private static boolean isLease(Effect.ToFence order) {
-    return order instanceof Effect.OpenClientAccess || order instanceof Effect.BlockClientAccess;
+  private static boolean isLease(Effect.ToFence effect) {
+    return effect instanceof Effect.OpenClientAccess || effect instanceof Effect.BlockClientAccess;
   }
 }

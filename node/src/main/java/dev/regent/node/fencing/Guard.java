@@ -29,10 +29,10 @@ public interface Guard {
   boolean answers() throws InterruptedException;
 
   /** Kills PostgreSQL now; the guard then exits. Fails if PostgreSQL may still be running. */
-  void strike() throws IOException, InterruptedException;
+  void killServer() throws IOException, InterruptedException;
 
   /** Stops the guard, even if it hangs, without killing PostgreSQL. */
-  void dismiss() throws InterruptedException;
+  void stop() throws InterruptedException;
 
   /** Starts guards. */
   @FunctionalInterface

@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class GuardMain {
   /** The system property with the member's name, for the guard's log. */
-  static final String MEMBER = "regent.member";
+  static final String MEMBER_PROPERTY = "regent.member";
 
   /** The delay between failed attempts to kill PostgreSQL. */
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -106,7 +106,7 @@ public final class GuardMain {
           resume();
         }
         watch = heard.next();
-        say(heard.answer());
+        send(heard.answer());
       }
     } finally {
       kill(); // No client may be served without a guard, however this loop ends.
@@ -126,7 +126,7 @@ public final class GuardMain {
     suspension = Optional.empty();
     boolean ran = kill();
     if (ran) {
-      say(new GuardLine(GuardLine.Command.KILLED, 0, System.nanoTime()));
+      send(new GuardLine(GuardLine.Command.KILLED, 0, System.nanoTime()));
     }
     log(
         "ERROR",
@@ -141,7 +141,7 @@ public final class GuardMain {
       return true;
     } catch (Throwable e) { // Killing needs fewer resources than suspending.
       signals.close(); // A delayed signal could suspend the next server.
-      complain(e);
+      printError(e);
       return false;
     }
   }
@@ -152,7 +152,7 @@ public final class GuardMain {
       Processes.resume(data, signals);
       log("WARN", "PostgreSQL was suspended for a moment: its lease ended before it was renewed");
     } catch (IOException e) {
-      complain(e);
+      printError(e);
       kill();
     }
   }
@@ -163,12 +163,12 @@ public final class GuardMain {
       try {
         return Processes.kill(data);
       } catch (Throwable e) { // Not even an Error may keep PostgreSQL from being killed.
-        complain(e);
+        printError(e);
       }
     }
   }
 
-  private static void complain(Throwable failure) {
+  private static void printError(Throwable failure) {
     try {
       log("ERROR", "PostgreSQL is still running, trying to kill it: " + failure.getMessage());
     } catch (Throwable e) {
@@ -186,11 +186,11 @@ public final class GuardMain {
         "%s %-5s %s Guard: %s%n",
         OffsetDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS),
         level,
-        System.getProperty(MEMBER, "-"),
+        System.getProperty(MEMBER_PROPERTY, "-"),
         sentence);
   }
 
-  private void say(GuardLine line) {
+  private void send(GuardLine line) {
     out.print(line.render());
     out.flush();
   }

@@ -31,10 +31,10 @@ public final class GuardProcess implements Guard {
    * How long the start may take: a Java process has to start, and an older guard may have to finish
    * first.
    */
-  private static final Duration START = Duration.ofSeconds(15);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration ANSWER = Duration.ofMillis(500);
-  private static final Duration END = Duration.ofSeconds(10);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * A shell script that makes the guard ignore the signals that a terminal sends to its whole
@@ -74,10 +74,10 @@ public final class GuardProcess implements Guard {
     // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
     Thread.ofPlatform().daemon().name("guard's answers").start(guard::listen);
     try {
-      guard.checkClock(START);
+      guard.checkClock(START_TIMEOUT);
       return guard;
     } catch (IOException | InterruptedException e) {
-      guard.dismiss();
+      guard.stop();
       throw e;
     }
   }
@@ -98,7 +98,9 @@ public final class GuardProcess implements Guard {
         "-Xshare:auto",
         "-Xms8m",
         "-Xmx24m",
-        "-D%s=%s".formatted(GuardMain.MEMBER, System.getProperty(GuardMain.MEMBER, "-")),
+        "-D%s=%s"
+            .formatted(
+                GuardMain.MEMBER_PROPERTY, System.getProperty(GuardMain.MEMBER_PROPERTY, "-")),
         "-cp",
         ownCode().toString(),
         GuardMain.class.getName(),
@@ -140,11 +142,11 @@ public final class GuardProcess implements Guard {
   }
 
   @Override
-  public void strike() throws IOException, InterruptedException {
+  public void killServer() throws IOException, InterruptedException {
     orders.close();
-    if (!process.waitFor(END.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new IOException(
-          "the guard process has not killed PostgreSQL within " + END.toSeconds() + " s");
+          "the guard process has not killed PostgreSQL within " + EXIT_TIMEOUT.toSeconds() + " s");
     }
     if (process.exitValue() != 0) {
       throw new IOException("the guard process exited without killing PostgreSQL");
@@ -152,9 +154,9 @@ public final class GuardProcess implements Guard {
   }
 
   @Override
-  public void dismiss() throws InterruptedException {
+  public void stop() throws InterruptedException {
     process.destroyForcibly();
-    process.waitFor(END.toMillis(), TimeUnit.MILLISECONDS);
+    process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**

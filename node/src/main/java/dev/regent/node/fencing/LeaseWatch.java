@@ -20,7 +20,7 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
    * How long PostgreSQL stays suspended before it is killed. If the whole machine was only paused
    * for a moment, the node renews the lease within this time.
    */
-  static final Duration PATIENCE = Duration.ofMillis(500);
+  static final Duration KILL_DELAY = Duration.ofMillis(500);
 
   /** The state after a request, with the reply to send. */
   record Heard(LeaseWatch next, GuardLine answer) {}
@@ -39,7 +39,7 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
 
   /** The state after PostgreSQL was suspended. */
   LeaseWatch suspend(long now) {
-    return new LeaseWatch(Optional.of(now + PATIENCE.toNanos()), true);
+    return new LeaseWatch(Optional.of(now + KILL_DELAY.toNanos()), true);
   }
 
   /** How long the guard may wait for a request before it has to act. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * not at all. This class is not thread-safe.
  */
 final class Nft {
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The process is replaced after this many calls, because nft keeps every line in its history and
@@ -152,14 +152,15 @@ final class Nft {
   }
 
   private Outcome answer(Running current) throws InterruptedException {
-    long end = System.nanoTime() + LIMIT.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     StringJoiner output = new StringJoiner("\n");
     boolean done = true;
     while (true) {
       Optional<String> line = current.lines().poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (line == null) {
         end();
-        return new Outcome(false, program + " has not answered within " + LIMIT.toSeconds() + " s");
+        return new Outcome(
+            false, program + " has not answered within " + TIMEOUT.toSeconds() + " s");
       }
       if (line.isEmpty()) {
         end();
@@ -183,7 +184,7 @@ final class Nft {
     Running current = running;
     running = null;
     if (current != null) {
-      current.process().destroyForcibly().waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      current.process().destroyForcibly().waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 }

@@ -84,7 +84,7 @@ public final class ProcessFence implements Fence {
   @Override
   public void renewed(long untilNanos) {
     if (shutting) {
-      Thread.ofVirtual().name("fence: a longer lease").start(() -> prolong(untilNanos));
+      Thread.ofVirtual().name("fence: a longer lease").start(() -> extendLease(untilNanos));
     }
   }
 
@@ -152,7 +152,7 @@ public final class ProcessFence implements Fence {
    * Informs the guard of a renewed lease at once, even while this fence is still blocking clients.
    * On a busy machine the guard would otherwise kill PostgreSQL unnecessarily.
    */
-  private void prolong(long until) {
+  private void extendLease(long until) {
     try {
       synchronized (prolonging) { // The guard must not get a lease after it was released.
         if (shutting && guard.isPresent()) {
@@ -294,7 +294,7 @@ public final class ProcessFence implements Fence {
     }
     leased = Optional.empty();
     if (guard.isPresent()) {
-      guard.get().dismiss();
+      guard.get().stop();
       guard = Optional.empty();
     }
     startGuard();
@@ -309,7 +309,7 @@ public final class ProcessFence implements Fence {
         throw new FenceException(reason(e), e);
       }
       LOG.error("this node cannot kill PostgreSQL, so the guard process kills it: {}", reason(e));
-      guard.get().strike();
+      guard.get().killServer();
     }
     killListener.run();
   }

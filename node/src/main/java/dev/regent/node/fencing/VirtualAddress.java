@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class VirtualAddress {
   private static final Logger LOG = LoggerFactory.getLogger(VirtualAddress.class);
   private static final String PROGRAM = "ip";
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The number of initial renewals that also announce the address by ARP. One announcement is not
@@ -39,7 +39,7 @@ public final class VirtualAddress {
   private static final int ANNOUNCEMENTS = 10;
 
   /** The discard port. The datagram only serves to make the kernel send an ARP request. */
-  private static final int DISCARD = 9;
+  private static final int DISCARD_PORT = 9;
 
   private final String address;
   private final String own;
@@ -109,7 +109,7 @@ public final class VirtualAddress {
     }
     List<InetSocketAddress> known =
         neighbours.stream()
-            .map(neighbour -> new InetSocketAddress(neighbour, DISCARD))
+            .map(neighbour -> new InetSocketAddress(neighbour, DISCARD_PORT))
             .filter(neighbour -> !neighbour.isUnresolved())
             .toList();
     // Deleting the neighbour entries makes the kernel broadcast ARP requests from the virtual IP.
@@ -162,7 +162,7 @@ public final class VirtualAddress {
     try (OutputStream orders = process.getOutputStream()) {
       write(orders, batch);
     }
-    if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       process.destroyForcibly();
       throw new IOException(PROGRAM + " does not answer");
     }

@@ -40,7 +40,7 @@ public final class DoctorRoutes {
                     onSuccess(
                         examination.findings(),
                         findings ->
-                            JsonPage.of(
+                            JsonResponse.of(
                                 StatusCodes.OK,
                                 JSON.<ObjectNode>valueToTree(blank.get().with(findings))))));
   }

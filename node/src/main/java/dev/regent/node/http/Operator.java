@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 record Operator(String proof, InetAddress from) {
   private static final AttributeKey<Operator> KEY = AttributeKey.create("operator", Operator.class);
 
-  /** The sender of a request that has passed the {@link Gate}. */
+  /** The sender of a request that has passed the {@link Authorization}. */
   static Operator of(HttpRequest request) {
     return request.getAttribute(KEY).orElseThrow();
   }

@@ -49,7 +49,7 @@ public final class StatusRoutes {
                         document(),
                         answer ->
                             answer.isSuccess()
-                                ? JsonPage.of(StatusCodes.OK, StatusDocument.json(answer.get()))
+                                ? JsonResponse.of(StatusCodes.OK, StatusDocument.json(answer.get()))
                                 : failed(answer.failed().get()))));
   }
 
@@ -64,7 +64,7 @@ public final class StatusRoutes {
 
   private static Route failed(Throwable failure) {
     LOG.warn("cannot report the status: {}", Failures.describe(failure));
-    return JsonPage.of(
+    return JsonResponse.of(
         StatusCodes.SERVICE_UNAVAILABLE,
         PlainJson.NODES
             .objectNode()

@@ -45,8 +45,8 @@ public final class TimeLineRoutes {
                         read(),
                         answer ->
                             answer.isSuccess()
-                                ? JsonPage.of(StatusCodes.OK, answer.get())
-                                : JsonPage.of(
+                                ? JsonResponse.of(StatusCodes.OK, answer.get())
+                                : JsonResponse.of(
                                     StatusCodes.SERVICE_UNAVAILABLE,
                                     PlainJson.NODES
                                         .objectNode()

@@ -44,6 +44,6 @@ public final class UpgradeRoutes {
   }
 
   private static Route page(Object report) {
-    return JsonPage.of(StatusCodes.OK, JSON.<ObjectNode>valueToTree(report));
+    return JsonResponse.of(StatusCodes.OK, JSON.<ObjectNode>valueToTree(report));
   }
 }

@@ -45,7 +45,7 @@ import java.util.function.Function;
  * each call, and cancels a request when a newer one replaces it.
  */
 public final class JdbcPostgres implements Postgres {
-  private static final Duration SHORT = Duration.ofSeconds(10);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The deadline for each stage of a fast shutdown. Clients are blocked during the shutdown, so
@@ -56,12 +56,12 @@ public final class JdbcPostgres implements Postgres {
   private static final Duration INITIALIZE = Duration.ofMinutes(5);
 
   /** Practically no deadline, because {@code Progress} ends calls that make no progress. */
-  private static final Duration AS_LONG_AS_IT_TAKES = Duration.ofDays(7);
+  private static final Duration LONG_TIMEOUT = Duration.ofDays(7);
 
   private static final Duration REWIND = Duration.ofHours(12);
 
   /** Practically no deadline, because a clone that makes no progress cancels itself. */
-  private static final Duration CLONE = Duration.ofDays(365);
+  private static final Duration CLONE_TIMEOUT = Duration.ofDays(365);
 
   /**
    * If clients are still blocked this long after a promotion, the background workers are suspended.
@@ -120,21 +120,23 @@ public final class JdbcPostgres implements Postgres {
     this.settings = settings;
     components = new PostgresComponents(me, settings, peers);
     maintenance = MaintenanceJobs.create(components, () -> upstream);
-    components.postmaster.onComplaint(this::complain);
-    components.streamCheck.onRefusal(this::complain);
+    components.postmaster.onComplaint(this::reportFailure);
+    components.streamCheck.onRefusal(this::reportFailure);
   }
 
   @Override
   public CompletionStage<String> version() {
     return Calls.call(
-        "reading the version of PostgreSQL's binaries", SHORT, components.folder::binariesVersion);
+        "reading the version of PostgreSQL's binaries",
+        SHORT_TIMEOUT,
+        components.folder::binariesVersion);
   }
 
   @Override
   public CompletionStage<Void> refuseForeignServer() {
     return Calls.run(
         "looking for a PostgreSQL that Regent did not start",
-        SHORT,
+        SHORT_TIMEOUT,
         components.inspection::refuseForeignServer);
   }
 
@@ -170,7 +172,7 @@ public final class JdbcPostgres implements Postgres {
         REWIND,
         () -> {
           components.startupCleanup.runWithoutServer();
-          components.lastArchiving.run();
+          components.finalArchiving.run();
           return components.slotCopies.reportingLostSlots(
               components.folder.data,
               primary,
@@ -183,10 +185,10 @@ public final class JdbcPostgres implements Postgres {
     long mine = runNumber.get();
     return Calls.call(
         "cloning " + source.member(),
-        CLONE,
+        CLONE_TIMEOUT,
         () -> {
           components.startupCleanup.runWithoutServer();
-          components.lastArchiving.run();
+          components.finalArchiving.run();
           return components.slotCopies.reportingLostSlots(
               components.folder.data,
               source,
@@ -206,7 +208,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<DataDirectory.Present> upgrade(int version) {
     return Calls.call(
         "upgrading to PostgreSQL " + version,
-        AS_LONG_AS_IT_TAKES,
+        LONG_TIMEOUT,
         () -> components.majorUpgrade.run(version));
   }
 
@@ -238,18 +240,18 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<Boolean> isUnwritten() {
     return Calls.call(
         "looking for writes since the upgrade",
-        SHORT,
+        SHORT_TIMEOUT,
         () ->
             components.postmaster.runs()
-                ? components.firstWrite.isStillToCome()
-                : components.firstWrite.isToCome());
+                ? components.firstWrite.hasNotHappenedAfterFlush()
+                : components.firstWrite.hasNotHappened());
   }
 
   @Override
   public CompletionStage<Void> dropFormer() {
     return Calls.run(
         "deleting the data from before the upgrade",
-        AS_LONG_AS_IT_TAKES,
+        LONG_TIMEOUT,
         components.folder.side::deleteFormer);
   }
 
@@ -261,12 +263,12 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<Position> start() {
     long mine = runNumber.incrementAndGet();
-    components.insideClients.resume();
+    components.internalWriters.resume();
     Optional<Upstream> lacked = changeUpstream(Optional.empty());
-    components.admission.want(settings.startsOpen());
+    components.admission.request(settings.startsOpen());
     return Calls.call(
         "starting PostgreSQL",
-        AS_LONG_AS_IT_TAKES,
+        LONG_TIMEOUT,
         () -> {
           components.startupCleanup.run();
           components.forgetServer();
@@ -285,7 +287,7 @@ public final class JdbcPostgres implements Postgres {
   private void requireWal() throws IOException, InterruptedException {
     Optional<String> missing = WalBeginning.missing(components.folder.data);
     if (missing.isPresent()) {
-      complain(ProcessFailure.of(missing.get()));
+      reportFailure(ProcessFailure.of(missing.get()));
       throw new PostgresException(missing.get());
     }
   }
@@ -300,7 +302,7 @@ public final class JdbcPostgres implements Postgres {
     complaintListeners.add(listener);
   }
 
-  private void complain(ProcessFailure said) {
+  private void reportFailure(ProcessFailure said) {
     ProcessFailure classified = classified(said);
     complaintListeners.forEach(each -> each.accept(classified));
   }
@@ -311,7 +313,7 @@ public final class JdbcPostgres implements Postgres {
   }
 
   private synchronized ProcessFailure classified(ProcessFailure said) {
-    boolean archived = said.isWalRemoved() && components.archivedWal.isThere();
+    boolean archived = said.isWalRemoved() && components.archivedWal.isConfigured();
     upstreamLackingWal = archived ? upstream : Optional.empty();
     ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
     return upstreamLackingWal.isPresent() ? told.withRestart() : told;
@@ -324,12 +326,13 @@ public final class JdbcPostgres implements Postgres {
     CompletionStage<Void> followed =
         Calls.run(
             "following " + primary.member(),
-            SHORT,
+            SHORT_TIMEOUT,
             () -> components.walReceiver.follow(primary, () -> upstreamOrders.get() == mine));
     var unused =
         followed.thenCompose(
             done ->
-                Calls.run("watching the checkpointer", SHORT, components.checkpointer::prepare));
+                Calls.run(
+                    "watching the checkpointer", SHORT_TIMEOUT, components.checkpointer::prepare));
     return followed;
   }
 
@@ -353,7 +356,8 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<Position> detach() {
     upstreamOrders.incrementAndGet();
     changeUpstream(Optional.empty());
-    return Calls.call("disconnecting from the old primary", SHORT, components.walReceiver::detach);
+    return Calls.call(
+        "disconnecting from the old primary", SHORT_TIMEOUT, components.walReceiver::detach);
   }
 
   @Override
@@ -361,7 +365,7 @@ public final class JdbcPostgres implements Postgres {
     long mine = syncStandbysOrders.incrementAndGet();
     return Calls.call(
         "setting synchronous_standby_names for " + list,
-        AS_LONG_AS_IT_TAKES,
+        LONG_TIMEOUT,
         () ->
             components.synchronousStandbys.setSyncStandbys(
                 list, () -> syncStandbysOrders.get() == mine));
@@ -372,7 +376,7 @@ public final class JdbcPostgres implements Postgres {
     long mine = runNumber.get();
     return Calls.call(
         "promoting PostgreSQL in epoch " + epoch,
-        AS_LONG_AS_IT_TAKES,
+        LONG_TIMEOUT,
         () -> {
           PromotionRecord promotion =
               components.promotion.under(epoch, () -> runNumber.get() == mine);
@@ -385,7 +389,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public void admitInside(boolean clients) {
     if (clients) {
-      components.insideClients.resume();
+      components.internalWriters.resume();
     } else {
       suspendInside(Duration.ZERO);
     }
@@ -397,10 +401,10 @@ public final class JdbcPostgres implements Postgres {
    */
   private void suspendInside(Duration delay) {
     if (runNumber.get() == promotedRunNumber) {
-      components.insideClients.suspend(delay);
+      components.internalWriters.suspend(delay);
     }
     if (runNumber.get() != promotedRunNumber) {
-      components.insideClients.resume();
+      components.internalWriters.resume();
     }
   }
 
@@ -408,7 +412,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<Void> checkpoint() {
     return Calls.run(
         "checkpoint",
-        AS_LONG_AS_IT_TAKES,
+        LONG_TIMEOUT,
         () -> {
           components.checkpoints.run();
           components.ownSessions.end();
@@ -419,7 +423,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience) {
     return Calls.run(
         "waiting for copies of replication slots on %s".formatted(successor.member()),
-        patience.plus(SHORT),
+        patience.plus(SHORT_TIMEOUT),
         () -> components.slotCopies.await(successor, patience));
   }
 
@@ -436,7 +440,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
     Duration whole = settings.stopDeadline();
     boolean mayLose = PostgresSettings.isAsynchronous(synchronousCommit());
-    Duration usual = DEMOTE_STAGE_DEADLINE.plus(components.folder.fillingOfSegment());
+    Duration usual = DEMOTE_STAGE_DEADLINE.plus(components.folder.segmentPaddingTime());
     Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
     return stop(
         () -> components.shutdown.demote(successor, new Shutdown.Limits(timeout, whole), shutDown));
@@ -444,7 +448,7 @@ public final class JdbcPostgres implements Postgres {
 
   private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {
     runNumber.incrementAndGet();
-    components.insideClients.resume();
+    components.internalWriters.resume();
     return Calls.call(
         "stopping PostgreSQL",
         settings.stopDeadline().plusSeconds(30),
@@ -470,11 +474,11 @@ public final class JdbcPostgres implements Postgres {
 
   @Override
   public CompletionStage<Boolean> admit(boolean clients) {
-    components.admission.want(clients);
+    components.admission.request(clients);
     return Calls.call(
         clients ? "opening client access" : "blocking clients",
-        SHORT,
-        () -> components.admission.bring(clients));
+        SHORT_TIMEOUT,
+        () -> components.admission.applyAccess(clients));
   }
 
   @Override
@@ -487,7 +491,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<List<Finding>> caveats() {
     return Calls.call(
         "looking for settings under which commits may be lost",
-        SHORT,
+        SHORT_TIMEOUT,
         () -> {
           if (!components.postmaster.runs()) {
             return List.of();
@@ -501,8 +505,8 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public Optional<Finding> loginTrouble() {
-    return components.postmaster.runs() ? components.sessions.loginTrouble() : Optional.empty();
+  public Optional<Finding> loginProblem() {
+    return components.postmaster.runs() ? components.sessions.loginProblem() : Optional.empty();
   }
 
   @Override
@@ -511,7 +515,7 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public Optional<Finding> settingsTrouble() {
+  public Optional<Finding> settingsProblem() {
     String reason = components.configuration.setAside();
     return reason.isEmpty()
         ? Optional.empty()
@@ -528,7 +532,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<List<List<String>>> ask(String query) {
     return Calls.call(
         "running a diagnostic query",
-        SHORT,
+        SHORT_TIMEOUT,
         () ->
             components.postmaster.runs()
                 ? components.questions.ask(query, Session.Reader::texts)
@@ -539,7 +543,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<WalUsage> walUsage() {
     return Calls.call(
         "reading the state of replication slots and archiving",
-        SHORT,
+        SHORT_TIMEOUT,
         () -> components.postmaster.runs() ? components.walUsage.ask() : WalUsage.NONE);
   }
 
@@ -547,7 +551,7 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<List<PendingSetting>> configure(PostgresSettings next) {
     return Calls.call(
         "changing PostgreSQL's settings",
-        SHORT,
+        SHORT_TIMEOUT,
         () -> {
           List<PendingSetting> pending = components.reconfiguration.to(next);
           correctUpstream();
@@ -559,13 +563,14 @@ public final class JdbcPostgres implements Postgres {
   public CompletionStage<Void> confirmFromMemory() {
     return Calls.run(
         "preparing this standby for remote_write",
-        SHORT,
+        SHORT_TIMEOUT,
         components.walReceiver::confirmFromMemory);
   }
 
   @Override
   public CompletionStage<Void> relyOnMemory() {
-    return Calls.run("setting synchronous_commit", SHORT, components.reconfiguration::relyOnMemory);
+    return Calls.run(
+        "setting synchronous_commit", SHORT_TIMEOUT, components.reconfiguration::relyOnMemory);
   }
 
   @Override
@@ -593,7 +598,7 @@ public final class JdbcPostgres implements Postgres {
           ReplicationView found = readReplication();
           boolean fed =
               found.inRecovery() && from.filter(components.walReceiver::readsArchive).isPresent();
-          ReplicationView seen = fed ? found.fed() : found;
+          ReplicationView seen = fed ? found.asReceiving() : found;
           components.streamCheck.seen(seen, from);
           if (from.isEmpty() || !seen.inRecovery()) {
             return seen;
@@ -609,7 +614,7 @@ public final class JdbcPostgres implements Postgres {
       var unused =
           Calls.run(
               "delaying replay",
-              SHORT,
+              SHORT_TIMEOUT,
               () ->
                   components.walReceiver.holdBack(
                       from,
@@ -635,11 +640,11 @@ public final class JdbcPostgres implements Postgres {
   private void correctUpstream() {
     Optional<Upstream> from = upstream;
     long order = upstreamOrders.get();
-    if (from.filter(components.walReceiver::isMisled).isPresent()) {
+    if (from.filter(components.walReceiver::hasWrongUpstream).isPresent()) {
       var unused =
           Calls.run(
               "changing the upstream",
-              SHORT,
+              SHORT_TIMEOUT,
               () ->
                   components.walReceiver.follow(
                       from.get(), () -> upstreamOrders.get() == order && upstream.equals(from)));
@@ -651,16 +656,17 @@ public final class JdbcPostgres implements Postgres {
    * because it must not confirm changes to its publisher before a standby has them.
    */
   private ReplicationView readReplication() throws Exception {
-    ReplicationView view = components.replication.look();
+    ReplicationView view = components.replication.poll();
     if (components.replication.takeNewSubscriptions()) {
-      var unused = Calls.run("checking subscriptions", SHORT, components.subscriptions::keep);
+      var unused =
+          Calls.run("checking subscriptions", SHORT_TIMEOUT, components.subscriptions::keep);
     }
     return view;
   }
 
   @Override
   public CompletionStage<Optional<String>> shortage() {
-    return Calls.call("checking free disk space", SHORT, components.diskSpace::shortage);
+    return Calls.call("checking free disk space", SHORT_TIMEOUT, components.diskSpace::shortage);
   }
 
   @Override
@@ -669,7 +675,7 @@ public final class JdbcPostgres implements Postgres {
     components.slots.peers(others.stream().map(Upstream::member).toList());
     return Calls.run(
         "admitting the members in pg_hba.conf",
-        SHORT,
+        SHORT_TIMEOUT,
         () -> {
           List<String> unknown = components.configuration.lookUp();
           components.admission.rewrite();

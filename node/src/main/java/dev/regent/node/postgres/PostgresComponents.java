@@ -16,7 +16,7 @@ import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.copy.BaseBackup;
 import dev.regent.node.postgres.copy.Cloning;
 import dev.regent.node.postgres.copy.CopyPreparation;
-import dev.regent.node.postgres.copy.LastArchiving;
+import dev.regent.node.postgres.copy.FinalArchiving;
 import dev.regent.node.postgres.copy.ProgramBaseBackup;
 import dev.regent.node.postgres.copy.Rewinding;
 import dev.regent.node.postgres.copy.SqlBaseBackup;
@@ -27,8 +27,8 @@ import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.Initdb;
-import dev.regent.node.postgres.process.InsideClients;
 import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.InternalWriters;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessWatch;
 import dev.regent.node.postgres.process.ServerSocketFolder;
@@ -88,7 +88,7 @@ final class PostgresComponents {
   final Inspection inspection;
   final DiskSpace diskSpace;
   final Postmaster postmaster;
-  final InsideClients insideClients;
+  final InternalWriters internalWriters;
   final OwnCertificate certificate;
   final StartupCleanup startupCleanup;
   final Sessions sessions;
@@ -102,7 +102,7 @@ final class PostgresComponents {
   final MemberRoles memberRoles;
   final Bootstrap bootstrap;
   final Adoption adoption;
-  final LastArchiving lastArchiving;
+  final FinalArchiving finalArchiving;
   final ArchivedWal archivedWal;
   final Rewinding rewinding;
   final NewStandby newStandby;
@@ -149,7 +149,7 @@ final class PostgresComponents {
     startupCleanup = new StartupCleanup(folder, postmaster);
     ServerSocketFolder sockets = new ServerSocketFolder(data, settings.port());
     sessions = new Sessions(settings, sockets.socket, () -> Databases.in(data), secrets);
-    insideClients = new InsideClients(postmaster::children, sessions::mayServe);
+    internalWriters = new InternalWriters(postmaster::children, sessions::mayServe);
     maintenanceSession = new PersistentSession(sessions, MAINTENANCE_TIMEOUT);
     questions = new PersistentSession(sessions, QUERY_TIMEOUT);
     supervisor = new SupervisorRole(sessions, maintenanceSession);
@@ -168,11 +168,11 @@ final class PostgresComponents {
     bootstrap = new Bootstrap(me, folder, configuration, initdb, rolesAndDatabases);
     adoption = new Adoption(me, folder, configuration, inheritedSettings, rolesAndDatabases);
     SqlBaseBackup completion =
-        new SqlBaseBackup(sessions, slots::reserveAnewOn, settings.cloneLimit());
+        new SqlBaseBackup(sessions, slots::recreateForCloneOn, settings.cloneLimit());
     BaseBackup backup =
         commands.has(ProgramBaseBackup.PROGRAM)
             ? new ProgramBaseBackup(
-                versions, conninfo, sessions, slots::reserveAnewOn, settings.cloneLimit())
+                versions, conninfo, sessions, slots::recreateForCloneOn, settings.cloneLimit())
             : completion;
     CopyPreparation adaptation = new CopyPreparation(me, folder, configuration);
     Replay replay = new Replay(folder, configuration, commands);
@@ -181,8 +181,8 @@ final class PostgresComponents {
     newStandby =
         new NewStandby(
             folder, attaching, new Cloning(me, folder, adaptation, backup, completion, sessions));
-    lastArchiving = new LastArchiving(data, commands);
-    archivedWal = new ArchivedWal(data, configuration, commands, sessions, slots::renewOn);
+    finalArchiving = new FinalArchiving(data, commands);
+    archivedWal = new ArchivedWal(data, configuration, commands, sessions, slots::recreateOn);
     rewinding = new Rewinding(me, folder, adaptation, versions.commands(), conninfo, sessions);
     // This session stays open, because clients may be blocked while a command runs in it.
     PersistentSession orders = new PersistentSession(sessions, COMMAND_TIMEOUT);

@@ -14,14 +14,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * its own thread, because the tasks ahead of it may be stuck on a different disk that hangs.
  */
 public final class DiskThreads {
-  static final int FEW = 32;
+  static final int SHARED_POOL_SIZE = 32;
 
   private static final Duration MAX_QUEUE_TIME = Duration.ofMillis(500);
 
   private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().name("disk").factory();
 
   private static final ThreadPoolExecutor POOL =
-      new ThreadPoolExecutor(FEW, FEW, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), THREADS);
+      new ThreadPoolExecutor(
+          SHARED_POOL_SIZE,
+          SHARED_POOL_SIZE,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          THREADS);
 
   static {
     POOL.allowCoreThreadTimeOut(true);

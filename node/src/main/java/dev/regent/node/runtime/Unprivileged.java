@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * capability from the node or, in a container, gain it by running {@code nft}.
  */
 public final class Unprivileged {
-  private static final List<String> WITHOUT =
+  private static final List<String> COMMAND_PREFIX =
       Stream.of("/usr/bin/setpriv", "/bin/setpriv")
           .filter(program -> Files.isExecutable(Path.of(program)))
           .findFirst()
@@ -24,6 +24,6 @@ public final class Unprivileged {
    * Prefixes a command with {@code setpriv}, which executes the program under the same process ID.
    */
   public static List<String> command(List<String> command) {
-    return Stream.concat(WITHOUT.stream(), command.stream()).toList();
+    return Stream.concat(COMMAND_PREFIX.stream(), command.stream()).toList();
   }
 }

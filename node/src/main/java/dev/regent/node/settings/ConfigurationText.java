@@ -70,12 +70,12 @@ final class ConfigurationText {
   }
 
   /** Returns an error message if the file is encoded in UTF-16. */
-  Optional<String> mistake() {
+  Optional<String> errorMessage() {
     return utf16.map(encoding -> name + " is saved as UTF-16: save it as UTF-8");
   }
 
   /** Explains a parser error, or returns empty if the parser's own message is clear enough. */
-  Optional<String> mistake(ConfigException failure) {
+  Optional<String> errorMessage(ConfigException failure) {
     int number = lineOf(failure);
     String line = line(number);
     Matcher comma = DECIMAL_COMMA.matcher(line);

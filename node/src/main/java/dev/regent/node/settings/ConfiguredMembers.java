@@ -105,7 +105,8 @@ final class ConfiguredMembers {
   /** Reports conflicts between the members. */
   void check() {
     if (members.isEmpty()) {
-      regent.wrong("members", "a list of {name, role, host} is expected, the same on every member");
+      regent.reportError(
+          "members", "a list of {name, role, host} is expected, the same on every member");
       return;
     }
     List<Member> founding = membersIn(firstSite());
@@ -115,15 +116,15 @@ final class ConfiguredMembers {
             : "in site %s, where the cluster is created, ".formatted(firstSite());
     long withData = founding.stream().filter(member -> member.role() == Role.DATA).count();
     if (withData == 0) {
-      regent.wrong(
+      regent.reportError(
           "no member has role = data, so there would be no database: configure at least two");
     } else if (withData < MIN_DATA_MEMBERS) {
-      regent.wrong(
+      regent.reportError(
           where
               + "only one member has role = data, so the primary would have no standby: configure at least two");
     }
     if (founding.size() < MIN_MEMBERS) {
-      regent.wrong(
+      regent.reportError(
           where
               + ("with %d member(s), one failure leaves no majority: configure at least %d, one"
                       + " of which may be an arbiter")
@@ -131,7 +132,7 @@ final class ConfiguredMembers {
     }
     if (withData >= MIN_DATA_MEMBERS
         && founding.stream().filter(Member::promotable).count() < MIN_DATA_MEMBERS) {
-      regent.wrong(
+      regent.reportError(
           "fewer than two members could become primary: remove nofailover or nosync from a data member");
     }
     if (withData > 0
@@ -140,7 +141,7 @@ final class ConfiguredMembers {
             .findFirst()
             .orElseThrow()
             .promotable()) {
-      regent.wrong(
+      regent.reportError(
           "the first member with role = data creates the cluster, so it cannot have"
               + " nofailover or nosync");
     }
@@ -168,12 +169,12 @@ final class ConfiguredMembers {
     String names =
         members.stream().map(member -> member.name().name()).collect(Collectors.joining(", "));
     if (ownName.isBlank()) {
-      regent.wrong(
+      regent.reportError(
           "this node's member name is not set: set the environment variable REGENT_MEMBER or the"
               + " key regent.member to one of "
               + names);
     } else if (me().name().equals(PLACEHOLDER.name())) {
-      regent.wrong("member", "not one of the members " + names);
+      regent.reportError("member", "not one of the members " + names);
     }
   }
 
@@ -183,7 +184,7 @@ final class ConfiguredMembers {
         .forEach(
             (name, count) -> {
               if (count > 1) {
-                regent.wrong("%d members have the name %s".formatted(count, name));
+                regent.reportError("%d members have the name %s".formatted(count, name));
               }
             });
     Map<String, String> owners = new HashMap<>();
@@ -195,7 +196,7 @@ final class ConfiguredMembers {
                 String owner = "%s of %s".formatted(use, member.name());
                 String other = owners.putIfAbsent(address, owner);
                 if (other != null) {
-                  regent.wrong(
+                  regent.reportError(
                       "%s is used twice: as %s and as %s".formatted(address, other, owner));
                 }
               });
@@ -247,7 +248,7 @@ final class ConfiguredMembers {
             .text("host", HOST, "an address or a host name is expected")
             .replaceFirst("^\\[(.*)]$", "$1");
     if (host.matches(HOST) && !isInUri(host.contains(":") ? "[" + host + "]" : host)) {
-      section.wrong(
+      section.reportError(
           "host", "an IP address or a valid host name is expected, without a port or underscores");
     }
     return host;

@@ -73,7 +73,7 @@ final class Section {
   String text(String key, String pattern, String expected) {
     String text = read(key, "", expected, config::getString);
     if (config.hasPath(key) && !text.matches(pattern)) {
-      wrong(key, expected);
+      reportError(key, expected);
     }
     return text;
   }
@@ -101,7 +101,7 @@ final class Section {
     String expected = "a whole number from %d to %d is expected".formatted(min, max);
     Integer number = read(key, min, expected, config::getInt);
     if (number < min || number > max) {
-      wrong(key, expected);
+      reportError(key, expected);
     } else if (isWrittenAs(key, FRACTION)) {
       warn(key, "the value is read as %d: write a whole number".formatted(number));
     }
@@ -120,7 +120,7 @@ final class Section {
     String expected = "a size of at least 1B is expected, such as 500kB or 1MB";
     Long bytes = read(key, 1L, expected, it -> Units.bytes(config, it));
     if (bytes < 1) {
-      wrong(key, expected);
+      reportError(key, expected);
     }
     return bytes;
   }
@@ -129,7 +129,7 @@ final class Section {
     String expected = "a duration of at least 1ms is expected, such as 300ms, 1s or 2m";
     Duration duration = read(key, Duration.ofMillis(1), expected, it -> Units.duration(config, it));
     if (duration.toMillis() < 1) {
-      wrong(key, expected);
+      reportError(key, expected);
     } else if (isWrittenAs(key, NUMBER)) {
       String number = config.getString(key).strip();
       warn(
@@ -144,7 +144,7 @@ final class Section {
   List<String> texts(String key, Predicate<String> accepted, String expected) {
     List<String> texts = read(key, List.of(), expected, config::getStringList);
     if (!texts.stream().allMatch(accepted)) {
-      wrong(key, expected);
+      reportError(key, expected);
     }
     return texts;
   }
@@ -216,12 +216,12 @@ final class Section {
   }
 
   /** Reports an invalid value. */
-  void wrong(String key, String why) {
+  void reportError(String key, String why) {
     problem(key, config.getValue(key), why);
   }
 
   /** Reports an error that concerns the block as a whole. */
-  void wrong(String why) {
+  void reportError(String why) {
     problems.errors().add(path + ": " + why);
   }
 
@@ -232,7 +232,7 @@ final class Section {
     } catch (ConfigException.Missing e) {
       problems.errors().add(qualified(key) + ": not set; " + expected);
     } catch (ConfigException | InvalidPathException e) {
-      wrong(key, expected);
+      reportError(key, expected);
     }
     return placeholder;
   }

@@ -121,33 +121,34 @@ final class SettingsDraft {
     members.check();
     Timing timing = settings.timing();
     if (settings.fence().primaryPort() == settings.me().postgresPort()) {
-      firewall.wrong("primary-port", "PostgreSQL already listens on this port: choose another one");
+      firewall.reportError(
+          "primary-port", "PostgreSQL already listens on this port: choose another one");
     }
     if (!isAtLeast(timing.lease(), HEARTBEATS_PER_LEASE, timing.heartbeatInterval())) {
       String least = HEARTBEATS_PER_LEASE + " times heartbeat-interval";
-      time.wrong(
+      time.reportError(
           "lease",
           "at least %s (%s) is expected".formatted(least, time.text("heartbeat-interval")));
     }
     if (timing.witnessGone().compareTo(timing.lease()) < 0) {
-      time.wrong(
+      time.reportError(
           "witness-gone-after",
           "at least the lease (%s) is expected".formatted(time.text("lease")));
     }
     if (!isAtLeast(timing.unresponsive(), 2, settings.postgres().probeDeadline())) {
-      time.wrong(
+      time.reportError(
           "unresponsive-after",
           "at least twice postgres.probe-deadline (%s) is expected"
               .formatted(postgres.text("probe-deadline")));
     }
     if (settings.postgres().remote().readsArchive()
         && !settings.postgres().own().containsKey("restore_command")) {
-      replication.wrong(
+      replication.reportError(
           UPSTREAM, "archive requires regent.postgres.settings.restore_command: set that too");
     }
     String level = settings.postgres().synchronousCommit();
     if (settings.replication().strict() && PostgresSettings.isAsynchronous(level)) {
-      replication.wrong(
+      replication.reportError(
           "strict",
           "commits do not wait for standbys with synchronous-commit = %s: change one of the two settings"
               .formatted(level));
@@ -174,7 +175,7 @@ final class SettingsDraft {
     delays.forEach(
         (member, delay) -> {
           if (delay.compareTo(MAX_DELAY) > 0) {
-            section.wrong(
+            section.reportError(
                 DELAY, "a delay of at most %dd is expected".formatted(MAX_DELAY.toDays()));
           }
         });
@@ -294,11 +295,11 @@ final class SettingsDraft {
             Optional.of(section.text("virtual-address", IPV4, "an IPv4 address is expected"))
                 .filter(address -> !address.isEmpty()));
     if (fence.kind() == Fence.Kind.PROCESS && fence.primaryPort() > 0) {
-      section.wrong(
+      section.reportError(
           "primary-port", "this requires kind = nftables, because the firewall opens the port");
     }
     if (fence.kind() == Fence.Kind.PROCESS && fence.virtualAddress().isPresent()) {
-      section.wrong(
+      section.reportError(
           "virtual-address",
           "this requires kind = nftables, because an unprivileged node cannot add an IP address");
     }

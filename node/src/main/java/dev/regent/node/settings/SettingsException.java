@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Signals an invalid configuration. The message lists all errors on one line. */
 public final class SettingsException extends RuntimeException {
-  private final transient Optional<Config> rest;
+  private final transient Optional<Config> parseablePart;
 
   /** Joins the lines of the message into one. */
   public SettingsException(String message) {
@@ -24,11 +24,11 @@ public final class SettingsException extends RuntimeException {
 
   private SettingsException(String message, Optional<Config> rest) {
     super(message.strip().replaceAll("\\s*\\R\\s*", " "));
-    this.rest = rest;
+    this.parseablePart = rest;
   }
 
   /** Returns the parseable part of a file with a syntax error, merged with the defaults. */
-  Optional<Config> rest() {
-    return rest;
+  Optional<Config> parseablePart() {
+    return parseablePart;
   }
 }

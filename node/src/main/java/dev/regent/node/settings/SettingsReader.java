@@ -140,7 +140,7 @@ public final class SettingsReader {
       return Optional.empty();
     }
     List<Member> arbiters =
-        legible(() -> config).settings().members().stream()
+        readLeniently(() -> config).settings().members().stream()
             .filter(member -> member.role() == Member.Role.ARBITER)
             .toList();
     return arbiters.size() == 1 ? Optional.of(arbiters.getFirst().name().name()) : Optional.empty();
@@ -154,9 +154,9 @@ public final class SettingsReader {
    */
   private static Config loadOwn(Optional<Path> file, Config overrides, Config extraDefaults) {
     Optional<ConfigurationText> text = file.flatMap(ConfigurationText::of);
-    Optional<String> mistake = text.flatMap(ConfigurationText::mistake);
+    Optional<String> mistake = text.flatMap(ConfigurationText::errorMessage);
     if (mistake.isPresent()) {
-      throw new SettingsException(mistake.get(), legible(text));
+      throw new SettingsException(mistake.get(), readLeniently(text));
     }
     try {
       return readOver(
@@ -165,7 +165,8 @@ public final class SettingsReader {
       return loadAll(file, overrides, extraDefaults); // The file refers to a default of a library.
     } catch (ConfigException e) {
       throw new SettingsException(
-          text.flatMap(it -> it.mistake(e)).orElse(String.valueOf(e.getMessage())), legible(text));
+          text.flatMap(it -> it.errorMessage(e)).orElse(String.valueOf(e.getMessage())),
+          readLeniently(text));
     }
   }
 
@@ -175,7 +176,7 @@ public final class SettingsReader {
    *
    * @param mistake why a node would not start with this configuration, or empty if it would
    */
-  public record Legible(NodeSettings settings, Optional<String> mistake) {}
+  public record Lenient(NodeSettings settings, Optional<String> mistake) {}
 
   /**
    * Reads as much of a configuration as possible, ignoring errors. An unreadable setting gets its
@@ -183,24 +184,24 @@ public final class SettingsReader {
    *
    * @param configuration loads the configuration, like {@link #loadOwn}, and may throw
    */
-  public static Legible legible(Supplier<Config> configuration) {
+  public static Lenient readLeniently(Supplier<Config> configuration) {
     Config config;
     String mistake;
     try {
       config = configuration.get();
       try {
-        return new Legible(read(config), Optional.empty());
+        return new Lenient(read(config), Optional.empty());
       } catch (SettingsException e) {
         mistake = String.valueOf(e.getMessage());
       }
     } catch (SettingsException e) {
       mistake = String.valueOf(e.getMessage());
-      config = e.rest().orElseGet(() -> legible(Optional.empty()));
+      config = e.parseablePart().orElseGet(() -> readLeniently(Optional.empty()));
     }
-    return new Legible(new SettingsDraft(config, new Problems()).settings(), Optional.of(mistake));
+    return new Lenient(new SettingsDraft(config, new Problems()).settings(), Optional.of(mistake));
   }
 
-  private static Config legible(Optional<ConfigurationText> text) {
+  private static Config readLeniently(Optional<ConfigurationText> text) {
     Config defaults =
         ConfigFactory.defaultOverrides().withFallback(ConfigFactory.parseURL(ownDefaults()));
     try {

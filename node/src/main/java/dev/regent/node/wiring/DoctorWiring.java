@@ -8,10 +8,10 @@ import dev.regent.node.observation.doctor.Examination;
 import dev.regent.node.observation.doctor.Report;
 import dev.regent.node.observation.doctor.SharedSettings;
 import dev.regent.node.observation.doctor.check.Archiving;
-import dev.regent.node.observation.doctor.check.CloneRoom;
+import dev.regent.node.observation.doctor.check.CloneDiskSpace;
+import dev.regent.node.observation.doctor.check.CollationVersions;
 import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.doctor.check.Confirmations;
-import dev.regent.node.observation.doctor.check.DiskRoom;
 import dev.regent.node.observation.doctor.check.DiskSpeed;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.doctor.check.ExpiringPasswords;
@@ -23,12 +23,12 @@ import dev.regent.node.observation.doctor.check.InstalledSoftware;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
-import dev.regent.node.observation.doctor.check.SlotReaders;
-import dev.regent.node.observation.doctor.check.SortingRules;
-import dev.regent.node.observation.doctor.check.TakenByClients;
+import dev.regent.node.observation.doctor.check.ReplicationLimits;
+import dev.regent.node.observation.doctor.check.SlotConsumers;
 import dev.regent.node.observation.doctor.check.UnreadSlots;
 import dev.regent.node.observation.doctor.check.UnsafeCommits;
 import dev.regent.node.observation.doctor.check.VacuumHorizon;
+import dev.regent.node.observation.doctor.check.WalDiskSpace;
 import dev.regent.node.observation.doctor.check.WithLogin;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
@@ -88,8 +88,8 @@ record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Obs
     List<Check> checks = new ArrayList<>();
     checks.add(
         new ConfigurationFile(
-            node.surroundings().configuration(),
-            () -> data.flatMap(it -> it.postgres().settingsTrouble())));
+            node.services().configuration(),
+            () -> data.flatMap(it -> it.postgres().settingsProblem())));
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(new Ports(member, members));
     checks.add(new DiskSpeed(new LocalDisk(), folders()));
@@ -106,18 +106,18 @@ record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Obs
                   new UnsafeCommits(postgres::caveats),
                   new ExpiringPasswords(postgres::ask),
                   new IdleSlots(postgres::walUsage),
-                  new SlotReaders(postgres::walUsage),
+                  new SlotConsumers(postgres::walUsage),
                   new Archiving(postgres::walUsage, settings.postgres().backupOverdue()),
-                  new DiskRoom(postgres::ask, directory().resolve("pg_wal")),
-                  new CloneRoom(postgres::ask, directory().resolveSibling("")),
-                  new TakenByClients(postgres::ask),
-                  new SortingRules(postgres::ask),
+                  new WalDiskSpace(postgres::ask, directory().resolve("pg_wal")),
+                  new CloneDiskSpace(postgres::ask, directory().resolveSibling("")),
+                  new ReplicationLimits(postgres::ask),
+                  new CollationVersions(postgres::ask),
                   new UnreadSlots(postgres::ask),
                   new VacuumHorizon(postgres::ask),
                   new PreloadedLibraries(postgres::ask),
                   new ExtensionFiles(postgres::ask, this::extensions),
                   installed.orElseThrow())
-              .map(check -> new WithLogin(postgres::loginTrouble, check))
+              .map(check -> new WithLogin(postgres::loginProblem, check))
               .forEach(checks::add);
         });
     return checks;

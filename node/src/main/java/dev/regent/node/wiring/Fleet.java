@@ -7,8 +7,8 @@ import dev.regent.node.addon.fleet.Load;
 import dev.regent.node.addon.fleet.RecordLock;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.core.witness.ElectionWarmUp;
 import dev.regent.node.core.witness.Journal;
-import dev.regent.node.core.witness.Practice;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.runtime.ClusterLog;
@@ -69,7 +69,7 @@ public final class Fleet {
 
   private final Journal journal;
   private final FleetOverview overview;
-  private final Practice practice = new Practice(Path.of("/dev/shm"));
+  private final ElectionWarmUp practice = new ElectionWarmUp(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
   private final ExecutorService starts =
       Executors.newFixedThreadPool(

@@ -113,7 +113,7 @@ final class FleetOverview {
     troubles.forEach((name, reason) -> lines.add(Lines.withoutArbiter(name, reason)));
     lines.sort(Lines.WORST_FIRST);
     FleetStatus before = status;
-    status = new FleetStatus(lines, overload, load.room(seats.get().size()));
+    status = new FleetStatus(lines, overload, load.capacity(seats.get().size()));
     statusAt = System.nanoTime();
     warn(before, status);
     return status;
@@ -121,7 +121,7 @@ final class FleetOverview {
 
   /** Warns once when the arbiter approaches one of its limits. */
   private static void warn(FleetStatus before, FleetStatus now) {
-    if (now.hasLittleRoom() && !before.hasLittleRoom()) {
+    if (now.hasLowCapacity() && !before.hasLowCapacity()) {
       LOG.warn("{}: prepare another arbiter (regent arbiter move)", now.room().orElseThrow());
     }
     if (before.slowElections().isEmpty()) {

@@ -6,7 +6,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.TimingBuilder;
 import dev.regent.node.core.heartbeat.Heartbeat;
-import dev.regent.node.core.witness.KeptRecord;
+import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.http.RingRoutes;
@@ -68,7 +68,7 @@ final class Guardian {
   private final NodeSettings settings;
   private final CurrentMembers currentMembers;
   private final Optional<LocalDatabase> data;
-  private final Watchers watchers;
+  private final DecisionObservers observers;
   private final CompletableFuture<Handles> started;
   private final CompletableFuture<Effect.Exit> exit;
   // The witness's write error is cached here, so that a status request never waits for a hung disk.
@@ -78,14 +78,14 @@ final class Guardian {
   private Guardian(
       NodeContext node,
       Optional<LocalDatabase> data,
-      Watchers watchers,
+      DecisionObservers observers,
       CompletableFuture<Handles> started,
       CompletableFuture<Effect.Exit> exit) {
     this.node = node;
     this.settings = node.settings();
     this.currentMembers = node.currentMembers();
     this.data = data;
-    this.watchers = watchers;
+    this.observers = observers;
     this.started = started;
     this.exit = exit;
   }
@@ -110,15 +110,15 @@ final class Guardian {
   static Behavior<Void> create(
       NodeContext node,
       Optional<LocalDatabase> data,
-      Watchers watchers,
+      DecisionObservers observers,
       CompletableFuture<Handles> started,
       CompletableFuture<Effect.Exit> exit) {
     return Behaviors.setup(
         context -> {
-          Guardian guardian = new Guardian(node, data, watchers, started, exit);
+          Guardian guardian = new Guardian(node, data, observers, started, exit);
           ActorRef<Coordinator.Command> coordinator =
               context.spawn(
-                  Coordinator.create(rules(node.settings()), watchers, guardian::startActors),
+                  Coordinator.create(rules(node.settings()), observers, guardian::startActors),
                   "coordinator");
           context.watch(coordinator);
           return Behaviors.receive(Void.class)
@@ -158,7 +158,7 @@ final class Guardian {
     ActorRef<Witness.Command> witness =
         context.spawn(
             Witness.create(
-                identity(settings, data, node.surroundings().record()),
+                identity(settings, data, node.services().record()),
                 peers,
                 events,
                 reason ->
@@ -198,7 +198,7 @@ final class Guardian {
         new HttpWiring(
             node,
             data,
-            watchers,
+            observers,
             new StatusRoutes(settings, currentMembers, ring),
             (pooler, paused) -> events.tell(new Event.PoolerSeen(pooler, paused)));
     http.open(context.getSystem(), ring, pages);
@@ -213,8 +213,8 @@ final class Guardian {
                 status,
                 // A shared arbiter does not pass heartbeats to its failure detectors. Otherwise one
                 // brief stall of its process would make it suspect all primaries at once.
-                node.surroundings().shared() ? (from, request) -> {} : ring::heard,
-                watchers.tally()::countRejected)),
+                node.services().shared() ? (from, request) -> {} : ring::heard,
+                observers.tally()::countRejected)),
         "request-router",
         MailboxSelector.bounded(MAX_QUEUED_REQUESTS));
     ActorRef<Membership.Command> membership = context.spawn(ring.membership(node), "membership");
@@ -235,7 +235,7 @@ final class Guardian {
         case Effect.Ask ask -> requests.tell(new RetryingRequest.Send(ask));
         case Effect.Reply(long replyId, var answer) -> pendingReplies.answer(replyId, answer);
         case Effect.RecordDetachment(var epoch) -> witness.tell(new Witness.Detach(epoch));
-        case Effect.SendHeartbeats order -> heartbeat.tell(new Heartbeat.Begin(order));
+        case Effect.SendHeartbeats instruction -> heartbeat.tell(new Heartbeat.Begin(instruction));
         case Effect.StopHeartbeats stop -> heartbeat.tell(new Heartbeat.End());
         case Effect.Exit end -> exit.complete(end);
         case Effect.ReadSettings(long replyId) ->
@@ -248,10 +248,11 @@ final class Guardian {
           database.ifPresent(LocalDatabase.Actuators::membersChanged);
         }
         case Effect.PollReplication(Duration period) -> database.ifPresent(it -> it.poll(period));
-        case Effect.ToDatabase order ->
+        case Effect.ToDatabase instruction ->
             database
-                .orElseThrow(() -> new IllegalStateException("an arbiter cannot execute " + order))
-                .obey(order);
+                .orElseThrow(
+                    () -> new IllegalStateException("an arbiter cannot execute " + instruction))
+                .execute(instruction);
       }
     };
   }
@@ -268,7 +269,7 @@ final class Guardian {
   }
 
   static WitnessIdentity identity(
-      NodeSettings settings, Optional<LocalDatabase> data, KeptRecord record) {
+      NodeSettings settings, Optional<LocalDatabase> data, DurableRecord record) {
     return new WitnessIdentity(
         settings.hash(),
         settings.me().name(),

@@ -8,22 +8,22 @@ import dev.regent.node.cli.ShortCommands;
 import dev.regent.node.cli.view.HistoryClient;
 import dev.regent.node.core.coordinator.CurrentState;
 import dev.regent.node.http.ApiRoutes;
+import dev.regent.node.http.Authorization;
+import dev.regent.node.http.CommandAudit;
 import dev.regent.node.http.CommandRoutes;
-import dev.regent.node.http.Gate;
+import dev.regent.node.http.CrossSiteProtection;
 import dev.regent.node.http.HistoryRoutes;
 import dev.regent.node.http.HourRoutes;
 import dev.regent.node.http.LiveRoutes;
 import dev.regent.node.http.ManagementServer;
 import dev.regent.node.http.MetricsRoutes;
+import dev.regent.node.http.OperatorRoutes;
 import dev.regent.node.http.OperatorToken;
-import dev.regent.node.http.OrderRecord;
-import dev.regent.node.http.OrderRoutes;
-import dev.regent.node.http.PageRoutes;
 import dev.regent.node.http.RingRoutes;
-import dev.regent.node.http.Sites;
 import dev.regent.node.http.StatusRoutes;
 import dev.regent.node.http.TimeLineRoutes;
 import dev.regent.node.http.UpgradeRoutes;
+import dev.regent.node.http.WebUiRoutes;
 import dev.regent.node.http.health.HealthRoutes;
 import dev.regent.node.http.health.PatroniRoutes;
 import dev.regent.node.http.health.PoolerRoutes;
@@ -74,7 +74,7 @@ final class HttpWiring {
   private final NodeSettings settings;
   private final CurrentMembers currentMembers;
   private final Optional<LocalDatabase> data;
-  private final Watchers watchers;
+  private final DecisionObservers observers;
   private final StatusRoutes status;
   private final PoolerRoutes.Reports poolers;
   private final FindingsWatch findings;
@@ -83,24 +83,24 @@ final class HttpWiring {
   HttpWiring(
       NodeContext node,
       Optional<LocalDatabase> data,
-      Watchers watchers,
+      DecisionObservers observers,
       StatusRoutes status,
       PoolerRoutes.Reports poolers) {
     this.node = node;
     this.settings = node.settings();
     this.currentMembers = node.currentMembers();
     this.data = data;
-    this.watchers = watchers;
+    this.observers = observers;
     this.status = status;
     this.poolers = poolers;
-    this.findings = new FindingsWatch(watchers::record);
+    this.findings = new FindingsWatch(observers::record);
   }
 
   /** Opens the port after a short delay, and keeps it open until the actor system stops. */
   void open(ActorSystem<?> system, RingWiring ring, RingRoutes pages) {
     Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
         () -> routes(ring, pages).handler(system);
-    boolean shared = node.surroundings().shared();
+    boolean shared = node.services().shared();
     NodeSettings.Management at = settings.management();
     var unused =
         ManagementServer.open(
@@ -111,7 +111,7 @@ final class HttpWiring {
                         system,
                         // A shared arbiter creates the routes on demand, because they take memory
                         // and may never be used.
-                        shared ? new FirstRequest(answers) : answers.get(),
+                        shared ? new LazyHandler(answers) : answers.get(),
                         encryption(),
                         DEADLINE)
                     .bind(shared ? SharedSockets.system() : system, at.host(), at.port()),
@@ -139,7 +139,7 @@ final class HttpWiring {
         .document()
         .thenApply(
             document -> {
-              findings.look(document);
+              findings.update(document);
               hour.add(document);
               return document;
             });
@@ -150,10 +150,10 @@ final class HttpWiring {
   }
 
   private Route routes(RingWiring ring, RingRoutes pages) {
-    CurrentState member = watchers.state();
-    Sites sites = new Sites(settings.management(), currentMembers);
+    CurrentState member = observers.state();
+    CrossSiteProtection sites = new CrossSiteProtection(settings.management(), currentMembers);
     return concat(
-        new PageRoutes(settings.management(), currentMembers).routes(),
+        new WebUiRoutes(settings.management(), currentMembers).routes(),
         sites.hidden(
             concat(
                 new HealthRoutes(member::observe, settings.replication().maximumLag()).routes(),
@@ -162,7 +162,7 @@ final class HttpWiring {
                     .routes(),
                 PatroniRoutes.member(settings.cluster(), member::observe),
                 ApiRoutes.routes(),
-                new Gate(token(), settings.management().reading(), this::mayOrder)
+                new Authorization(token(), settings.management().reading(), this::maySendCommands)
                     .before(
                         concat(
                             sites.readable(
@@ -171,16 +171,15 @@ final class HttpWiring {
                                     PatroniRoutes.cluster(status::document),
                                     new LiveRoutes(status::document).routes(),
                                     new HourRoutes(hour).routes(),
-                                    new HistoryRoutes(watchers.history()).routes(),
+                                    new HistoryRoutes(observers.history()).routes(),
                                     new TimeLineRoutes(() -> new HistoryClient(settings).read())
                                         .routes())),
                             new MetricsRoutes(metrics()).routes(),
-                            new CommandRoutes(
-                                    new ShortCommands(node.surroundings().configuration()))
+                            new CommandRoutes(new ShortCommands(node.services().configuration()))
                                 .routes(),
                             new DoctorWiring(node, data, member::observe).routes(),
                             new UpgradeRoutes(this::upgrade, this::rollback).routes(),
-                            new OrderRoutes(ring, new OrderRecord(watchers::record)).routes(),
+                            new OperatorRoutes(ring, new CommandAudit(observers::record)).routes(),
                             pages.routes())))));
   }
 
@@ -194,12 +193,12 @@ final class HttpWiring {
         ? RollbackReport.ARBITER
         : RollbackReport.of(
             settings.me().name(),
-            watchers.state().observe().status().clusterState(),
+            observers.state().observe().status().clusterState(),
             new FormerCopy(settings.postgres()));
   }
 
   private Metrics metrics() {
-    Metrics metrics = new Metrics(watchers.state()::observe, this::walUsage, watchers.tally());
+    Metrics metrics = new Metrics(observers.state()::observe, this::walUsage, observers.tally());
     metrics.withFindings(findings::current);
     metrics.withSites(
         member -> node.currentMembers().memberList().member(new MemberId(member)).map(Member::site),
@@ -230,7 +229,7 @@ final class HttpWiring {
    * Whether the holder of a certificate may run commands that change the cluster. Removed members
    * and former operators may not, even though their certificates are still valid.
    */
-  private boolean mayOrder(CertificateName subject) {
+  private boolean maySendCommands(CertificateName subject) {
     return subject.isOperator()
         ? !node.inForce().isFormerOperator(subject.name())
         : currentMembers.members().stream().anyMatch(each -> each.name().equals(subject.name()));

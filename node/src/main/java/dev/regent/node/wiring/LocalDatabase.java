@@ -20,10 +20,10 @@ import dev.regent.node.postgres.actors.CaveatProbe;
 import dev.regent.node.postgres.actors.DatabaseProbe;
 import dev.regent.node.postgres.actors.DiskSpaceProbe;
 import dev.regent.node.postgres.actors.FoundDirectory;
+import dev.regent.node.postgres.actors.PeriodicMaintenance;
+import dev.regent.node.postgres.actors.Poller;
 import dev.regent.node.postgres.actors.PromotionRequests;
-import dev.regent.node.postgres.actors.Repeated;
-import dev.regent.node.postgres.actors.ServerOrders;
-import dev.regent.node.postgres.actors.SlotKeeping;
+import dev.regent.node.postgres.actors.ServerActuator;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Running;
@@ -94,7 +94,7 @@ record LocalDatabase(
   /**
    * How long after a promotion the node checks for {@code caveats}. More urgent work runs first.
    */
-  private static final Duration AFTER_PROMOTION = Duration.ofSeconds(5);
+  private static final Duration DELAY_AFTER_PROMOTION = Duration.ofSeconds(5);
 
   /**
    * Blocks clients, then inspects the data directory. This does not start PostgreSQL; the failover
@@ -186,7 +186,7 @@ record LocalDatabase(
   }
 
   boolean holdsData() {
-    return found.isPresent() || found.alien().isPresent();
+    return found.isPresent() || found.foreignReason().isPresent();
   }
 
   /** Adds the state of the fence and of PostgreSQL to the status. */
@@ -211,8 +211,8 @@ record LocalDatabase(
                 .flatMap(slot -> slot.logical().stream())
                 .toList())
         .build()
-        .withFindings(loginTrouble(status).stream().toList())
-        .withFindings(postgres.settingsTrouble().stream().toList())
+        .withFindings(loginProblem(status).stream().toList())
+        .withFindings(postgres.settingsProblem().stream().toList())
         .withFindings(Objects.requireNonNull(caveats.get()));
   }
 
@@ -220,8 +220,8 @@ record LocalDatabase(
    * Returns the reason why Regent cannot log in to PostgreSQL. Returns empty while PostgreSQL is
    * starting, because the status already reports the startup as the member's phase.
    */
-  private Optional<Finding> loginTrouble(MemberStatus status) {
-    return postgres.loginTrouble().filter(trouble -> !status.role().equals("none"));
+  private Optional<Finding> loginProblem(MemberStatus status) {
+    return postgres.loginProblem().filter(trouble -> !status.role().equals("none"));
   }
 
   private Optional<Instant> lastBackup() {
@@ -230,7 +230,7 @@ record LocalDatabase(
         .flatMap(WalUsage.Archive::backup);
   }
 
-  private CompletionStage<List<Finding>> lookForCaveats() {
+  private CompletionStage<List<Finding>> findCaveats() {
     return postgres
         .caveats()
         .thenCombine(
@@ -294,7 +294,7 @@ record LocalDatabase(
 
   /** Passes the coordinator's effects to PostgreSQL and the fence. */
   interface Actuators {
-    void obey(Effect.ToDatabase order);
+    void execute(Effect.ToDatabase effect);
 
     /** Changes how often replication is polled. */
     void poll(Duration period);
@@ -316,8 +316,8 @@ record LocalDatabase(
                 .filter(member -> member.name().name().equals(name))
                 .map(member -> upstream(member, currentMembers))
                 .findFirst());
-    ActorRef<ServerOrders.Command> server =
-        context.spawn(ServerOrders.create(postgres, upstreams, events), "server-orders");
+    ActorRef<ServerActuator.Command> server =
+        context.spawn(ServerActuator.create(postgres, upstreams, events), "server-orders");
     ActorRef<Fencing.Command> fencing =
         context.spawn(
             Fencing.create(
@@ -328,35 +328,37 @@ record LocalDatabase(
             "fencing");
     context.spawn(
         DatabaseProbe.ofHealth(postgres, settings.timing().probeInterval(), events), "probe");
-    ActorRef<Repeated.Command> replicationProbe =
+    ActorRef<Poller.Command> replicationProbe =
         context.spawn(
             DatabaseProbe.ofReplication(postgres, Pace.BRISK.replication(), events),
             "replication-probe");
     context.spawn(DiskSpaceProbe.create(postgres::shortage, DISK_SPACE_PERIOD, events), "room");
-    SlotKeeping slotKeeping = new SlotKeeping(postgres::peers, postgres::runMaintenance);
-    ActorRef<Repeated.Command> slots = context.spawn(slotKeeping.every(SLOTS_PERIOD), "slots");
+    PeriodicMaintenance periodicMaintenance =
+        new PeriodicMaintenance(postgres::peers, postgres::runMaintenance);
+    ActorRef<Poller.Command> slots =
+        context.spawn(periodicMaintenance.every(SLOTS_PERIOD), "slots");
     postgres.onReplicationLogLine(
         () -> {
-          replicationProbe.tell(new Repeated.Within(SESSION_END_DELAY));
-          slots.tell(new Repeated.Within(FAILOVER_DELAY));
+          replicationProbe.tell(new Poller.Within(SESSION_END_DELAY));
+          slots.tell(new Poller.Within(FAILOVER_DELAY));
         });
     context.spawn(
         PromotionRequests.create(settings.postgres().triggerFile(), events),
         "requests",
         DispatcherSelector.blocking()); // Checking the trigger file blocks if the disk hangs.
-    ActorRef<Repeated.Command> caveatProbe =
+    ActorRef<Poller.Command> caveatProbe =
         context.spawn(
-            CaveatProbe.create(this::lookForCaveats, CAVEATS_PERIOD, caveats::set), "caveats");
+            CaveatProbe.create(this::findCaveats, CAVEATS_PERIOD, caveats::set), "caveats");
     events.tell(new Event.DirectoryFound(found));
     return new Actuators() {
       @Override
-      public void obey(Effect.ToDatabase order) {
-        switch (order) {
-          case Effect.ToFence it -> fencing.tell(new Fencing.Obey(it));
+      public void execute(Effect.ToDatabase effect) {
+        switch (effect) {
+          case Effect.ToFence it -> fencing.tell(new Fencing.Execute(it));
           case Effect.ToServer it -> {
-            server.tell(new ServerOrders.Obey(it));
+            server.tell(new ServerActuator.Execute(it));
             if (it instanceof Effect.Promote) {
-              caveatProbe.tell(new Repeated.Within(AFTER_PROMOTION));
+              caveatProbe.tell(new Poller.Within(DELAY_AFTER_PROMOTION));
             }
           }
         }
@@ -364,7 +366,7 @@ record LocalDatabase(
 
       @Override
       public void poll(Duration period) {
-        replicationProbe.tell(new Repeated.Every(period));
+        replicationProbe.tell(new Poller.Every(period));
       }
 
       @Override
@@ -376,8 +378,8 @@ record LocalDatabase(
                 others.stream()
                     .map(other -> new Fence.Peer(other.host(), other.reservedPorts()))
                     .toList()));
-        slotKeeping.serve(others);
-        slots.tell(new Repeated.Within(Duration.ZERO));
+        periodicMaintenance.setPeers(others);
+        slots.tell(new Poller.Within(Duration.ZERO));
       }
     };
   }

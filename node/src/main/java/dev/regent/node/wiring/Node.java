@@ -67,19 +67,19 @@ public final class Node {
   private static final int CANNOT_START = 71;
 
   private final NodeSettings settings;
-  private final Watchers watchers;
+  private final DecisionObservers observers;
   private final ActorSystem<Void> control;
   private final Guardian.Handles handles;
   private final CompletableFuture<Effect.Exit> exit;
 
   private Node(
       NodeSettings settings,
-      Watchers watchers,
+      DecisionObservers observers,
       ActorSystem<Void> control,
       Guardian.Handles handles,
       CompletableFuture<Effect.Exit> exit) {
     this.settings = settings;
-    this.watchers = watchers;
+    this.observers = observers;
     this.control = control;
     this.handles = handles;
     this.exit = exit;
@@ -119,16 +119,16 @@ public final class Node {
     Thread.ofPlatform().daemon().start(LastCrash::report);
     Node node;
     try {
-      node = start(settings, written, Surroundings.ofProcess(settings));
+      node = start(settings, written, ProcessServices.ofProcess(settings));
     } catch (StartException e) {
       LOG.error("{}", e.getMessage());
       return e.status();
     }
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> node.stop(ended), "stop"));
-    node.watchers.systemd().ready();
+    node.observers.systemd().ready();
     Effect.Exit last = node.exit.join();
-    node.watchers.systemd().stopping();
+    node.observers.systemd().stopping();
     node.close();
     LogQueue.drain();
     ended.complete(last.status());
@@ -136,7 +136,7 @@ public final class Node {
   }
 
   /** Starts a member. Blocks for up to a few seconds. */
-  static Node start(NodeSettings settings, WrittenSettings written, Surroundings surroundings)
+  static Node start(NodeSettings settings, WrittenSettings written, ProcessServices services)
       throws StartException {
     LOG.info(
         "starting member {} of cluster {}: regent {}, Java {}",
@@ -154,14 +154,14 @@ public final class Node {
                             LOG.warn(
                                 "{} = {} is set by {}, which overrides the file", key, value, by)));
     try {
-      Witness.verify(Guardian.identity(settings, Optional.empty(), surroundings.record()));
+      Witness.verify(Guardian.identity(settings, Optional.empty(), services.record()));
       StoredFormat.verify(List.of(settings.witnessDirectory().resolve(History.FILE)));
     } catch (IllegalStateException e) {
       throw StartException.of(settings, String.valueOf(e.getMessage()));
     }
     NodeContext node;
     try {
-      node = NodeContext.of(settings, written, surroundings);
+      node = NodeContext.of(settings, written, services);
     } catch (IOException | GeneralSecurityException e) {
       throw StartException.of(
           settings,
@@ -177,13 +177,14 @@ public final class Node {
     } catch (CompletionException e) {
       throw StartException.of(settings, Failures.describe(e));
     }
-    Watchers watchers = new Watchers(settings, Guardian.rules(settings), surroundings);
+    DecisionObservers observers =
+        new DecisionObservers(settings, Guardian.rules(settings), services);
     CompletableFuture<Guardian.Handles> started = new CompletableFuture<>();
     CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
     ActorSystem<Void> control =
-        startControl(node, Guardian.create(node, data, watchers, started, exit));
+        startControl(node, Guardian.create(node, data, observers, started, exit));
     try {
-      return new Node(settings, watchers, control, started.join(), exit);
+      return new Node(settings, observers, control, started.join(), exit);
     } catch (CompletionException e) {
       control.terminate();
       throw new StartException(exit.join().status(), exit.join().sentence());
@@ -193,8 +194,7 @@ public final class Node {
   private static ActorSystem<Void> startControl(NodeContext node, Behavior<Void> guardian)
       throws StartException {
     Member me = node.settings().me();
-    Config config =
-        node.systems().config("control.conf", me.port(), node.surroundings().libraries());
+    Config config = node.systems().config("control.conf", me.port(), node.services().libraries());
     try {
       return node.systems().start(guardian, SYSTEM, config);
     } catch (RemoteTransportException e) {
@@ -240,7 +240,7 @@ public final class Node {
         .toCompletableFuture()
         .join();
     control.terminate();
-    watchers.awaitSaved(HISTORY_TIMEOUT);
+    observers.awaitSaved(HISTORY_TIMEOUT);
   }
 
   /**

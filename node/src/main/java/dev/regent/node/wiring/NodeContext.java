@@ -23,11 +23,11 @@ record NodeContext(
     CurrentMembers currentMembers,
     ActorSystems systems,
     Optional<CredentialsFolder> credentials,
-    Surroundings surroundings) {
+    ProcessServices services) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 
   /** Reads the certificates. Blocks. Throws if they cannot be used. */
-  static NodeContext of(NodeSettings settings, WrittenSettings written, Surroundings surroundings)
+  static NodeContext of(NodeSettings settings, WrittenSettings written, ProcessServices services)
       throws IOException, GeneralSecurityException {
     CurrentMembers currentMembers = new CurrentMembers(settings.me(), settings.memberList());
     if (!settings.tls().enabled()) {
@@ -41,9 +41,9 @@ record NodeContext(
           settings,
           new SettingsInForce(written),
           currentMembers,
-          surroundings.systems(settings.me(), Optional.empty()),
+          services.systems(settings.me(), Optional.empty()),
           Optional.empty(),
-          surroundings);
+          services);
     }
     CredentialsFolder credentials = CredentialsFolder.open(settings.tls().folder());
     String host = settings.me().host();
@@ -58,8 +58,8 @@ record NodeContext(
         settings,
         new SettingsInForce(written),
         currentMembers,
-        surroundings.systems(settings.me(), Optional.of(tls)),
+        services.systems(settings.me(), Optional.of(tls)),
         Optional.of(credentials),
-        surroundings);
+        services);
   }
 }

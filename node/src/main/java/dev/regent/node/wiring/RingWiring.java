@@ -2,7 +2,7 @@ package dev.regent.node.wiring;
 
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.witness.Witness;
-import dev.regent.node.http.OrderRouter;
+import dev.regent.node.http.CommandRouter;
 import dev.regent.node.http.ReloadSummary;
 import dev.regent.node.http.RingRoutes;
 import dev.regent.node.http.StatusSource;
@@ -16,7 +16,7 @@ import dev.regent.node.observation.status.Answers;
 import dev.regent.node.observation.status.LastAnswers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the gossip ring to the witnesses, the coordinator and the HTTP routes. */
-final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRouter {
+final class RingWiring implements Witnesses, RingListener, StatusSource, CommandRouter {
   private static final Logger LOG = LoggerFactory.getLogger(RingWiring.class);
 
   /**
@@ -120,7 +120,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   @Override
   public CompletionStage<Answers> all() {
     Set<MemberId> missed = lost;
-    Set<MemberId> all = allAndMe();
+    Set<MemberId> all = membersIncludingSelf();
     Set<MemberId> others = new HashSet<>(all);
     others.removeAll(missed);
     return statusOf(others, STATUS_TIMEOUT)
@@ -141,12 +141,12 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   }
 
   @Override
-  public CompletionStage<Answer> give(Order order) {
-    return send(order)
+  public CompletionStage<Answer> submit(OperatorCommand command) {
+    return send(command)
         .thenApply(
             answer -> {
               if (answer instanceof Answer.Accepted) {
-                answers.ordered();
+                answers.invalidate();
               }
               return answer;
             });
@@ -157,25 +157,25 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
    * the primary does not accept a resume command, the command is sent to all members. A standby can
    * then end the pause by winning an election.
    */
-  private CompletionStage<Answer> send(Order order) {
-    if (order instanceof Order.ForcePromotion(var member, var off, long generation)) {
-      return askNamed(member, order);
+  private CompletionStage<Answer> send(OperatorCommand command) {
+    if (command instanceof OperatorCommand.ForcePromotion(var member, var off, long generation)) {
+      return askNamed(member, command);
     }
-    if (order instanceof Order.Reinitialize again) {
-      return askNamed(again.member(), order);
+    if (command instanceof OperatorCommand.Reinitialize again) {
+      return askNamed(again.member(), command);
     }
-    if (order instanceof Order.CatchUp(MemberId member)) {
-      return askNamed(member, order);
+    if (command instanceof OperatorCommand.CatchUp(MemberId member)) {
+      return askNamed(member, command);
     }
-    if (order instanceof Order.CheckUpgrade check) {
-      return askNamed(check.member(), order);
+    if (command instanceof OperatorCommand.CheckUpgrade check) {
+      return askNamed(check.member(), command);
     }
-    if (order instanceof Order.Restart(MemberId member)) {
-      return askNamed(member, order);
+    if (command instanceof OperatorCommand.Restart(MemberId member)) {
+      return askNamed(member, command);
     }
-    if (order instanceof Order.Reload) {
+    if (command instanceof OperatorCommand.Reload) {
       Set<MemberId> members = currentMembers.members();
-      return ask(members, new Request.ExecuteOrder(order), RELOAD_TIMEOUT)
+      return ask(members, new Request.ExecuteCommand(command), RELOAD_TIMEOUT)
           .thenApply(answers -> ReloadSummary.of(members, answers));
     }
     return own.get()
@@ -183,19 +183,19 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
             status ->
                 status
                     .clusterState()
-                    .map(clusterState -> ask(clusterState.primary(), order))
+                    .map(clusterState -> ask(clusterState.primary(), command))
                     .orElse(declined("this member does not know a primary yet")))
         .thenCompose(
             answer ->
-                order instanceof Order.Resume && !(answer instanceof Answer.Accepted)
-                    ? ask(new Request.ExecuteOrder(order), ORDER_TIMEOUT)
+                command instanceof OperatorCommand.Resume && !(answer instanceof Answer.Accepted)
+                    ? ask(new Request.ExecuteCommand(command), ORDER_TIMEOUT)
                         .thenApply(all -> best(all, answer))
                     : CompletableFuture.completedStage(answer));
   }
 
-  private CompletionStage<Answer> askNamed(MemberId member, Order order) {
+  private CompletionStage<Answer> askNamed(MemberId member, OperatorCommand command) {
     return currentMembers.members().contains(member)
-        ? ask(member, order)
+        ? ask(member, command)
         : CompletableFuture.completedStage(
             new Answer.Declined(
                 "%s is not a member; the members are %s"
@@ -210,8 +210,8 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
         .orElse(otherwise);
   }
 
-  private CompletionStage<Answer> ask(MemberId member, Order order) {
-    return ask(Set.of(member), new Request.ExecuteOrder(order), ORDER_TIMEOUT)
+  private CompletionStage<Answer> ask(MemberId member, OperatorCommand command) {
+    return ask(Set.of(member), new Request.ExecuteCommand(command), ORDER_TIMEOUT)
         .thenCompose(
             answers ->
                 Optional.ofNullable(answers.get(member))
@@ -262,7 +262,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
   }
 
   private CompletionStage<Map<MemberId, Answer>> ask(Request request, Duration within) {
-    return ask(allAndMe(), request, within);
+    return ask(membersIncludingSelf(), request, within);
   }
 
   /**
@@ -275,7 +275,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, OrderRo
     return site;
   }
 
-  private Set<MemberId> allAndMe() {
+  private Set<MemberId> membersIncludingSelf() {
     Set<MemberId> all = currentMembers.members();
     // Include this node even if it is not a member, so that it can report its own status.
     all.add(currentMembers.me());

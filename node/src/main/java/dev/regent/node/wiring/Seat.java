@@ -3,8 +3,8 @@ package dev.regent.node.wiring;
 import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.addon.fleet.RecordLock;
 import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.core.witness.Journal;
-import dev.regent.node.core.witness.KeptRecord;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsReader;
@@ -47,7 +47,7 @@ final class Seat {
   private boolean starting;
   private @Nullable Node node;
   private @Nullable RecordLock lock;
-  private @Nullable KeptRecord record;
+  private @Nullable DurableRecord record;
   private String trouble = "is starting";
   private Duration restartDelay = MIN_RESTART_DELAY;
 
@@ -99,14 +99,14 @@ final class Seat {
     }
     try {
       lock = lock();
-      record = KeptRecord.in(cluster.settings().witnessDirectory(), journal);
+      record = DurableRecord.in(cluster.settings().witnessDirectory(), journal);
       SettingsReader.warnings(cluster.config())
           .forEach(warning -> LOG.warn("configuration of {}: {}", cluster.name(), warning));
       Node started =
           Node.start(
               cluster.settings(),
               WrittenSettings.of(cluster.config()),
-              Surroundings.shared(cluster, record));
+              ProcessServices.shared(cluster, record));
       onStarted(started);
     } catch (Node.StartException e) {
       failed(String.valueOf(e.getMessage()));

@@ -92,7 +92,7 @@ final class SettingsReload {
     this.remoteWrite =
         postgres.map(it -> new RemoteWrite(it, node.currentMembers(), scatterGather, status));
     this.inForce = node.inForce();
-    this.configuration = node.surroundings().configuration();
+    this.configuration = node.services().configuration();
     this.postgres = postgres;
     this.coordinator = coordinator;
   }

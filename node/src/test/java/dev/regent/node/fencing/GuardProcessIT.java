@@ -67,14 +67,14 @@ class GuardProcessIT {
       Guard guard = GuardProcess.start(data, () -> {});
       long end = System.nanoTime() + Duration.ofMillis(50).toNanos();
       assertThat(guard.lease(end)).isTrue();
-      while (System.nanoTime() - end < LeaseWatch.PATIENCE.dividedBy(2).toNanos()) {
+      while (System.nanoTime() - end < LeaseWatch.KILL_DELAY.dividedBy(2).toNanos()) {
         guard.answers();
       }
       assertThat(ProcessHandle.current().children().anyMatch(child -> isSuspended(child.pid())))
           .isTrue();
       assertThat(guard.lease(System.nanoTime() + Duration.ofMinutes(1).toNanos())).isTrue();
       statement.execute("select 1");
-      guard.strike();
+      guard.killServer();
     }
   }
 
@@ -91,7 +91,7 @@ class GuardProcessIT {
       assertThat(guard.lease(end)).as("a lease that has ended").isFalse();
       one.app("select 1");
       assertThat(guard.answers()).isTrue();
-      guard.strike();
+      guard.killServer();
       assertThat(Processes.any(data)).isFalse();
       assertThat(guard.answers()).isFalse();
     }
@@ -111,7 +111,7 @@ class GuardProcessIT {
       one.ask("start", one.postgres.start());
       assertThat(guard.lease(System.nanoTime() + Duration.ofSeconds(60).toNanos())).isTrue();
       guard.release();
-      guard.strike();
+      guard.killServer();
     }
   }
 
@@ -126,7 +126,7 @@ class GuardProcessIT {
       }
       assertThat(guard.answers()).isTrue();
       one.app("select 1");
-      guard.strike();
+      guard.killServer();
     }
   }
 
@@ -140,14 +140,14 @@ class GuardProcessIT {
     long pid = pid();
     assertThat(guard.answers()).isTrue();
     assertThat(Path.of("/tmp", ".java_pid" + pid)).doesNotExist();
-    guard.dismiss();
+    guard.stop();
   }
 
   @Test
   void guardThatWasKilledHasNotStruck() throws Exception {
     Guard guard = GuardProcess.start(data, () -> {});
-    guard.dismiss();
-    assertThatThrownBy(guard::strike).hasMessageContaining("without killing PostgreSQL");
+    guard.stop();
+    assertThatThrownBy(guard::killServer).hasMessageContaining("without killing PostgreSQL");
   }
 
   /** A restarted node must not meet a PostgreSQL that its former guard is about to kill. */
@@ -159,7 +159,7 @@ class GuardProcessIT {
       node.destroyForcibly();
       Guard next = GuardProcess.start(data, () -> {});
       assertThat(Processes.any(data)).isFalse();
-      next.strike();
+      next.killServer();
       one.ask("inspect", one.postgres.inspect());
     }
   }

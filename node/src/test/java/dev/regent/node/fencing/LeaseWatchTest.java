@@ -32,7 +32,7 @@ class LeaseWatchTest {
   @Test
   void renewalEndsASuspension_silenceIsDueForTheKill() {
     LeaseWatch suspended = LeaseWatch.until(100).suspend(100);
-    long patience = LeaseWatch.PATIENCE.toNanos();
+    long patience = LeaseWatch.KILL_DELAY.toNanos();
     assertThat(suspended.isDue(99 + patience)).isFalse();
     assertThat(suspended.isDue(100 + patience)).isTrue();
     assertThat(suspended.handle(new GuardLine(Command.LEASE, 2, 300), 200).next())

@@ -48,7 +48,7 @@ class PeersOfTheFenceTest {
   @Test
   void clientAccessDoesNotWaitForThem() {
     let("slow.example");
-    fencing.tell(new Fencing.Obey(new Effect.BlockClientAccess()));
+    fencing.tell(new Fencing.Execute(new Effect.BlockClientAccess()));
     assertThat(events.receiveMessage()).isEqualTo(new Event.ClientAccessChanged(false));
   }
 

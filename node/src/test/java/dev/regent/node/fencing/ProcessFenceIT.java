@@ -184,7 +184,7 @@ class ProcessFenceIT {
 
   private void dismissGuard() throws InterruptedException {
     if (guard.get() != null) {
-      guard.get().dismiss();
+      guard.get().stop();
     }
   }
 

@@ -370,14 +370,14 @@ class ProcessFenceTest {
     }
 
     @Override
-    public void strike() throws IOException {
+    public void killServer() throws IOException {
       deeds.add("strike");
       failIfDead();
       dead = true;
     }
 
     @Override
-    public void dismiss() {
+    public void stop() {
       deeds.add("dismiss");
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.node.http.health.HealthPolicy;
 import dev.regent.node.observation.status.Statuses;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +64,8 @@ class ApiDocumentTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.regent.node.http.OrderDocumentTest#orders")
-  void everyOrder(Order order) throws IOException {
-    document.describes(new ObjectMapper().readTree(OrderDocument.write(order)), "Order");
+  @MethodSource("dev.regent.node.http.CommandDocumentTest#orders")
+  void everyOrder(OperatorCommand command) throws IOException {
+    document.describes(new ObjectMapper().readTree(CommandDocument.write(command)), "Order");
   }
 }

@@ -47,7 +47,7 @@ class EncryptedPagesTest {
   @BeforeAll
   static void start() throws Exception {
     authority = Authority.in(folder.resolve("ours"), Instant.now());
-    Sites sites = SitesTest.sites();
+    CrossSiteProtection sites = CrossSiteProtectionTest.sites();
     pages =
         Pages.open(
             sites.hidden(
@@ -60,7 +60,7 @@ class EncryptedPagesTest {
   }
 
   private static Route behindTheGate(Reading reading) {
-    return new Gate(
+    return new Authorization(
             new OperatorToken("open-sesame"),
             reading,
             shown -> shown.isOperator() || shown.name().equals("s"))

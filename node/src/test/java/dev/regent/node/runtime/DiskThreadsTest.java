@@ -13,7 +13,7 @@ class DiskThreadsTest {
     CompletableFuture<Boolean> mended = new CompletableFuture<>();
     CompletableFuture<Boolean> written = new CompletableFuture<>();
     try {
-      for (int i = 0; i < DiskThreads.FEW; i++) {
+      for (int i = 0; i < DiskThreads.SHARED_POOL_SIZE; i++) {
         DiskThreads.after(Duration.ZERO, mended::join);
       }
       DiskThreads.after(Duration.ofMillis(1), () -> written.complete(true));

@@ -43,7 +43,7 @@ class ConfigurationTextTest {
     assertThatThrownBy(() -> load(file))
         .isInstanceOf(SettingsException.class)
         .hasMessage(file + " is saved as UTF-16: save it as UTF-8");
-    assertThat(SettingsReader.legible(() -> load(file)).settings().members()).hasSize(3);
+    assertThat(SettingsReader.readLeniently(() -> load(file)).settings().members()).hasSize(3);
   }
 
   @Test
@@ -68,7 +68,7 @@ class ConfigurationTextTest {
     Path file =
         save(MEMBERS + line + "\n# A comment.\nregent.cluster = orders\n", StandardCharsets.UTF_8);
     assertThatThrownBy(() -> load(file)).hasMessage("%s:6: %s".formatted(file, mistake));
-    SettingsReader.Legible legible = SettingsReader.legible(() -> load(file));
+    SettingsReader.Lenient legible = SettingsReader.readLeniently(() -> load(file));
     assertThat(legible.mistake()).hasValue("%s:6: %s".formatted(file, mistake));
     assertThat(legible.settings().me().host()).isEqualTo("127.0.0.2");
   }
@@ -77,7 +77,7 @@ class ConfigurationTextTest {
   @Test
   void aFileOfWhichNothingCanBeReadIsNoObstacle() throws Exception {
     Path file = save("regent { members = [ {", StandardCharsets.UTF_8);
-    SettingsReader.Legible legible = SettingsReader.legible(() -> load(file));
+    SettingsReader.Lenient legible = SettingsReader.readLeniently(() -> load(file));
     assertThat(legible.mistake()).isPresent();
     assertThat(legible.settings().management().port()).isEqualTo(7626);
   }

@@ -138,7 +138,8 @@ final class AlteredEvents {
   static Event noMarker(Rules rules, State state, Event event) {
     return event instanceof Event.DirectoryFound(Event.Directory found)
         ? new Event.DirectoryFound(
-            new Event.Directory(found.copy(), found.systemId(), Optional.empty(), found.alien()))
+            new Event.Directory(
+                found.copy(), found.systemId(), Optional.empty(), found.foreignReason()))
         : event;
   }
 

@@ -57,7 +57,7 @@ final class Faults {
 
   static boolean matters(Effect effect) {
     return (effect instanceof Effect.Ask ask && isRecorded(ask.request()))
-        || (effect instanceof Effect.ToServer order && isLasting(order));
+        || (effect instanceof Effect.ToServer instruction && isLasting(instruction));
   }
 
   private static boolean isRecorded(Request request) {
@@ -66,12 +66,12 @@ final class Faults {
         || request instanceof Request.Resign;
   }
 
-  private static boolean isLasting(Effect.ToServer order) {
-    return !(order instanceof Effect.Start
-        || order instanceof Effect.Checkpoint
-        || order instanceof Effect.PrepareUpgrade
-        || order instanceof Effect.DropFormer
-        || order instanceof Effect.Follow);
+  private static boolean isLasting(Effect.ToServer instruction) {
+    return !(instruction instanceof Effect.Start
+        || instruction instanceof Effect.Checkpoint
+        || instruction instanceof Effect.PrepareUpgrade
+        || instruction instanceof Effect.DropFormer
+        || instruction instanceof Effect.Follow);
   }
 
   void begin() {

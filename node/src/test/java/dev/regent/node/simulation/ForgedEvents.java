@@ -7,7 +7,7 @@ import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.Transition;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -101,9 +101,9 @@ final class ForgedEvents {
     if (!(decided.next().phase() instanceof Phase.Elected phase) || phase.own().isEmpty()) {
       return List.of();
     }
-    return phase.bound().inSync().copies().stream()
+    return phase.newestClusterState().inSync().copies().stream()
         .filter(copy -> !copy.member().equals(rules.me()))
-        .filter(copy -> !phase.told().containsKey(copy.member()))
+        .filter(copy -> !phase.detachedStandbys().containsKey(copy.member()))
         .limit(1)
         .map(
             copy ->
@@ -118,7 +118,7 @@ final class ForgedEvents {
   /** S16: a copy that should be kept is discarded, although no operator asked for it. */
   static List<Event> keptDataIsDiscarded(Rules rules, Transition decided, Event event) {
     return decided.next().facts().data().rejoinAttempts().kept().isPresent()
-        ? List.of(new Event.Ordered(new Order.Reinitialize(rules.me(), true), -1))
+        ? List.of(new Event.CommandReceived(new OperatorCommand.Reinitialize(rules.me(), true), -1))
         : List.of();
   }
 }

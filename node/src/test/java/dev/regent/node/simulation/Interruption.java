@@ -5,7 +5,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -43,7 +43,8 @@ final class Interruption {
           Node node = primary.node();
           if (node != null) {
             node.tell(
-                new Event.Ordered(new Order.SwitchOver(Optional.empty(), Optional.empty()), -1));
+                new Event.CommandReceived(
+                    new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()), -1));
           }
         }),
     /** The primary upgrades PostgreSQL, and the standbys clone it. */

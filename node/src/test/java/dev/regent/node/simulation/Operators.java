@@ -8,7 +8,7 @@ import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
@@ -97,11 +97,13 @@ final class Operators {
   void force(Member standby) {
     Set<MemberId> off = new HashSet<>(world.setting().members());
     off.remove(standby.me());
-    tell(standby, new Event.Ordered(new Order.ForcePromotion(standby.me(), off, 1), -1));
+    tell(
+        standby,
+        new Event.CommandReceived(new OperatorCommand.ForcePromotion(standby.me(), off, 1), -1));
   }
 
   void restart(Member standby) {
-    tell(standby, new Event.Ordered(new Order.Restart(standby.me()), -1));
+    tell(standby, new Event.CommandReceived(new OperatorCommand.Restart(standby.me()), -1));
   }
 
   /** Reclones a standby. Like the command, it retries while commits wait for that standby. */
@@ -115,7 +117,9 @@ final class Operators {
     if (standby.server().hasDirectory()) {
       world.laws().lastCopy().discard(standby.server().directory().copy());
     }
-    tell(standby, new Event.Ordered(new Order.Reinitialize(standby.me(), true), -1));
+    tell(
+        standby,
+        new Event.CommandReceived(new OperatorCommand.Reinitialize(standby.me(), true), -1));
   }
 
   /**
@@ -144,27 +148,28 @@ final class Operators {
 
   /** Has the primary hand over to a successor of its own choice. */
   void switchOver() {
-    order(new Order.SwitchOver(Optional.empty(), Optional.empty()));
+    order(new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()));
   }
 
   /** Upgrades to another major version; clients wait for so long at most. */
   void upgrade(long limit) {
-    order(new Order.Upgrade(18, limit / Scheduler.MILLI));
+    order(new OperatorCommand.Upgrade(18, limit / Scheduler.MILLI));
   }
 
   /** The command repeats its order when the look for writes takes long. */
   void undoUpgrade() {
-    order(new Order.UndoUpgrade(false));
+    order(new OperatorCommand.UndoUpgrade(false));
     scheduler.after(
-        scheduler.between(0, 50 * Scheduler.MILLI), () -> order(new Order.UndoUpgrade(false)));
+        scheduler.between(0, 50 * Scheduler.MILLI),
+        () -> order(new OperatorCommand.UndoUpgrade(false)));
   }
 
   void finishUpgrade() {
-    order(new Order.FinishUpgrade());
+    order(new OperatorCommand.FinishUpgrade());
   }
 
   void switchOver(MemberId to) {
-    order(new Order.SwitchOver(Optional.of(to), Optional.empty()));
+    order(new OperatorCommand.SwitchOver(Optional.of(to), Optional.empty()));
   }
 
   /** Has the first site take over again, and repeats that until it has. */
@@ -184,7 +189,7 @@ final class Operators {
   }
 
   void pause(long duration) {
-    order(new Order.Pause());
+    order(new OperatorCommand.Pause());
     scheduler.after(duration, this::resume);
   }
 
@@ -196,14 +201,14 @@ final class Operators {
         .findFirst()
         .ifPresent(
             member -> {
-              order(new Order.Add(member));
+              order(new OperatorCommand.Add(member));
               scheduler.after(Scheduler.SECOND, this::addAll);
             });
   }
 
   /** Removes the member. The command is rejected if the cluster needs that member. */
   void remove(MemberId member) {
-    order(new Order.Remove(member));
+    order(new OperatorCommand.Remove(member));
   }
 
   private MemberList memberList() {
@@ -216,13 +221,13 @@ final class Operators {
     return world.history().inForce().flatMap(ClusterState::memberList).orElse(founding);
   }
 
-  private void order(Order order) {
+  private void order(OperatorCommand command) {
     world
         .history()
         .inForce()
         .ifPresent(
             clusterState ->
-                tell(world.member(clusterState.primary()), new Event.Ordered(order, -1)));
+                tell(world.member(clusterState.primary()), new Event.CommandReceived(command, -1)));
   }
 
   /** Ends a pause: repeated until it is over, at the primary first and then elsewhere. */
@@ -230,11 +235,14 @@ final class Operators {
     if (world.members().stream().noneMatch(Operators::knowsOfAPause)) {
       return;
     }
-    order(new Order.Resume(true));
+    order(new OperatorCommand.Resume(true));
     for (MemberId member : world.setting().data()) {
       scheduler.after(
           scheduler.between(100, 1000) * Scheduler.MILLI,
-          () -> tell(world.member(member), new Event.Ordered(new Order.Resume(true), -1)));
+          () ->
+              tell(
+                  world.member(member),
+                  new Event.CommandReceived(new OperatorCommand.Resume(true), -1)));
     }
     scheduler.after(2 * Scheduler.SECOND, this::resume);
   }

@@ -190,7 +190,7 @@ public record SimulationSettings(
             later.map(memberList()::without).orElse(memberList()),
             new Rules.Commits(acks, !level.waits(), 1_000_000, strict()),
             timing(me, start))
-        .keeping(promotions());
+        .withPromotionLimit(promotions());
   }
 
   /** In every other cluster the recorded history is short, so that it often forgets promotions. */

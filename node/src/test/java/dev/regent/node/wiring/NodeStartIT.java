@@ -41,7 +41,7 @@ class NodeStartIT {
                   Node.start(
                       cluster.settings(),
                       WrittenSettings.of(cluster.config()),
-                      Surroundings.ofProcess(cluster.settings())))
+                      ProcessServices.ofProcess(cluster.settings())))
           .withMessageStartingWith(
               "arbiter cannot start: cannot listen on port " + taken.getLocalPort())
           .withMessageContaining("already in use")

@@ -52,7 +52,7 @@ public final class Cluster implements AutoCloseable {
     plan.account().check(List.of(plan.postgres().folder().resolve("postgres").toString(), "-V"));
     List<MemberAddress> addresses = MemberAddress.of(plan.standbys() + 1, plan.arbiters());
     Secrets.make(folder.resolve("secrets"));
-    plan.account().give(folder.resolve("secrets"));
+    plan.account().takeOwnership(folder.resolve("secrets"));
     plan.account().makeFolder(folder.resolve("writer"));
     plan.account().makeFolder(folder.resolve("certificates"));
     Cluster cluster = new Cluster(folder, plan, installation, addresses);
@@ -86,7 +86,7 @@ public final class Cluster implements AutoCloseable {
         new ArrayList<>(installation.program("node", List.of("-Dconfig.file=" + configuration)));
     program.add("node");
     plan.account().makeFolder(folder.resolve(address.name()));
-    return new Member(address, folder, plan.account().commandApart(program));
+    return new Member(address, folder, plan.account().detachedCommand(program));
   }
 
   /**
@@ -94,7 +94,7 @@ public final class Cluster implements AutoCloseable {
    * not know it yet.
    */
   public Member grow(String name) {
-    MemberAddress address = MemberAddress.alone(name);
+    MemberAddress address = MemberAddress.additional(name);
     List<MemberAddress> all = Stream.concat(addresses.stream(), Stream.of(address)).toList();
     certify(List.of(address));
     Member member = member(address, configure(name + ".conf", all));

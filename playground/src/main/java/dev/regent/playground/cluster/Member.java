@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A member that runs as a separate process. */
 public final class Member {
-  private static final Duration STOP = Duration.ofMinutes(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
   private static final int LAST_LINES = 25;
 
   private final MemberAddress member;
@@ -111,8 +111,9 @@ public final class Member {
     Process running = release();
     running.destroy();
     try {
-      if (!running.waitFor(STOP.toSeconds(), TimeUnit.SECONDS)) {
-        throw new MachineException(name() + " has not stopped within " + STOP.toSeconds() + " s");
+      if (!running.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new MachineException(
+            name() + " has not stopped within " + STOP_TIMEOUT.toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

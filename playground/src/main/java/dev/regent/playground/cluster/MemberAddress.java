@@ -10,7 +10,7 @@ record MemberAddress(
   private static final int PORTS_EACH = 4;
 
   /** Chooses the ports of an additional data member. */
-  static MemberAddress alone(String name) {
+  static MemberAddress additional(String name) {
     List<Integer> own = FreePorts.choose(PORTS_EACH);
     return new MemberAddress(name, true, own.get(0), own.get(1), own.get(2), own.get(3));
   }

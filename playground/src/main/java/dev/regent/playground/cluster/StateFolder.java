@@ -36,7 +36,7 @@ public record StateFolder(Path root) {
   private static final String EMBEDDED = "postgresql-";
 
   /** Lets another account reach its own folder without being able to list the others. */
-  private static final Set<PosixFilePermission> PASSABLE =
+  private static final Set<PosixFilePermission> TRAVERSABLE =
       PosixFilePermissions.fromString("rwx--x--x");
 
   /**
@@ -46,7 +46,7 @@ public record StateFolder(Path root) {
   public static StateFolder open(Path temporary) {
     Path root = temporary.resolve("regent-demo-" + System.getProperty("user.name", ""));
     try {
-      makePassable(root);
+      createTraversable(root);
     } catch (FileAlreadyExistsException e) {
       refuseUnlessOurs(root);
     } catch (IOException e) {
@@ -95,7 +95,7 @@ public record StateFolder(Path root) {
 
   /** Creates and locks a new numbered folder. */
   public Claim create() {
-    return alone(
+    return withLock(
         () -> {
           try {
             int number = 1;
@@ -104,7 +104,7 @@ public record StateFolder(Path root) {
               number++;
             }
             Path folder = root.resolve(Integer.toString(number));
-            makePassable(folder);
+            createTraversable(folder);
             FileChannel channel = channel(folder.resolve(OWNER));
             channel.lock();
             return new Claim(folder, channel);
@@ -114,9 +114,9 @@ public record StateFolder(Path root) {
         });
   }
 
-  private static void makePassable(Path folder) throws IOException {
+  private static void createTraversable(Path folder) throws IOException {
     Files.createDirectory(folder);
-    Files.setPosixFilePermissions(folder, PASSABLE); // Overrides the caller's umask.
+    Files.setPosixFilePermissions(folder, TRAVERSABLE); // Overrides the caller's umask.
   }
 
   /** All playgrounds, in order; other files are ignored. */
@@ -143,7 +143,7 @@ public record StateFolder(Path root) {
    * @return whether it was deleted
    */
   public boolean remove(Path playground) {
-    return alone(
+    return withLock(
         () -> {
           if (isInUse(playground)) {
             return false;
@@ -156,7 +156,7 @@ public record StateFolder(Path root) {
 
   /** Deletes the unpacked PostgreSQL and the folder itself, when nothing else is left in it. */
   public boolean removeIfEmpty() {
-    return alone(
+    return withLock(
         () -> {
           if (!all().isEmpty()) {
             return false;
@@ -173,7 +173,7 @@ public record StateFolder(Path root) {
   }
 
   /** Runs the work while holding the folder's inter-process lock. */
-  public <T> T alone(Supplier<T> work) {
+  public <T> T withLock(Supplier<T> work) {
     try (FileChannel gate = channel(root.resolve(GATE));
         FileLock lock = gate.lock()) {
       lock.acquiredBy();

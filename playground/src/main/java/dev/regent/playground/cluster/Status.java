@@ -47,7 +47,9 @@ public record Status(
   }
 
   private static Status of(Answer<ClusterStatus> answer) {
-    return answer instanceof Answer.Told<ClusterStatus> told ? of(told.document()) : NOTHING;
+    return answer instanceof Answer.Received<ClusterStatus> received
+        ? of(received.document())
+        : NOTHING;
   }
 
   /** Converts one member's response: its own state, and the cluster state that it knows. */
@@ -118,11 +120,11 @@ public record Status(
         && data.stream()
             .map(Member::name)
             .filter(name -> !primary.equals(Optional.of(name)))
-            .allMatch(this::standsBy);
+            .allMatch(this::canTakeOver);
   }
 
   /** Whether the member is a standby that could take over: it is in the in-sync set and ready. */
-  public boolean standsBy(String member) {
+  public boolean canTakeOver(String member) {
     return inSync.contains(member)
         && row(member).filter(row -> row.isStandby() && row.ready() && row.inSync()).isPresent();
   }

@@ -81,7 +81,7 @@ public final class Load implements AutoCloseable {
             "--json"));
     try {
       Process process =
-          new ProcessBuilder(cluster.plan().account().commandApart(program))
+          new ProcessBuilder(cluster.plan().account().detachedCommand(program))
               .redirectInput(Path.of("/dev/null").toFile())
               .redirectOutput(output.toFile())
               .redirectError(log.toFile())
@@ -124,7 +124,7 @@ public final class Load implements AutoCloseable {
    *
    * @throws MachineException with the writer's output, if it has exited
    */
-  public boolean goesOn() {
+  public boolean isRunning() {
     if (!process.isAlive()) {
       throw new MachineException("the writer exited unexpectedly:\n" + read(log));
     }
@@ -133,7 +133,7 @@ public final class Load implements AutoCloseable {
 
   /** Stops the writer, which then compares its rows with the primary, and returns the result. */
   public WriterResult finish() {
-    goesOn();
+    isRunning();
     process.destroy();
     try {
       if (!process.waitFor(2L * SETTLE_SECONDS, TimeUnit.SECONDS)) {

@@ -87,7 +87,7 @@ public record Account(String name, List<String> prefix) {
    * Wraps a command so that it runs as this user in a separate process session, which a terminal's
    * Ctrl-C does not reach.
    */
-  public List<String> commandApart(List<String> command) {
+  public List<String> detachedCommand(List<String> command) {
     List<String> all = new ArrayList<>();
     if (Programs.find("setsid").isPresent()) {
       all.add("setsid");
@@ -117,11 +117,11 @@ public record Account(String name, List<String> prefix) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    give(folder);
+    takeOwnership(folder);
   }
 
   /** Makes this user the owner of a newly created folder and its files. */
-  public void give(Path folder) {
+  public void takeOwnership(Path folder) {
     if (!isAnother()) {
       return;
     }

@@ -98,12 +98,12 @@ final class EmbeddedServer {
   private static void put(TarArchiveEntry entry, InputStream content, Path file)
       throws IOException {
     if (entry.isDirectory()) {
-      passableFolder(file);
+      createTraversable(file);
       return;
     }
     Path folder = file.getParent();
     if (folder != null) {
-      passableFolder(folder);
+      createTraversable(folder);
     }
     if (entry.isSymbolicLink()) {
       Files.createSymbolicLink(file, Path.of(entry.getLinkName()));
@@ -115,11 +115,11 @@ final class EmbeddedServer {
   }
 
   /** Creates a folder that other users can access, regardless of the caller's umask. */
-  private static void passableFolder(Path folder) throws IOException {
+  private static void createTraversable(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       Path parent = folder.getParent();
       if (parent != null) {
-        passableFolder(parent);
+        createTraversable(parent);
       }
       Files.createDirectory(folder);
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param origin where the binaries came from, for display
  */
 public record PostgresBinaries(Path folder, String version, String origin) {
-  private static final Duration DOWNLOAD = Duration.ofMinutes(5);
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ((\\d+)(?:\\.(\\d+))?)");
 
   /** The usual installation folders. An asterisk matches a version. */
@@ -75,7 +75,7 @@ public record PostgresBinaries(Path folder, String version, String origin) {
           .ifPresent(
               name ->
                   Programs.run(
-                      DOWNLOAD,
+                      DOWNLOAD_TIMEOUT,
                       List.of(
                           name,
                           "create",
@@ -106,7 +106,8 @@ public record PostgresBinaries(Path folder, String version, String origin) {
       String copy = "dependency:copy@postgres";
       Programs.Outcome outcome =
           Programs.run(
-              DOWNLOAD, List.of("mvn", "-B", "-ntp", "-q", "-f", pom, "-pl", "playground", copy));
+              DOWNLOAD_TIMEOUT,
+              List.of("mvn", "-B", "-ntp", "-q", "-f", pom, "-pl", "playground", copy));
       if (!outcome.succeeded()) {
         throw new MachineException(
             "PostgreSQL %d is not installed, and Maven could not download it: %s"

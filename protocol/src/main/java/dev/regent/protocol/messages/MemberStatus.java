@@ -67,7 +67,7 @@ public record MemberStatus(
     List<Finding> findings) {
 
   /** The longest text of {@code trouble} in characters. It may contain messages of PostgreSQL. */
-  private static final int LONGEST = 4000;
+  private static final int MAX_TEXT_LENGTH = 4000;
 
   /** These limits keep a status within the largest message that the transport sends. */
   private static final int MAX_FINDINGS = 20;
@@ -76,8 +76,8 @@ public record MemberStatus(
 
   /** Fills in the fields that older versions do not send. */
   public MemberStatus {
-    trouble = PlainText.of(trouble, LONGEST);
-    loss = loss == null ? "" : PlainText.of(loss, LONGEST);
+    trouble = PlainText.of(trouble, MAX_TEXT_LENGTH);
+    loss = loss == null ? "" : PlainText.of(loss, MAX_TEXT_LENGTH);
     upstream = upstream == null ? "" : upstream;
     lastBackup = lastBackup == null ? "" : lastBackup;
     slots = slots == null ? List.of() : List.copyOf(slots);

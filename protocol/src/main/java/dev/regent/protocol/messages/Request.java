@@ -20,7 +20,7 @@ import dev.regent.protocol.values.Resignation;
   @JsonSubTypes.Type(value = Request.ConfirmFromMemory.class, name = "confirm-from-memory"),
   @JsonSubTypes.Type(value = Request.Inquire.class, name = "inquire"),
   @JsonSubTypes.Type(value = Request.ClaimRing.class, name = "claim-ring"),
-  @JsonSubTypes.Type(value = Request.ExecuteOrder.class, name = "execute-order"),
+  @JsonSubTypes.Type(value = Request.ExecuteCommand.class, name = "execute-order"),
   @JsonSubTypes.Type(value = Request.ReportStatus.class, name = "status")
 })
 public sealed interface Request {
@@ -98,7 +98,7 @@ public sealed interface Request {
   record ClaimRing(long number) implements ToWitness {}
 
   /** Forwards an operator's command to the member that can execute it. */
-  record ExecuteOrder(Order order) implements ToNode {}
+  record ExecuteCommand(OperatorCommand order) implements ToNode {}
 
   /** Asks for the member's status, for operators and for a primary that looks for a successor. */
   record ReportStatus() implements ToNode {}

@@ -14,7 +14,7 @@ import java.util.Optional;
  *     or some should be moved away
  * @param room its remaining capacity; empty until that has been estimated
  */
-public record FleetStatus(List<Line> clusters, Optional<String> warning, Optional<Room> room) {
+public record FleetStatus(List<Line> clusters, Optional<String> warning, Optional<Capacity> room) {
   /** Fills in the fields that another version does not send. */
   public FleetStatus {
     clusters = clusters == null ? List.of() : List.copyOf(clusters);
@@ -48,7 +48,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
   }
 
   /** Whether it is time to prepare another arbiter. */
-  public boolean hasLittleRoom() {
+  public boolean hasLowCapacity() {
     return room.filter(it -> it.clusters() * LOW_CAPACITY_DIVISOR < clusters.size()).isPresent();
   }
 
@@ -76,7 +76,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
                     ProblemCode.ARBITER_OVERLOADED,
                     "this arbiter accepts no more clusters",
                     reason)));
-    if (warning.isEmpty() && hasLittleRoom()) {
+    if (warning.isEmpty() && hasLowCapacity()) {
       findings.add(
           Finding.warning(
               ProblemCode.ARBITER_NEAR_CAPACITY,
@@ -92,9 +92,9 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
    * @param clusters how many more clusters fit
    * @param limit the resource that runs out first
    */
-  public record Room(int clusters, String limit) {
+  public record Capacity(int clusters, String limit) {
     /** Fills in the fields that another version does not send. */
-    public Room {
+    public Capacity {
       limit = text(limit);
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoundedLines implements Closeable {
   /** The default for how many bytes of a line are kept. */
-  public static final int LONGEST = 4096;
+  public static final int MAX_LINE_LENGTH = 4096;
 
   private static final int PIECE = 65_536;
 
@@ -27,7 +27,7 @@ public final class BoundedLines implements Closeable {
   private long lastLength;
 
   public BoundedLines(InputStream in) {
-    this(in, LONGEST);
+    this(in, MAX_LINE_LENGTH);
   }
 
   /** Keeps at most this many bytes of each line. */

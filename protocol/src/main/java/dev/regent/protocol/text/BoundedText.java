@@ -25,7 +25,7 @@ public final class BoundedText extends OutputStream {
    *
    * @throws IOException if reading fails or the stream has more than {@code most} bytes
    */
-  public static String whole(InputStream in, int most) throws IOException {
+  public static String readAll(InputStream in, int most) throws IOException {
     byte[] all = in.readNBytes(most + 1);
     if (all.length > most) {
       throw new IOException("the answer is longer than %d MB".formatted(most >> 20));

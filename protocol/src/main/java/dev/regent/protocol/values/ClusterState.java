@@ -212,7 +212,7 @@ public record ClusterState(
    * old primary's data directory was upgraded, so no member has it in the old version any more.
    * Only a standby that was in sync before the upgrade can therefore be elected.
    */
-  public ClusterState backInFormerSystem() {
+  public ClusterState rolledBack() {
     DatabaseSystem former = formerSystem().orElseThrow();
     Optional<Copy> gone = former.primaryCopy().map(copy -> new Copy(primary, copy.id()));
     return inSystem(

@@ -78,7 +78,7 @@ public record Member(
   }
 
   /** Whether the other member has the same address and ports. */
-  public boolean isWhere(Member other) {
+  public boolean hasSameAddress(Member other) {
     return host.equals(other.host)
         && port == other.port
         && ringPort == other.ringPort
@@ -87,7 +87,7 @@ public record Member(
   }
 
   /** Whether both members would use the same port of the same host. */
-  public boolean meets(Member other) {
+  public boolean sharesPortWith(Member other) {
     return host.equalsIgnoreCase(other.host) && !Collections.disjoint(ports(), other.ports());
   }
 

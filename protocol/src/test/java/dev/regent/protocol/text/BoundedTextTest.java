@@ -47,8 +47,8 @@ class BoundedTextTest {
                 new SequenceInputStream(Collections.enumeration(pieces)), in("\nnext\n")));
     assertThat(lines.next())
         .isEqualTo(
-            "x".repeat(BoundedLines.LONGEST)
-                + " … (%d bytes more)".formatted(length - BoundedLines.LONGEST));
+            "x".repeat(BoundedLines.MAX_LINE_LENGTH)
+                + " … (%d bytes more)".formatted(length - BoundedLines.MAX_LINE_LENGTH));
     assertThat(lines.next()).isEqualTo("next");
   }
 
@@ -71,8 +71,8 @@ class BoundedTextTest {
 
   @Test
   void anAnswerIsWholeOrRefused() throws IOException {
-    assertThat(BoundedText.whole(in("abc"), 3)).isEqualTo("abc");
-    assertThatIOException().isThrownBy(() -> BoundedText.whole(in("abcd"), 3));
+    assertThat(BoundedText.readAll(in("abc"), 3)).isEqualTo("abc");
+    assertThatIOException().isThrownBy(() -> BoundedText.readAll(in("abcd"), 3));
   }
 
   @Test

@@ -43,7 +43,7 @@ public final class Ledger {
   }
 
   /** Checks the rows that were read from the final primary. A row without an outcome is unknown. */
-  public LedgerResult judge(Present present) {
+  public LedgerResult verify(PresentRows present) {
     BitSet open = open();
     BitSet lost = minus(acknowledged, present.ids());
     BitSet phantom = minus(minus(present.ids(), acknowledged), open);

@@ -1,7 +1,7 @@
 package dev.regent.writer.load;
 
 import dev.regent.writer.ledger.LedgerFile;
-import dev.regent.writer.ledger.Present;
+import dev.regent.writer.ledger.PresentRows;
 import dev.regent.writer.load.postgres.Address;
 import dev.regent.writer.load.postgres.Database;
 import dev.regent.writer.load.postgres.Session;
@@ -49,7 +49,7 @@ public final class LoadRun {
 
   private record WriterStopped() implements Progress {}
 
-  private record Read(RetriedTask.Result<Present> result) implements Progress {}
+  private record Read(RetriedTask.Result<PresentRows> result) implements Progress {}
 
   private record Reported(Report report) implements Progress {}
 
@@ -71,7 +71,7 @@ public final class LoadRun {
   private final LoadSettings settings;
   private final Parts parts;
   private final ActorRef<Recorder.Command> recorder;
-  private final ActorRef<Finder.Command> finder;
+  private final ActorRef<PrimaryFinder.Command> finder;
   private final List<ActorRef<RowReader.Command>> readers = new ArrayList<>();
 
   private LoadRun(
@@ -88,10 +88,10 @@ public final class LoadRun {
     this.finder = spawnFinder(parts.hosts());
   }
 
-  private ActorRef<Finder.Command> spawnFinder(List<Address> hosts) {
-    ActorRef<Finder.Command> one =
+  private ActorRef<PrimaryFinder.Command> spawnFinder(List<Address> hosts) {
+    ActorRef<PrimaryFinder.Command> one =
         context.spawnAnonymous(
-            Finder.create(new Finder.Cluster(parts.database(), hosts, recorder)));
+            PrimaryFinder.create(new PrimaryFinder.Cluster(parts.database(), hosts, recorder)));
     context.watch(one);
     return one;
   }
@@ -109,7 +109,8 @@ public final class LoadRun {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new LoadRun(context, timers, settings, parts).judge(settings.settle())));
+                timers ->
+                    new LoadRun(context, timers, settings, parts).readRows(settings.settle())));
   }
 
   private Behavior<Command> prepare(LedgerFile ledger) {
@@ -118,13 +119,13 @@ public final class LoadRun {
         command ->
             switch (command) {
               case Prepared(RetriedTask.Result<Session> result) ->
-                  result.done().isPresent() ? begin(ledger) : notBegun(result.failure());
+                  result.done().isPresent() ? begin(ledger) : failedToStart(result.failure());
               case Stop now -> conclude(Optional.empty());
               case Progress stray -> Behaviors.same();
             });
   }
 
-  private Behavior<Command> notBegun(String failure) {
+  private Behavior<Command> failedToStart(String failure) {
     recorder.tell(new Recorder.Announce("nothing was written: " + failure));
     return conclude(Optional.empty());
   }
@@ -132,7 +133,7 @@ public final class LoadRun {
   private Behavior<Command> begin(LedgerFile ledger) {
     recorder.tell(Recorder.Phase.WRITING_BEGAN);
     Sender sender = new Sender(ledger);
-    List<ActorRef<Finder.Command>> finders =
+    List<ActorRef<PrimaryFinder.Command>> finders =
         settings.pinned()
             ? parts.hosts().stream().map(host -> spawnFinder(List.of(host))).toList()
             : List.of(finder);
@@ -160,7 +161,7 @@ public final class LoadRun {
   }
 
   private ActorRef<RowWriter.Command> spawnWriter(
-      int number, Sender sender, ActorRef<Finder.Command> guide) {
+      int number, Sender sender, ActorRef<PrimaryFinder.Command> guide) {
     RowWriter.Setup setup =
         new RowWriter.Setup(
             settings.run(),
@@ -212,15 +213,15 @@ public final class LoadRun {
     recorder.tell(Recorder.Phase.WRITING_ENDED);
     // Stop the readers last, because a period without reads would look like an outage.
     readers.forEach(reader -> reader.tell(RowReader.Stop.NOW));
-    return judge(hurried ? min(DEADLINE_AFTER_STOP, settings.settle()) : settings.settle());
+    return readRows(hurried ? min(DEADLINE_AFTER_STOP, settings.settle()) : settings.settle());
   }
 
-  private Behavior<Command> judge(Duration limit) {
+  private Behavior<Command> readRows(Duration limit) {
     runTask(limit, session -> session.read(parts.statistics().run()), Read::new);
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
-              case Read(RetriedTask.Result<Present> result) ->
+              case Read(RetriedTask.Result<PresentRows> result) ->
                   conclude(
                       result
                           .done()

@@ -37,7 +37,7 @@ final class RetriedTask<T> {
 
   private sealed interface Command<T> {}
 
-  private record Directed<T>(Finder.Primary primary) implements Command<T> {}
+  private record Directed<T>(PrimaryFinder.Primary primary) implements Command<T> {}
 
   private record Succeeded<T>(Done<T> done) implements Command<T> {}
 
@@ -53,9 +53,9 @@ final class RetriedTask<T> {
   private final TimerScheduler<Command<T>> timers;
   private final Task<T> task;
   private final Database database;
-  private final ActorRef<Finder.Command> finder;
+  private final ActorRef<PrimaryFinder.Command> finder;
   private final Consumer<Result<T>> answer;
-  private final Finder.Find question;
+  private final PrimaryFinder.Find question;
   private String failure = "no primary was found";
 
   private RetriedTask(
@@ -63,7 +63,7 @@ final class RetriedTask<T> {
       TimerScheduler<Command<T>> timers,
       Task<T> task,
       Database database,
-      ActorRef<Finder.Command> finder,
+      ActorRef<PrimaryFinder.Command> finder,
       Consumer<Result<T>> answer) {
     this.context = context;
     this.timers = timers;
@@ -72,8 +72,8 @@ final class RetriedTask<T> {
     this.finder = finder;
     this.answer = answer;
     this.question =
-        new Finder.Find(
-            context.messageAdapter(Finder.Primary.class, Directed::new), Optional.empty());
+        new PrimaryFinder.Find(
+            context.messageAdapter(PrimaryFinder.Primary.class, Directed::new), Optional.empty());
   }
 
   /**
@@ -83,7 +83,7 @@ final class RetriedTask<T> {
   static <T> Behavior<?> create(
       Task<T> task,
       Database database,
-      ActorRef<Finder.Command> finder,
+      ActorRef<PrimaryFinder.Command> finder,
       Consumer<Result<T>> answer) {
     return Behaviors.<Command<T>>setup(
         context ->
@@ -100,7 +100,7 @@ final class RetriedTask<T> {
 
   private Behavior<Command<T>> next(Command<T> command) {
     switch (command) {
-      case Directed<T>(Finder.Primary primary) ->
+      case Directed<T>(PrimaryFinder.Primary primary) ->
           context.pipeToSelf(
               run(task, database, primary),
               (done, thrown) ->
@@ -115,7 +115,7 @@ final class RetriedTask<T> {
         return Behaviors.stopped();
       }
       case TimeIsUp<T> up -> {
-        finder.tell(new Finder.Forget(question.replyTo()));
+        finder.tell(new PrimaryFinder.Forget(question.replyTo()));
         answer.accept(new Result<>(Optional.empty(), failure));
         return Behaviors.stopped();
       }
@@ -132,7 +132,7 @@ final class RetriedTask<T> {
   }
 
   private static <T> CompletionStage<Done<T>> run(
-      Task<T> task, Database database, Finder.Primary primary) {
+      Task<T> task, Database database, PrimaryFinder.Primary primary) {
     return primary
         .session()
         .<CompletionStage<Session>>map(CompletableFuture::completedStage)

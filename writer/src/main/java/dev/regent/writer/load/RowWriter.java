@@ -39,7 +39,7 @@ final class RowWriter {
     STALLED
   }
 
-  private record Directed(Finder.Primary primary) implements Progress {}
+  private record Directed(PrimaryFinder.Primary primary) implements Progress {}
 
   private record Opened(Link link) implements Progress {}
 
@@ -55,8 +55,8 @@ final class RowWriter {
   /**
    * A row that is being written, and the server to use next if this one is no longer the primary.
    */
-  private record Flight(Turn turn, Link link, Optional<Finder.Primary> alternative) {
-    Flight divertedTo(Finder.Primary other) {
+  private record Flight(Turn turn, Link link, Optional<PrimaryFinder.Primary> alternative) {
+    Flight divertedTo(PrimaryFinder.Primary other) {
       return new Flight(turn, link, Optional.of(other));
     }
   }
@@ -68,7 +68,7 @@ final class RowWriter {
       LoadShare share,
       Database database,
       Sender sender,
-      ActorRef<Finder.Command> finder,
+      ActorRef<PrimaryFinder.Command> finder,
       ActorRef<Recorder.Command> recorder) {}
 
   /** If a row takes longer than this, the writer looks for another primary while it waits. */
@@ -77,13 +77,13 @@ final class RowWriter {
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Setup setup;
-  private final ActorRef<Finder.Primary> direction;
+  private final ActorRef<PrimaryFinder.Primary> direction;
 
   private RowWriter(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
-    this.direction = context.messageAdapter(Finder.Primary.class, Directed::new);
+    this.direction = context.messageAdapter(PrimaryFinder.Primary.class, Directed::new);
   }
 
   static Behavior<Command> create(Setup setup) {
@@ -92,11 +92,11 @@ final class RowWriter {
             Behaviors.withTimers(
                 timers ->
                     new RowWriter(context, timers, setup)
-                        .seek(setup.share().begin(System.nanoTime()))));
+                        .findPrimary(setup.share().begin(System.nanoTime()))));
   }
 
-  private Behavior<Command> seek(Turn turn) {
-    setup.finder().tell(new Finder.Find(direction, Optional.empty()));
+  private Behavior<Command> findPrimary(Turn turn) {
+    setup.finder().tell(new PrimaryFinder.Find(direction, Optional.empty()));
     return seeking(turn);
   }
 
@@ -104,13 +104,13 @@ final class RowWriter {
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
-              case Directed(Finder.Primary primary) -> follow(turn, primary);
+              case Directed(PrimaryFinder.Primary primary) -> follow(turn, primary);
               case Stop now -> end(Optional.empty());
               case Progress stray -> pass(stray);
             });
   }
 
-  private Behavior<Command> follow(Turn turn, Finder.Primary primary) {
+  private Behavior<Command> follow(Turn turn, PrimaryFinder.Primary primary) {
     return primary
         .session()
         .map(session -> proceed(turn, new Link(primary.address(), session)))
@@ -133,8 +133,8 @@ final class RowWriter {
             switch (command) {
               case Opened(Link link) -> proceed(turn, link);
               case NotOpened(Address address, String reason) -> {
-                setup.finder().tell(new Finder.Lost(address, reason));
-                yield seek(turn);
+                setup.finder().tell(new PrimaryFinder.Lost(address, reason));
+                yield findPrimary(turn);
               }
               case Stop now -> leaving(Optional.empty());
               case Progress stray -> pass(stray);
@@ -178,15 +178,15 @@ final class RowWriter {
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
-              case Delivered(Sender.Delivery delivery) -> landed(flight, delivery);
+              case Delivered(Sender.Delivery delivery) -> onDelivered(flight, delivery);
               case Tick.STALLED -> {
                 Optional<Address> stalled = Optional.of(flight.link().address());
-                setup.finder().tell(new Finder.Find(direction, stalled));
+                setup.finder().tell(new PrimaryFinder.Find(direction, stalled));
                 yield Behaviors.same();
               }
               // Another host was promoted. Abort the session, because a server that hangs would
               // keep this write waiting for seconds.
-              case Directed(Finder.Primary other) -> {
+              case Directed(PrimaryFinder.Primary other) -> {
                 flight.link().session().abort();
                 yield sending(flight.divertedTo(other));
               }
@@ -196,9 +196,9 @@ final class RowWriter {
             });
   }
 
-  private Behavior<Command> landed(Flight flight, Sender.Delivery delivery) {
+  private Behavior<Command> onDelivered(Flight flight, Sender.Delivery delivery) {
     if (!timers.isTimerActive(Tick.STALLED)) {
-      setup.finder().tell(new Finder.Forget(direction));
+      setup.finder().tell(new PrimaryFinder.Forget(direction));
     }
     timers.cancel(Tick.STALLED);
     note(delivery);
@@ -207,7 +207,7 @@ final class RowWriter {
     if (flight.alternative().isPresent()) {
       setup
           .finder()
-          .tell(new Finder.Lost(link.address(), "no answer, and another host is primary"));
+          .tell(new PrimaryFinder.Lost(link.address(), "no answer, and another host is primary"));
       return follow(next, flight.alternative().get());
     }
     Optional<String> end = endOfSession(delivery.outcome());
@@ -215,8 +215,8 @@ final class RowWriter {
       return proceed(next, link);
     }
     link.session().abort();
-    setup.finder().tell(new Finder.Lost(link.address(), end.get()));
-    return seek(next);
+    setup.finder().tell(new PrimaryFinder.Lost(link.address(), end.get()));
+    return findPrimary(next);
   }
 
   /** Stops after the current row, whose outcome must be recorded. */
@@ -237,7 +237,7 @@ final class RowWriter {
   }
 
   private static Behavior<Command> pass(Progress stray) {
-    if (stray instanceof Directed(Finder.Primary unneeded)) {
+    if (stray instanceof Directed(PrimaryFinder.Primary unneeded)) {
       unneeded.session().ifPresent(Session::close);
     }
     return Behaviors.same();
@@ -250,7 +250,7 @@ final class RowWriter {
 
   private Behavior<Command> end(Optional<Link> link) {
     link.ifPresent(open -> open.session().close());
-    setup.finder().tell(new Finder.Forget(direction));
+    setup.finder().tell(new PrimaryFinder.Forget(direction));
     return Behaviors.stopped();
   }
 

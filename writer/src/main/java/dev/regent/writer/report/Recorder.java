@@ -3,7 +3,7 @@ package dev.regent.writer.report;
 import dev.regent.writer.ledger.Fact;
 import dev.regent.writer.ledger.Ledger;
 import dev.regent.writer.ledger.LedgerResult;
-import dev.regent.writer.ledger.Present;
+import dev.regent.writer.ledger.PresentRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -55,7 +55,7 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
       implements Command {}
 
   /** The rows of the run, and the host where they were read. */
-  public record Evidence(String primary, Present present) {}
+  public record Evidence(String primary, PresentRows present) {}
 
   private enum Tick implements Command {
     DUE
@@ -196,7 +196,7 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
 
   private Report report(Optional<Evidence> evidence) {
     Optional<LedgerResult> verdict =
-        evidence.map(read -> statistics.ledger().judge(read.present()));
+        evidence.map(read -> statistics.ledger().verify(read.present()));
     Tally tally = statistics.tally();
     return new Report(
         statistics.run(),

@@ -20,7 +20,7 @@ public record RunStatistics(UUID run, Ledger ledger, Tally tally, ReadTally read
    *
    * @throws IllegalArgumentException if the file is not a ledger
    */
-  public static RunStatistics recall(Path path) throws IOException {
+  public static RunStatistics fromLedger(Path path) throws IOException {
     Ledger ledger = new Ledger();
     Tally tally = new Tally();
     Fact.Started started =
@@ -29,7 +29,7 @@ public record RunStatistics(UUID run, Ledger ledger, Tally tally, ReadTally read
             fact -> {
               ledger.record(fact);
               if (fact instanceof Fact.Acknowledged acknowledged) {
-                tally.recall(acknowledged);
+                tally.addStored(acknowledged);
               }
             });
     return new RunStatistics(started.run(), ledger, tally, new ReadTally(0));

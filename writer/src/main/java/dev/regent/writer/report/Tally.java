@@ -27,7 +27,7 @@ public final class Tally {
   }
 
   /** Adds an acknowledgement from a stored ledger, which has wall-clock time but no latency. */
-  void recall(Fact.Acknowledged row) {
+  void addStored(Fact.Acknowledged row) {
     count(row, Duration.ofMillis(row.atMillis()).toNanos());
   }
 

@@ -33,7 +33,7 @@ public final class TextReport {
             report.counts().acknowledged(),
             report.counts().failed(),
             report.unknown(),
-            report.verdict().map(TextReport::ofThem).orElse("")));
+            report.verdict().map(TextReport::presentNote).orElse("")));
     for (HostTally host : report.hosts()) {
       lines.add(
           String.format(
@@ -108,7 +108,7 @@ public final class TextReport {
     return lines;
   }
 
-  private static String ofThem(LedgerResult verdict) {
+  private static String presentNote(LedgerResult verdict) {
     return " (" + verdict.unknownPresent() + " of them present)";
   }
 

@@ -18,7 +18,7 @@ class LedgerTest {
   void nothingIsLostWhenEveryAcknowledgedRowIsPresent() {
     acknowledged(1, 2, 3);
 
-    LedgerResult verdict = ledger.judge(present(3, 1, 2));
+    LedgerResult verdict = ledger.verify(present(3, 1, 2));
 
     assertThat(verdict).isEqualTo(new LedgerResult(0, 0, 0, 0, List.of()));
     assertThat(verdict.clean()).isTrue();
@@ -29,7 +29,7 @@ class LedgerTest {
   void anAcknowledgedRowThatIsAbsentIsLost() {
     acknowledged(1, 2, 3);
 
-    LedgerResult verdict = ledger.judge(present(1, 3));
+    LedgerResult verdict = ledger.verify(present(1, 3));
 
     assertThat(verdict.lost()).isEqualTo(1);
     assertThat(verdict.lostIds()).containsExactly(2L);
@@ -41,7 +41,7 @@ class LedgerTest {
   void onlyTheFirstHundredLostRowsAreListed() {
     acknowledged(LongStream.rangeClosed(1, 250).toArray());
 
-    LedgerResult verdict = ledger.judge(present());
+    LedgerResult verdict = ledger.verify(present());
 
     assertThat(verdict.lost()).isEqualTo(250);
     assertThat(verdict.lostIds()).hasSize(100).startsWith(1L).endsWith(100L);
@@ -53,7 +53,7 @@ class LedgerTest {
     ledger.record(new Unknown(1, "08006"));
     ledger.record(new Unknown(2, "08006"));
 
-    LedgerResult verdict = ledger.judge(present(2));
+    LedgerResult verdict = ledger.verify(present(2));
 
     assertThat(verdict).isEqualTo(new LedgerResult(0, 0, 0, 1, List.of()));
   }
@@ -62,7 +62,7 @@ class LedgerTest {
   void aRowWithoutOutcomeIsAsGoodAsUnknown() {
     sent(1, 2);
 
-    assertThat(ledger.judge(present(1))).isEqualTo(new LedgerResult(0, 0, 0, 1, List.of()));
+    assertThat(ledger.verify(present(1))).isEqualTo(new LedgerResult(0, 0, 0, 1, List.of()));
     assertThat(ledger.counts()).isEqualTo(new Ledger.Counts(0, 0, 0, 2));
   }
 
@@ -71,7 +71,7 @@ class LedgerTest {
     sent(1);
     ledger.record(new Failed(1, "25006"));
 
-    LedgerResult verdict = ledger.judge(present(1));
+    LedgerResult verdict = ledger.verify(present(1));
 
     assertThat(verdict.phantom()).isEqualTo(1);
     assertThat(verdict.clean()).isFalse();
@@ -81,14 +81,14 @@ class LedgerTest {
   void rowsThatWereNeverSentArePhantoms() {
     acknowledged(1);
 
-    assertThat(ledger.judge(present(1, 2, -7, 0, Long.MAX_VALUE)).phantom()).isEqualTo(4);
+    assertThat(ledger.verify(present(1, 2, -7, 0, Long.MAX_VALUE)).phantom()).isEqualTo(4);
   }
 
   @Test
   void aRowThatIsThereTwiceIsADuplicate() {
     acknowledged(1, 2);
 
-    LedgerResult verdict = ledger.judge(present(1, 2, 2, 2));
+    LedgerResult verdict = ledger.verify(present(1, 2, 2, 2));
 
     assertThat(verdict).isEqualTo(new LedgerResult(0, 2, 0, 0, List.of()));
     assertThat(verdict.clean()).isFalse();
@@ -125,8 +125,8 @@ class LedgerTest {
     LongStream.of(ids).forEach(id -> ledger.record(new Acknowledged(id, "pg-master:5432", id)));
   }
 
-  private static Present present(long... ids) {
-    Present present = new Present();
+  private static PresentRows present(long... ids) {
+    PresentRows present = new PresentRows();
     LongStream.of(ids).forEach(present::add);
     return present;
   }

@@ -1,6 +1,6 @@
 package dev.regent.writer.load;
 
-import dev.regent.writer.ledger.Present;
+import dev.regent.writer.ledger.PresentRows;
 import dev.regent.writer.load.postgres.Address;
 import dev.regent.writer.load.postgres.Database;
 import dev.regent.writer.load.postgres.Outcome;
@@ -37,7 +37,7 @@ final class FakeServers implements Database {
   /** By how many rows standbys lag. */
   volatile long behind;
 
-  final Present rows = new Present();
+  final PresentRows rows = new PresentRows();
 
   /** Counts them. */
   final AtomicInteger written = new AtomicInteger();
@@ -122,7 +122,7 @@ final class FakeServers implements Database {
     }
 
     @Override
-    public CompletionStage<Present> read(UUID run) {
+    public CompletionStage<PresentRows> read(UUID run) {
       return CompletableFuture.completedStage(rows);
     }
 

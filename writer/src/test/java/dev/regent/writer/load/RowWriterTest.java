@@ -33,7 +33,7 @@ class RowWriterTest {
   private final ActorTestKit kit = ActorTestKit.create();
   private final FakeServers servers = new FakeServers();
   private final TestProbe<Recorder.Command> recorder = kit.createTestProbe();
-  private final TestProbe<Finder.Command> finder = kit.createTestProbe();
+  private final TestProbe<PrimaryFinder.Command> finder = kit.createTestProbe();
 
   @TempDir Path directory;
 
@@ -67,7 +67,7 @@ class RowWriterTest {
     servers.set(SLAVE, PRIMARY);
     ActorRef<RowWriter.Command> writer = spawn(2);
     direct(MASTER);
-    assertThat(finder.expectMessageClass(Finder.Lost.class).host()).isEqualTo(MASTER);
+    assertThat(finder.expectMessageClass(PrimaryFinder.Lost.class).host()).isEqualTo(MASTER);
     direct(SLAVE);
 
     kit.createTestProbe().expectTerminated(writer);
@@ -86,7 +86,7 @@ class RowWriterTest {
     servers.set(SLAVE, PRIMARY);
     ActorRef<RowWriter.Command> writer = spawn(1);
     direct(MASTER);
-    finder.expectMessageClass(Finder.Lost.class);
+    finder.expectMessageClass(PrimaryFinder.Lost.class);
     direct(SLAVE);
 
     kit.createTestProbe().expectTerminated(writer);
@@ -98,17 +98,17 @@ class RowWriterTest {
   void aFrozenServerIsLeftForAnotherPrimaryAndItsRowIsUnknown() throws IOException {
     servers.set(MASTER, PRIMARY);
     spawn(1_000_000);
-    ActorRef<Finder.Primary> direction = direct(MASTER);
+    ActorRef<PrimaryFinder.Primary> direction = direct(MASTER);
     recorder.expectMessageClass(Recorder.Note.class);
     servers.set(MASTER, SILENT);
 
-    Finder.Find question = finder.expectMessageClass(Finder.Find.class);
+    PrimaryFinder.Find question = finder.expectMessageClass(PrimaryFinder.Find.class);
     assertThat(question.other()).contains(MASTER);
     servers.set(SLAVE, PRIMARY);
-    direction.tell(new Finder.Primary(SLAVE, Optional.empty()));
+    direction.tell(new PrimaryFinder.Primary(SLAVE, Optional.empty()));
 
-    finder.expectMessageClass(Finder.Forget.class);
-    assertThat(finder.expectMessageClass(Finder.Lost.class).host()).isEqualTo(MASTER);
+    finder.expectMessageClass(PrimaryFinder.Forget.class);
+    assertThat(finder.expectMessageClass(PrimaryFinder.Lost.class).host()).isEqualTo(MASTER);
     finder.expectNoMessage(Duration.ofMillis(50));
     assertThat(logged())
         .filteredOn(Fact.Unknown.class::isInstance)
@@ -121,10 +121,10 @@ class RowWriterTest {
   void aSessionThatComesWithTheAddressIsUsed() throws IOException {
     servers.set(MASTER, PRIMARY);
     ActorRef<RowWriter.Command> writer = spawn(1);
-    Finder.Find question = finder.expectMessageClass(Finder.Find.class);
+    PrimaryFinder.Find question = finder.expectMessageClass(PrimaryFinder.Find.class);
     Optional<Session> session =
         Optional.of(servers.connect(MASTER, Duration.ZERO).toCompletableFuture().join());
-    question.replyTo().tell(new Finder.Primary(MASTER, session));
+    question.replyTo().tell(new PrimaryFinder.Primary(MASTER, session));
 
     kit.createTestProbe().expectTerminated(writer);
 
@@ -166,10 +166,10 @@ class RowWriterTest {
                 recorder.getRef())));
   }
 
-  private ActorRef<Finder.Primary> direct(Address address) {
-    Finder.Find question = finder.expectMessageClass(Finder.Find.class);
+  private ActorRef<PrimaryFinder.Primary> direct(Address address) {
+    PrimaryFinder.Find question = finder.expectMessageClass(PrimaryFinder.Find.class);
     assertThat(question.other()).isEqualTo(Optional.empty());
-    question.replyTo().tell(new Finder.Primary(address, Optional.empty()));
+    question.replyTo().tell(new PrimaryFinder.Primary(address, Optional.empty()));
     return question.replyTo();
   }
 

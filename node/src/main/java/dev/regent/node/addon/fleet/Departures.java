@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import dev.regent.node.core.witness.KeptRecord;
+import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.settings.SettingsException;
@@ -103,7 +103,7 @@ public final class Departures {
     Move move = new Move(departure.id(), cluster, configuration(file));
     if (!destination.prepare(move)) {
       if (stays) {
-        Optional<String> objection = KeptRecord.obstacle(witness, folder.journal());
+        Optional<String> objection = DurableRecord.obstacle(witness, folder.journal());
         if (objection.isEmpty()) {
           objection = consent.ask(file, host.orElse(file.settings().me().host()));
         }
@@ -115,7 +115,7 @@ public final class Departures {
       }
       RecordLock ended = awaitStop(file);
       try {
-        KeptRecord.complete(witness, folder.journal());
+        DurableRecord.complete(witness, folder.journal());
         destination.receive(move, files(file));
       } finally {
         ended.close();

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.fleet;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.regent.node.addon.fleet.Resource.Room;
+import dev.regent.node.addon.fleet.Resource.Capacity;
 import dev.regent.node.addon.fleet.Resource.Use;
 import dev.regent.protocol.status.FleetStatus;
 import java.io.IOException;
@@ -85,7 +85,7 @@ public final class Load {
    * this many. Returns the reason if they do not, and empty if they do.
    */
   public static Optional<String> excessOf(int clusters) {
-    Room most = Resource.atMost(limits());
+    Capacity most = Resource.atMost(limits());
     return clusters < most.clusters()
         ? Optional.empty()
         : Optional.of(
@@ -96,12 +96,13 @@ public final class Load {
    * Estimates how many more clusters the arbiter can serve. Returns empty during the first minute,
    * when startup distorts the measurements.
    */
-  public synchronized Optional<FleetStatus.Room> room(int clusters) {
+  public synchronized Optional<FleetStatus.Capacity> capacity(int clusters) {
     if (measured < SUSTAINED_SAMPLES) {
       return Optional.empty();
     }
-    Room room = Resource.room(uses(averageBusy), clusters);
-    return Optional.of(new FleetStatus.Room(Math.max(0, room.clusters()), room.first().words()));
+    Capacity room = Resource.capacity(uses(averageBusy), clusters);
+    return Optional.of(
+        new FleetStatus.Capacity(Math.max(0, room.clusters()), room.first().label()));
   }
 
   static Optional<String> excess(Map<Resource, Use> uses) {

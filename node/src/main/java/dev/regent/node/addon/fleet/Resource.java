@@ -33,7 +33,7 @@ enum Resource {
   /** File descriptors, including sockets. */
   FILES("open files", 110, 16, 0.9, "raise LimitNOFILE, or move some clusters to another arbiter");
 
-  private final String words;
+  private final String label;
   private final int base;
   private final double each;
   private final double most;
@@ -48,7 +48,7 @@ enum Resource {
    * @param most the highest acceptable utilization, from 0 to 1
    */
   Resource(String words, int base, double each, double most, String remedy) {
-    this.words = words;
+    this.label = words;
     this.base = base;
     this.each = each;
     this.most = most;
@@ -72,7 +72,7 @@ enum Resource {
    * @param clusters how many more clusters fit; negative if the arbiter is overloaded
    * @param first the resource that will run out first
    */
-  record Room(int clusters, Resource first) {}
+  record Capacity(int clusters, Resource first) {}
 
   boolean isExceeded(Use use) {
     return use.share() > most;
@@ -80,15 +80,15 @@ enum Resource {
 
   /** Returns the message for an arbiter that is running out of this resource. */
   String excess() {
-    return "the clusters use most of the %s: %s".formatted(words, remedy);
+    return "the clusters use most of the %s: %s".formatted(label, remedy);
   }
 
-  String words() {
-    return words;
+  String label() {
+    return label;
   }
 
   /** Estimates how many more clusters fit, assuming that they use as much as the current ones. */
-  private int room(Use use, int clusters) {
+  private int capacity(Use use, int clusters) {
     if (use.all() <= 0) {
       return Integer.MAX_VALUE;
     }
@@ -97,10 +97,10 @@ enum Resource {
   }
 
   /** Returns the remaining capacity, as limited by the scarcest resource. */
-  static Room room(Map<Resource, Use> uses, int clusters) {
+  static Capacity capacity(Map<Resource, Use> uses, int clusters) {
     return uses.entrySet().stream()
-        .map(use -> new Room(use.getKey().room(use.getValue(), clusters), use.getKey()))
-        .min(Comparator.comparingInt(Room::clusters))
+        .map(use -> new Capacity(use.getKey().capacity(use.getValue(), clusters), use.getKey()))
+        .min(Comparator.comparingInt(Capacity::clusters))
         .orElseThrow();
   }
 
@@ -108,10 +108,10 @@ enum Resource {
    * Returns the maximum number of clusters that the process's limits allow. CPU time is ignored,
    * because it depends on how busy the clusters are.
    */
-  static Room atMost(Map<Resource, Double> limits) {
+  static Capacity atMost(Map<Resource, Double> limits) {
     return Stream.of(HEAP, MEMORY, FILES)
-        .map(it -> new Room(it.room(new Use(0, limits.getOrDefault(it, 0.0)), 0), it))
-        .min(Comparator.comparingInt(Room::clusters))
+        .map(it -> new Capacity(it.capacity(new Use(0, limits.getOrDefault(it, 0.0)), 0), it))
+        .min(Comparator.comparingInt(Capacity::clusters))
         .orElseThrow();
   }
 }

@@ -29,7 +29,7 @@ public final class ArbiterPage {
             URI.create("http://%s/regent/clusters".formatted(to))
                 .toURL()
                 .openConnection(Proxy.NO_PROXY),
-        OwnNode.DEADLINE.multipliedBy(2),
+        LocalNodeClient.DEADLINE.multipliedBy(2),
         FleetStatus.class);
   }
 

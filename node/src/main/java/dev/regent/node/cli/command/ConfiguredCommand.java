@@ -31,7 +31,7 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
    * configuration.
    */
   protected NodeSettings settingsIgnoringErrors() {
-    SettingsReader.Legible legible = SettingsReader.legible(configuration);
+    SettingsReader.Lenient legible = SettingsReader.readLeniently(configuration);
     legible
         .mistake()
         .ifPresent(
@@ -48,7 +48,7 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
 
   /** Prints one line: JSON for programs, or a sentence. */
   protected void print(Object line) {
-    Printed.line(spec, line);
+    CommandOutput.line(spec, line);
   }
 
   /** Prints why the command failed, and returns the exit status. */

@@ -12,7 +12,7 @@ public final class Confirmation {
 
   /** Prints the question and returns the answer, or an empty string if there is no input. */
   public static String ask(CommandSpec spec, String question) {
-    Printed.line(spec, question);
+    CommandOutput.line(spec, question);
     try {
       String typed =
           new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();

@@ -48,7 +48,7 @@ public final class MemberAddresses {
   }
 
   private static List<MemberRow> reportedMembers(NodeSettings settings) {
-    return new OwnNode(settings)
+    return new LocalNodeClient(settings)
         .status().stream()
             .flatMap(status -> status.members().stream())
             .filter(row -> !row.member().equals(settings.me().name().name()))
@@ -71,13 +71,13 @@ public final class MemberAddresses {
     List<String> silent = new ArrayList<>();
     for (Map.Entry<String, String> one : addresses.entrySet()) {
       switch (client.ask(one.getValue()).join()) {
-        case Answer.Silent<T>(String why) ->
+        case Answer.Missing<T>(String why) ->
             silent.add("%s at %s: %s".formatted(one.getKey(), one.getValue(), why));
-        case Answer.Told<T> told -> {
-          return told;
+        case Answer.Received<T> received -> {
+          return received;
         }
       }
     }
-    return new Answer.Silent<>(String.join("; ", silent));
+    return new Answer.Missing<>(String.join("; ", silent));
   }
 }

@@ -26,7 +26,7 @@ public final class Terminal {
   }
 
   /** Whether standard output is a terminal. */
-  public static boolean isThere() {
+  public static boolean isAttached() {
     try {
       String output = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
       return output.matches("/dev/(pts/|tty|console).*") && !"dumb".equals(System.getenv("TERM"));
@@ -36,7 +36,7 @@ public final class Terminal {
   }
 
   public static boolean colours() {
-    return isThere() && System.getenv("NO_COLOR") == null;
+    return isAttached() && System.getenv("NO_COLOR") == null;
   }
 
   /** Switches to the alternate screen until the process exits. */

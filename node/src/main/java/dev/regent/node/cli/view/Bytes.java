@@ -7,7 +7,7 @@ final class Bytes {
   private Bytes() {}
 
   /** Returns a text such as {@code 4.1kB}. */
-  static String inWords(long left) {
+  static String format(long left) {
     if (left < 1000) {
       return left + "B";
     }

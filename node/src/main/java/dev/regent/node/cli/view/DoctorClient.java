@@ -40,15 +40,16 @@ final class DoctorClient {
     this.client = members.client("doctor", DEADLINE, Report.class);
   }
 
-  private record Heard(String member, MemberClient.Answer<Report> answer, long asked, long came) {}
+  private record Response(
+      String member, MemberClient.Answer<Report> answer, long asked, long came) {}
 
   /** Returns the problems of the members at these addresses. Blocks for at most a few seconds. */
   List<Finding> examine(Map<String, String> addresses) {
     addresses.entrySet().stream()
         .map(each -> ask(each.getKey(), each.getValue()))
         .toList() // Send all requests before waiting for any.
-        .forEach(heard -> hear(heard.join()));
-    ofTheCluster(addresses);
+        .forEach(heard -> addResponse(heard.join()));
+    addClusterFindings(addresses);
     answers.forEach(answer -> findings.addAll(answer.report().findings()));
     COMPARISONS.forEach(comparison -> findings.addAll(comparison.findings(answers)));
     return FindingText.merged(findings);
@@ -64,9 +65,9 @@ final class DoctorClient {
    * doctor checks itself, problems of unreachable members (the doctor already reports those
    * members), and findings that need no action.
    */
-  private void ofTheCluster(Map<String, String> addresses) {
+  private void addClusterFindings(Map<String, String> addresses) {
     if (MemberAddresses.first(statusClient, addresses)
-        instanceof MemberClient.Answer.Told<ClusterStatus>(String text, ClusterStatus status)) {
+        instanceof MemberClient.Answer.Received<ClusterStatus>(String text, ClusterStatus status)) {
       sites.addAll(new Sites(status).lags());
       status.findings().stream()
           .filter(finding -> !finding.remedy().isBlank() && !finding.code().isCheckedByDoctor())
@@ -79,17 +80,17 @@ final class DoctorClient {
     }
   }
 
-  private CompletableFuture<Heard> ask(String member, String address) {
+  private CompletableFuture<Response> ask(String member, String address) {
     long asked = System.currentTimeMillis();
     return client
         .ask(address)
-        .thenApply(answer -> new Heard(member, answer, asked, System.currentTimeMillis()));
+        .thenApply(answer -> new Response(member, answer, asked, System.currentTimeMillis()));
   }
 
-  private void hear(Heard heard) {
+  private void addResponse(Response heard) {
     switch (heard.answer()) {
-      case MemberClient.Answer.Silent<Report>(String why) -> silent(heard.member(), why);
-      case MemberClient.Answer.Told<Report>(String text, Report report) ->
+      case MemberClient.Answer.Missing<Report>(String why) -> silent(heard.member(), why);
+      case MemberClient.Answer.Received<Report>(String text, Report report) ->
           answers.add(new Answer(report, heard.asked(), heard.came()));
     }
   }

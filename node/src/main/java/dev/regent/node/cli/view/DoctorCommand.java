@@ -50,9 +50,9 @@ public final class DoctorCommand extends ConfiguredCommand {
   public Integer call() {
     if (all != null) {
       return switch (ArbiterPage.client().ask(all).join()) {
-        case Answer.Told<FleetStatus>(String text, FleetStatus told) ->
+        case Answer.Received<FleetStatus>(String text, FleetStatus told) ->
             print(told.findings(), told.clusters().size() + " clusters");
-        case Answer.Silent<FleetStatus>(String why) ->
+        case Answer.Missing<FleetStatus>(String why) ->
             ExitStatus.notDone(spec, ArbiterPage.silent(all, why));
       };
     }

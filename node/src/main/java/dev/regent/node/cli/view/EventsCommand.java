@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     description = "Shows the last changes on all members. Times are UTC.",
     mixinStandardHelpOptions = true)
 public final class EventsCommand extends ConfiguredCommand {
-  private static final int LAST = 10;
+  private static final int DEFAULT_COUNT = 10;
 
   @Option(names = "--follow", description = "Keep printing new changes until interrupted.")
   private boolean follow;
@@ -34,7 +34,7 @@ public final class EventsCommand extends ConfiguredCommand {
     HistoryClient client = new HistoryClient(settingsIgnoringErrors());
     TimeLine known = client.read();
     List<JsonNode> all = known.entries();
-    all.subList(Math.max(0, all.size() - LAST), all.size()).forEach(this::print);
+    all.subList(Math.max(0, all.size() - DEFAULT_COUNT), all.size()).forEach(this::print);
     if (follow) {
       client.follow(known, this::print);
     }

@@ -24,14 +24,14 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
   int show(String address) {
     PrintWriter out = spec.commandLine().getOut();
     return switch (ArbiterPage.client().ask(address).join()) {
-      case Answer.Told<FleetStatus>(String text, FleetStatus status) -> {
+      case Answer.Received<FleetStatus>(String text, FleetStatus status) -> {
         out.print(json ? text : render(status));
         out.flush();
         yield status.clusters().stream().allMatch(line -> line.primary().isPresent())
             ? ExitStatus.OK
             : ExitStatus.NO_PRIMARY;
       }
-      case Answer.Silent<FleetStatus>(String why) ->
+      case Answer.Missing<FleetStatus>(String why) ->
           ExitStatus.notDone(spec, ArbiterPage.silent(address, why));
     };
   }
@@ -62,7 +62,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
     }
     status
         .warning()
-        .or(() -> status.room().map(FleetStatus.Room::toString))
+        .or(() -> status.room().map(FleetStatus.Capacity::toString))
         .ifPresent(said -> text.append("\nThis arbiter: ").append(said).append('\n'));
     status.slowElections().ifPresent(said -> text.append("Note: ").append(said).append('\n'));
     return text.toString();

@@ -61,9 +61,9 @@ public final class HistoryClient {
     answers.forEach(
         (member, answer) -> {
           switch (answer.join()) {
-            case Answer.Told<JsonNode>(String text, JsonNode document) ->
+            case Answer.Received<JsonNode>(String text, JsonNode document) ->
                 document.forEach(entries::add);
-            case Answer.Silent<JsonNode> none -> silent.add(member);
+            case Answer.Missing<JsonNode> none -> silent.add(member);
           }
         });
     entries.sort(Comparator.comparing(entry -> Instant.parse(entry.path("at").asText())));

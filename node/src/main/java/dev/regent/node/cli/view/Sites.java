@@ -49,7 +49,7 @@ record Sites(ClusterStatus status) {
         .map(
             member ->
                 "%s follows, %s behind"
-                    .formatted(member.member(), Bytes.inWords(member.lagBytes().orElseThrow())))
+                    .formatted(member.member(), Bytes.format(member.lagBytes().orElseThrow())))
         .orElse("no standby there is following the primary");
   }
 }

@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
-import dev.regent.node.cli.command.OwnNode;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
@@ -94,7 +94,7 @@ public final class StatusCommand extends ConfiguredCommand {
       }
     }
     NodeSettings settings = settingsIgnoringErrors();
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(OwnNode.DEADLINE);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
     Map<String, String> asked = toAsk(settings);
     int status = show(MemberAddresses.first(client, asked));
     while (watch != null) {
@@ -127,7 +127,7 @@ public final class StatusCommand extends ConfiguredCommand {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     return switch (answer) {
-      case Answer.Told<ClusterStatus>(String text, ClusterStatus status) -> {
+      case Answer.Received<ClusterStatus>(String text, ClusterStatus status) -> {
         out.print(json ? text : new StatusTable(status, colours.wanted()).render());
         out.flush();
         boolean served = status.servingPrimary().isPresent();
@@ -144,7 +144,7 @@ public final class StatusCommand extends ConfiguredCommand {
         err.flush();
         yield served ? ExitStatus.OK : ExitStatus.NO_PRIMARY;
       }
-      case Answer.Silent<ClusterStatus>(String why) -> {
+      case Answer.Missing<ClusterStatus>(String why) -> {
         err.println("regent: no member answers: " + why);
         err.println("Start the members if they are stopped; otherwise check their logs.");
         err.flush();

@@ -91,7 +91,7 @@ final class StatusTable {
                   slot.slot(),
                   member.member(),
                   slot.reader().orElse(NONE),
-                  Bytes.inWords(slot.retainedBytes()),
+                  Bytes.format(slot.retainedBytes()),
                   slot.state().replace('-', ' ')));
         }
       }
@@ -148,7 +148,7 @@ final class StatusTable {
         shown(member.epoch()),
         shown(member.timeline()),
         shown(member.lsn()),
-        primary ? NONE : member.lagBytes().map(Bytes::inWords).orElse(NONE),
+        primary ? NONE : member.lagBytes().map(Bytes::format).orElse(NONE),
         primary || !data ? NONE : member.inSync() ? "yes" : "no",
         shown(member.leaseLeftMillis().filter(left -> left > 0).map(left -> left + "ms")),
         shown(

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.OwnNode;
+import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
@@ -121,7 +121,7 @@ public final class UrlCommand extends ConfiguredCommand {
   /** Returns the data members as the local node reports them, or as configured if it is down. */
   private static List<Host> members(NodeSettings settings) {
     List<Host> told =
-        new OwnNode(settings)
+        new LocalNodeClient(settings)
             .status().stream()
                 .flatMap(status -> status.members().stream())
                 .filter(row -> !row.leaving())

@@ -3,9 +3,9 @@ package dev.regent.node.cli.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
+import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
-import dev.regent.node.cli.command.OwnNode;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
 import dev.regent.node.settings.NodeSettings;
@@ -47,22 +47,22 @@ public final class WatchCommand extends ConfiguredCommand {
 
   /** Shows the status until the process is interrupted. Never returns. */
   int watch(NodeSettings settings, PrintWriter out) throws InterruptedException {
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(OwnNode.DEADLINE);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
     Map<String, String> addresses = MemberAddresses.known(settings);
     Thread.ofPlatform().daemon().start(() -> follow(new HistoryClient(settings)));
-    if (Terminal.isThere()) {
+    if (Terminal.isAttached()) {
       Terminal terminal = Terminal.take(out);
       while (true) {
-        terminal.draw(picture(MemberAddresses.first(client, addresses), Terminal.colours()));
+        terminal.draw(render(MemberAddresses.first(client, addresses), Terminal.colours()));
         Thread.sleep(PERIOD);
       }
     }
     List<?> shown = List.of();
     while (true) {
       Answer<ClusterStatus> answer = MemberAddresses.first(client, addresses);
-      List<?> next = essence(answer);
+      List<?> next = comparableState(answer);
       if (!next.equals(shown)) {
-        out.println(picture(answer, false));
+        out.println(render(answer, false));
         out.flush();
         shown = next;
       }
@@ -70,19 +70,19 @@ public final class WatchCommand extends ConfiguredCommand {
     }
   }
 
-  private static List<?> essence(Answer<ClusterStatus> answer) {
+  private static List<?> comparableState(Answer<ClusterStatus> answer) {
     return switch (answer) {
-      case Answer.Told<ClusterStatus>(String text, ClusterStatus status) -> status.summary();
-      case Answer.Silent<ClusterStatus> silent -> List.of("silent");
+      case Answer.Received<ClusterStatus>(String text, ClusterStatus status) -> status.summary();
+      case Answer.Missing<ClusterStatus> missing -> List.of("silent");
     };
   }
 
-  private String picture(Answer<ClusterStatus> answer, boolean colours) {
+  private String render(Answer<ClusterStatus> answer, boolean colours) {
     String status =
         switch (answer) {
-          case Answer.Told<ClusterStatus>(String text, ClusterStatus told) ->
+          case Answer.Received<ClusterStatus>(String text, ClusterStatus told) ->
               new StatusTable(told, colours).render();
-          case Answer.Silent<ClusterStatus>(String why) -> "No member answers: " + why + "\n";
+          case Answer.Missing<ClusterStatus>(String why) -> "No member answers: " + why + "\n";
         };
     synchronized (events) {
       return status

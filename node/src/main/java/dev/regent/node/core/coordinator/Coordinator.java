@@ -129,9 +129,9 @@ public final class Coordinator {
           context.getLog().info(sentence);
         }
       }
-      case Effect.ToActuator order -> {
-        context.getLog().debug("{}", order);
-        actuators.accept(order);
+      case Effect.ToActuator instruction -> {
+        context.getLog().debug("{}", instruction);
+        actuators.accept(instruction);
       }
     }
   }

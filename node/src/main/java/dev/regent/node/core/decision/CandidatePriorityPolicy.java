@@ -96,14 +96,14 @@ final class CandidatePriorityPolicy {
     return context.facts().data().shortage().isPresent()
         && another
         && !clusterState.primary().equals(context.me())
-        && !isOrderedByOperator(phase)
+        && !isRequestedByOperator(phase)
         && context.now()
             < earliestElection(clusterState, context)
                 + context.rules().timing().timeout().toNanos();
   }
 
-  private static boolean isOrderedByOperator(Standby phase) {
-    return phase.candidacyRequest().filter(Phase.CandidacyRequest::ordered).isPresent();
+  private static boolean isRequestedByOperator(Standby phase) {
+    return phase.candidacyRequest().filter(Phase.CandidacyRequest::byOperator).isPresent();
   }
 
   /**
@@ -137,7 +137,7 @@ final class CandidatePriorityPolicy {
       Standby phase, ClusterState clusterState, DecisionContext context) {
     return phase.isCandidacyRequested(context.now())
         // An operator's request counts for a whole vote round, even if it expires earlier.
-        || isOrderedByOperator(phase)
+        || isRequestedByOperator(phase)
         || clusterState.primary().equals(context.me())
         || target(clusterState, context).filter(context.me()::equals).isPresent();
   }

@@ -15,7 +15,7 @@ final class ClientAccessPolicy {
 
   static Primary updated(Primary before, Event event, DecisionContext context) {
     Primary phase =
-        before.access().shown() || !mayShow(before, context)
+        before.access().shown() || !mayAdmitClients(before, context)
             ? before
             : before.access(before.access().shownNow());
     if (!phase.access().shown()) {
@@ -24,11 +24,11 @@ final class ClientAccessPolicy {
     long lease = context.rules().lease();
     ClientAccess access = phase.access();
     if (phase.isAlone()) {
-      boolean due = access.ordered() - context.now() < lease * 4 / 5 || !access.open();
+      boolean due = access.admittedUntil() - context.now() < lease * 4 / 5 || !access.open();
       boolean looks = event instanceof Event.Ticked || isNewlyShown(before, phase);
       return due && looks ? open(phase, context.now() + lease, context) : phase;
     }
-    boolean extended = access.lease() > access.ordered() && access.lease() > context.now();
+    boolean extended = access.lease() > access.admittedUntil() && access.lease() > context.now();
     return extended || isNewlyShown(before, phase) ? open(phase, access.lease(), context) : phase;
   }
 
@@ -38,7 +38,7 @@ final class ClientAccessPolicy {
 
   static Primary open(Primary phase, long until, DecisionContext context) {
     context.emit(new Effect.OpenClientAccess(until));
-    return phase.access(phase.access().ordered(until));
+    return phase.access(phase.access().admittedUntil(until));
   }
 
   /**
@@ -47,7 +47,7 @@ final class ClientAccessPolicy {
    * without in-sync standbys needs no confirmation, but with {@code replication.strict} it keeps
    * clients blocked.
    */
-  private static boolean mayShow(Primary phase, DecisionContext context) {
+  private static boolean mayAdmitClients(Primary phase, DecisionContext context) {
     InSyncSet set = phase.committed().inSync();
     SyncReplication replication = phase.replication();
     Lsn end = phase.promotion().switchLsn();
@@ -73,6 +73,6 @@ final class ClientAccessPolicy {
       return open(phase, phase.access().lease(), context);
     }
     context.emit(new Effect.BlockClientAccess());
-    return phase.access(phase.access().ordered(context.now()));
+    return phase.access(phase.access().admittedUntil(context.now()));
   }
 }

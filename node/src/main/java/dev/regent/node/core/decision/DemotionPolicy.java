@@ -102,7 +102,7 @@ final class DemotionPolicy {
       return context
           .warn(
               "PostgreSQL exited and stays down while the cluster is paused: regent resume starts it")
-          .to(Standby.begin(ServerState.LEFT, context.now(), candidateAt));
+          .to(Standby.begin(ServerState.LEFT_STOPPED, context.now(), candidateAt));
     }
     Crashes crashes = context.facts().health().crashes();
     if (crashes.isRestartDelayed(context.now())) {

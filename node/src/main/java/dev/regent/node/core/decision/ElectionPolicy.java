@@ -62,7 +62,7 @@ final class ElectionPolicy {
             .isEmpty()) {
       return won(base, voteRound, context);
     }
-    return voteRound.isGivenUp(context) || hasAskedTooFew(voteRound, context)
+    return voteRound.isAbandoned(context) || hasAskedTooFew(voteRound, context)
         ? backOff(base, retryDelay(voteRound, context), context)
         : new Candidate(base, voteRound);
   }
@@ -141,7 +141,7 @@ final class ElectionPolicy {
         new Effect.BlockUpstream(Optional.of(bound.primary())),
         new Effect.Detach(voteRound.epoch()));
     return new Elected(
-        base.cut(context.now()),
+        base.withoutUpstream(context.now()),
         voteRound.epoch(),
         bound,
         round,
@@ -161,11 +161,13 @@ final class ElectionPolicy {
           when epoch.equals(phase.epoch()) && phase.own().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();
         yield winnerAmongDetached(
-            phase.told(context.me(), new Answer.Detached(epoch, copy, phase.own().get())), context);
+            phase.detachedStandbys(
+                context.me(), new Answer.Detached(epoch, copy, phase.own().get())),
+            context);
       }
       case Event.Answered(long round, MemberId from, Answer.Detached told)
           when round == phase.round() && told.epoch().equals(phase.epoch()) ->
-          winnerAmongDetached(phase.told(from, told), context);
+          winnerAmongDetached(phase.detachedStandbys(from, told), context);
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.DETACH -> {
         context.warn("disconnecting from the old primary failed: %s", reason);
@@ -187,7 +189,7 @@ final class ElectionPolicy {
     }
     context.warn(
         "not promoted: %d in-sync standbys reported how much WAL they have, but %d are needed",
-        phase.told().size(), phase.bound().inSync().votersNeeded());
+        phase.detachedStandbys().size(), phase.newestClusterState().inSync().votersNeeded());
     return backOff(phase.base(), context.rules().lease(), context);
   }
 
@@ -197,9 +199,9 @@ final class ElectionPolicy {
    * their WAL position. The standby with the most WAL wins.
    */
   private static Phase winnerAmongDetached(Elected phase, DecisionContext context) {
-    InSyncSet set = phase.bound().inSync();
+    InSyncSet set = phase.newestClusterState().inSync();
     List<Answer.Detached> counted =
-        phase.told().entrySet().stream()
+        phase.detachedStandbys().entrySet().stream()
             .filter(each -> each.getValue().copy().member().equals(each.getKey()))
             .map(Map.Entry::getValue)
             .filter(told -> set.contains(told.copy()))
@@ -214,7 +216,7 @@ final class ElectionPolicy {
     }
     Position mine = own.get();
     Answer.Detached winner =
-        CandidatePriorityPolicy.winner(counted, phase.base(), phase.bound(), context);
+        CandidatePriorityPolicy.winner(counted, phase.base(), phase.newestClusterState(), context);
     MemberId best = winner.copy().member();
     if (!best.equals(context.me())) {
       boolean more = winner.position().isAfter(mine);
@@ -224,7 +226,7 @@ final class ElectionPolicy {
       context.ask(Set.of(best), new Request.BecomeCandidate(phase.epoch()));
       return backOff(phase.base(), context.rules().lease(), context);
     }
-    if (lacksWalOfResigned(phase.bound(), mine, context)) {
+    if (lacksWalOfResigned(phase.newestClusterState(), mine, context)) {
       return backOff(phase.base(), context.rules().lease() / 4, context);
     }
     List<Copy> equals =
@@ -236,7 +238,7 @@ final class ElectionPolicy {
             .toList();
     return PromotionPolicy.begin(
         phase
-            .bound()
+            .newestClusterState()
             .succeededBy(
                 phase.epoch(),
                 context.me(),

@@ -86,15 +86,15 @@ public final class FailoverPolicy {
         return DemotionPolicy.demote(DemotionReason.REPLACED, writable.clusterState(), context);
       }
     } else {
-      PrimaryCopy.logTroubleOnce(before.facts(), context);
+      PrimaryCopy.logProblemOnce(before.facts(), context);
     }
     if (isStrayPrimary(before.phase(), event)) {
       context.warn("PostgreSQL was promoted without an election: stopping it");
       return DemotionPolicy.demote(
           DemotionReason.FAILED, context.facts().clusterState().orElseThrow(), context);
     }
-    if (event instanceof Event.Ordered order) {
-      return OrderPolicy.ordered(before.phase(), order, context);
+    if (event instanceof Event.CommandReceived received) {
+      return CommandPolicy.onCommand(before.phase(), received, context);
     }
     return switch (before.phase()) {
       case Starting phase -> StartPolicy.starting(phase, event, context);
@@ -105,10 +105,10 @@ public final class FailoverPolicy {
       case Elected phase -> ElectionPolicy.elected(phase, event, context);
       case Detaching phase -> ElectionPolicy.detaching(phase, event, context);
       case Promoting phase -> PromotionPolicy.promoting(phase, event, context);
-      case Primary phase when event instanceof Event.LookedForWrites looked ->
-          UpgradePolicy.looked(phase, looked, context);
+      case Primary phase when event instanceof Event.CheckedForWrites looked ->
+          UpgradePolicy.onWritesChecked(phase, looked, context);
       case Primary phase -> PrimaryPolicy.primary(phase, event, context);
-      case HandingOver phase when UpgradePolicy.isToBegin(phase, event, context) ->
+      case HandingOver phase when UpgradePolicy.isReadyToBegin(phase, event, context) ->
           UpgradePolicy.begin(phase, event, context);
       case HandingOver phase -> HandoverPolicy.handingOver(phase, event, context);
       case Upgrading phase -> UpgradePolicy.upgrading(phase, event, context);

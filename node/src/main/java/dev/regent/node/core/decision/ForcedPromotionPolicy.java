@@ -15,7 +15,7 @@ import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
@@ -35,14 +35,14 @@ import java.util.Set;
 public final class ForcedPromotionPolicy {
   private ForcedPromotionPolicy() {}
 
-  private static final double NANOS = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
 
-  static Phase ordered(
-      Phase phase, Order.ForcePromotion order, long replyId, DecisionContext context) {
+  static Phase onCommand(
+      Phase phase, OperatorCommand.ForcePromotion command, long replyId, DecisionContext context) {
     Optional<ClusterState> known = context.facts().clusterState();
     boolean again =
         phase instanceof Writable writable
-            && writable.clusterState().epoch().generation() >= order.generation();
+            && writable.clusterState().epoch().generation() >= command.generation();
     if (again) { // The command is repeated because its answer was lost.
       return context
           .emit(
@@ -53,12 +53,12 @@ public final class ForcedPromotionPolicy {
     Optional<String> hindrance =
         known.isEmpty()
             ? Optional.of("%s knows of no cluster yet".formatted(context.me()))
-            : hindrance(phase, known.get(), order.off(), context);
+            : hindrance(phase, known.get(), command.off(), context);
     if (hindrance.isPresent()) {
       boolean passing =
           isStarting(phase)
               || known
-                  .filter(last -> hasLostMajority(phase, last, order.off(), context))
+                  .filter(last -> hasLostMajority(phase, last, command.off(), context))
                   .isPresent();
       context.emit(new Effect.Reply(replyId, new Answer.Declined(hindrance.get(), passing)));
       return phase instanceof Primary primary && passing
@@ -68,7 +68,7 @@ public final class ForcedPromotionPolicy {
     ClusterState last = known.get();
     Epoch epoch =
         Epoch.max(context.facts().witnesses().promise(), last.epoch())
-            .nextGeneration(order.generation());
+            .nextGeneration(command.generation());
     String possibleLoss = possibleLoss(last, context);
     context.warn(
         "promoted by force for epoch %s, without a majority of votes: %s", epoch, possibleLoss);
@@ -79,7 +79,7 @@ public final class ForcedPromotionPolicy {
                 "%s is promoted for epoch %s: %s%s"
                     .formatted(context.me(), epoch, possibleLoss, clientAccess(context)))),
         new Effect.BlockUpstream(Optional.of(last.primary())));
-    ClusterState mine = isOfFormerSystem(last, context) ? last.backInFormerSystem() : last;
+    ClusterState mine = isOfFormerSystem(last, context) ? last.rolledBack() : last;
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
   }
 
@@ -275,6 +275,6 @@ public final class ForcedPromotionPolicy {
   }
 
   private static String ago(long time, DecisionContext context) {
-    return String.format(Locale.ROOT, "%.1f s ago", (context.now() - time) / NANOS);
+    return String.format(Locale.ROOT, "%.1f s ago", (context.now() - time) / NANOS_PER_SECOND);
   }
 }

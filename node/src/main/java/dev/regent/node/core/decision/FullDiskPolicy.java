@@ -30,14 +30,14 @@ final class FullDiskPolicy {
    * during a large sort, causes no handover, because the same query would fill the successor's
    * disk.
    */
-  private static final long PATIENCE_NANOS = 5_000_000_000L;
+  private static final long GRACE_PERIOD_NANOS = 5_000_000_000L;
 
   /**
    * Asks to leave the in-sync set while this standby's disk is full and another in-sync standby has
    * space. The request is repeated, because the primary would otherwise add this standby to the set
    * again.
    */
-  static void askNotToWait(Standby phase, Event event, DecisionContext context) {
+  static void askToLeaveInSyncSet(Standby phase, Event event, DecisionContext context) {
     Facts facts = context.facts();
     if (facts.data().shortage().isEmpty() || phase.server() != ServerState.RUNNING) {
       return;
@@ -46,10 +46,11 @@ final class FullDiskPolicy {
         .clusterState()
         .filter(known -> known.inSync().acks() == 1)
         .filter(known -> facts.witnesses().hears(known, context.now()))
-        .ifPresent(known -> askNotToWait(known, event, context));
+        .ifPresent(known -> askToLeaveInSyncSet(known, event, context));
   }
 
-  private static void askNotToWait(ClusterState known, Event event, DecisionContext context) {
+  private static void askToLeaveInSyncSet(
+      ClusterState known, Event event, DecisionContext context) {
     Set<MemberId> others =
         known.inSync().copies().stream()
             .map(Copy::member)
@@ -73,7 +74,7 @@ final class FullDiskPolicy {
     Facts.Data data = context.facts().data();
     boolean due =
         data.shortage().isPresent()
-            && context.now() - data.shortageSince() >= PATIENCE_NANOS
+            && context.now() - data.shortageSince() >= GRACE_PERIOD_NANOS
             && !phase.committed().paused()
             && SuccessorPolicy.isSettled(phase, context);
     if (!due) {

@@ -11,7 +11,7 @@ import dev.regent.node.core.decision.state.Phase.HandoverStep;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
-import dev.regent.node.core.decision.state.Phase.UpgradeOrder;
+import dev.regent.node.core.decision.state.Phase.UpgradeRequest;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -41,7 +41,7 @@ final class HandoverPolicy {
   private static final int STOP_SHARE = 4;
 
   /** How long poolers have to let their clients' transactions end. */
-  private static final long POOLERS_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long POOLER_DRAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Hands over to the best standby, if there is one, before the node stops. */
   static Phase begin(Primary phase, DecisionContext context) {
@@ -78,21 +78,21 @@ final class HandoverPolicy {
    * the upgrade fails.
    */
   static Phase upgrade(
-      Primary phase, MemberId target, UpgradeOrder order, DecisionContext context) {
+      Primary phase, MemberId target, UpgradeRequest request, DecisionContext context) {
     return context
-        .log("upgrade to PostgreSQL %d requested: preparing it", order.version())
-        .emit(new Effect.PrepareUpgrade(order.version(), target, patience(context)))
-        .to(HandingOver.begin(phase, Optional.of(target)).toUpgrade(order));
+        .log("upgrade to PostgreSQL %d requested: preparing it", request.version())
+        .emit(new Effect.PrepareUpgrade(request.version(), target, waitLimit(context)))
+        .to(HandingOver.begin(phase, Optional.of(target)).toUpgrade(request));
   }
 
   private static Phase begin(Primary phase, Optional<MemberId> target, DecisionContext context) {
     return context
-        .emit(new Effect.Checkpoint(target, patience(context)))
+        .emit(new Effect.Checkpoint(target, waitLimit(context)))
         .to(HandingOver.begin(phase, target));
   }
 
   /** How long to wait for the successor's replication slots. */
-  private static long patience(DecisionContext context) {
+  private static long waitLimit(DecisionContext context) {
     return context.rules().timing().handover().toNanos()
         / (context.facts().stopping() ? STOP_SHARE : 1);
   }
@@ -126,11 +126,11 @@ final class HandoverPolicy {
       }
       Resignation resignation = context.facts().witnesses().resignation().orElseThrow();
       long round = context.ask(context.rules().others(), new Request.Resign(resignation));
-      return phase.told(context.me()).at(HandoverStep.RESIGNING, round);
+      return phase.notified(context.me()).at(HandoverStep.RESIGNING, round);
     }
     HandingOver next =
         isRecorded(phase, event) && event instanceof Event.Answered(long r, MemberId from, var a)
-            ? phase.told(from)
+            ? phase.notified(from)
             : phase;
     return mayLeave(next, succeeded, context) || isPointless(next, context)
         ? leave(next, succeeded ? "handed over" : "resigned as primary", context)
@@ -144,7 +144,7 @@ final class HandoverPolicy {
    * primary blocks clients until it has a standby.
    */
   private static boolean mayLeave(HandingOver phase, boolean succeeded, DecisionContext context) {
-    boolean told = phase.clusterState().voters().hasMajority(phase.told());
+    boolean told = phase.clusterState().voters().hasMajority(phase.notified());
     boolean returns = !context.facts().stopping();
     long since = context.now() - context.facts().witnesses().resignedAt();
     return (succeeded || (told && returns))
@@ -180,7 +180,7 @@ final class HandoverPolicy {
           context.facts().data().shortage().isPresent()
               && !context.rules().commits().asynchronous();
       if (hindrance.isPresent() && !context.facts().stopping() && !full) {
-        return withdraw(phase, hindrance.get(), context);
+        return cancelSwitchover(phase, hindrance.get(), context);
       }
       hindrance.ifPresent(reason -> context.warn("handing over despite a problem: %s", reason));
       phase = phase.expecting(Expected.NOTHING);
@@ -214,7 +214,7 @@ final class HandoverPolicy {
       return demote(phase, context);
     }
     if (!phase.asksPoolersToPause()) {
-      return phase.poolersUntil(context.now() + POOLERS_NANOS);
+      return phase.poolersUntil(context.now() + POOLER_DRAIN_NANOS);
     }
     if (context.now() <= phase.poolersUntil()) {
       return phase;
@@ -236,10 +236,12 @@ final class HandoverPolicy {
     if (phase.until() == 0) {
       return phase.poolersUntil(0).until(context.now() + timeout(context).toNanos());
     }
-    return context.now() > phase.until() ? withdraw(phase, hindrance.get(), context) : phase;
+    return context.now() > phase.until()
+        ? cancelSwitchover(phase, hindrance.get(), context)
+        : phase;
   }
 
-  private static Phase withdraw(HandingOver phase, String reason, DecisionContext context) {
+  private static Phase cancelSwitchover(HandingOver phase, String reason, DecisionContext context) {
     context.warn(
         "%s cancelled: %s", phase.upgrade().isPresent() ? "upgrade" : "switchover", reason);
     return phase.before();
@@ -353,10 +355,10 @@ final class HandoverPolicy {
     boolean overdue = since > RESIGNATION_LEASES * context.rules().lease();
     boolean targetIsGone = phase.target().map(it -> overdue && lost.contains(it)).orElse(true);
     Set<MemberId> uninformed = new HashSet<>(context.rules().others());
-    uninformed.removeAll(phase.told());
+    uninformed.removeAll(phase.notified());
     uninformed.removeAll(lost);
     uninformed.removeIf(context.rules()::isRemote);
-    boolean told = phase.clusterState().voters().hasMajority(phase.told());
+    boolean told = phase.clusterState().voters().hasMajority(phase.notified());
     return targetIsGone && (told || uninformed.isEmpty());
   }
 
@@ -380,7 +382,7 @@ final class HandoverPolicy {
     long round = context.ask(first, new Request.Resign(resignation));
     return phase
         .at(ahead ? HandoverStep.RESIGNING : HandoverStep.RESIGNING_ALONE, round)
-        .until(patience(phase, context));
+        .until(waitLimit(phase, context));
   }
 
   /**
@@ -388,7 +390,7 @@ final class HandoverPolicy {
    * node is stopping and no standby is in sync: no other member can be elected then (S4), and the
    * others may have stopped as well.
    */
-  private static long patience(HandingOver phase, DecisionContext context) {
+  private static long waitLimit(HandingOver phase, DecisionContext context) {
     boolean pointless = context.facts().stopping() && phase.clusterState().inSync().isEmpty();
     long deadline = pointless || phase.until() == Long.MAX_VALUE ? 0 : phase.until();
     return Math.max(deadline, context.now() + RESIGNATION_LEASES * context.rules().lease());

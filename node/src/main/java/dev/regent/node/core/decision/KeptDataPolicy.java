@@ -30,7 +30,7 @@ final class KeptDataPolicy {
   private static final String FORCED = "a promotion was forced since";
 
   /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
-  private static Optional<String> doubtAbout(List<PromotionRecord> history, int index) {
+  private static Optional<String> reasonToKeepWal(List<PromotionRecord> history, int index) {
     if (isForced(history, index)) {
       return Optional.of(FORCED);
     }
@@ -45,11 +45,11 @@ final class KeptDataPolicy {
    * The doubt about a copy that reaches beyond the promotion at this index. A later promotion can
    * branch off at an even earlier LSN, and then leaves more of the copy's WAL behind.
    */
-  static Optional<String> doubtAboutSurplus(List<PromotionRecord> history, int first) {
+  static Optional<String> reasonToKeepExtraWal(List<PromotionRecord> history, int first) {
     Lsn branch = history.get(first).switchLsn();
     return IntStream.range(first, history.size())
         .filter(index -> index == first || branch.isAfter(history.get(index).switchLsn()))
-        .mapToObj(index -> doubtAbout(history, index))
+        .mapToObj(index -> reasonToKeepWal(history, index))
         .flatMap(Optional::stream)
         .findFirst();
   }
@@ -68,7 +68,7 @@ final class KeptDataPolicy {
   }
 
   /** The reason to keep the data if any promotion to a later timeline was forced. */
-  static Optional<String> doubtIfForcedAfter(int timeline, List<PromotionRecord> history) {
+  static Optional<String> reasonToKeepIfForcedAfter(int timeline, List<PromotionRecord> history) {
     return after(timeline, history).anyMatch(index -> isForced(history, index))
         ? Optional.of(FORCED)
         : Optional.empty();
@@ -84,7 +84,7 @@ final class KeptDataPolicy {
    * a regular election of the same generation came next, this member never served clients in that
    * epoch, and its data may be discarded.
    */
-  static Optional<String> doubtAboutOwnPromotion(
+  static Optional<String> reasonToKeepOwnPromotion(
       Epoch epoch, MemberId me, List<PromotionRecord> history) {
     boolean usedByAnother =
         history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));
@@ -98,7 +98,7 @@ final class KeptDataPolicy {
   }
 
   /** The reason to keep data whose timeline is missing from the history. */
-  static Optional<String> doubtAboutTimeline(int timeline, ClusterState clusterState) {
+  static Optional<String> reasonToKeepTimeline(int timeline, ClusterState clusterState) {
     if (clusterState.history().stream().allMatch(it -> it.timeline() > timeline)) {
       return Optional.of("the promotions since then are no longer known");
     }
@@ -112,14 +112,16 @@ final class KeptDataPolicy {
    * has never reported its WAL position, the WAL may extend beyond any promotion to a later
    * timeline, so all of those promotions are checked.
    */
-  static Optional<String> doubtAboutBrokenCopy(
+  static Optional<String> reasonToKeepBrokenCopy(
       Facts.Data data, List<PromotionRecord> history, Optional<String> doubtAboutMismatch) {
     if (!data.position().equals(Position.NONE)) {
-      return doubtAboutMismatch.or(() -> doubtIfForcedAfter(data.position().timeline(), history));
+      return doubtAboutMismatch.or(
+          () -> reasonToKeepIfForcedAfter(data.position().timeline(), history));
     }
     int timeline =
-        data.directory().orElse(Directory.ABSENT).past().keySet().stream().reduce(0, Integer::max);
-    return doubtIfForcedAfter(timeline, history)
+        data.directory().orElse(Directory.ABSENT).timelineStarts().keySet().stream()
+            .reduce(0, Integer::max);
+    return reasonToKeepIfForcedAfter(timeline, history)
         .or(
             () ->
                 after(timeline, history).anyMatch(index -> isReelection(history, index))
@@ -138,7 +140,7 @@ final class KeptDataPolicy {
       context.emit(new Effect.AdmitReaders(false));
     }
     return phase.upstream().isPresent()
-        ? context.emit(new Effect.Detach(epoch)).to(phase.cut(context.now()))
+        ? context.emit(new Effect.Detach(epoch)).to(phase.withoutUpstream(context.now()))
         : phase;
   }
 

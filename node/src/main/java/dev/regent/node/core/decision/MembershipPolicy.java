@@ -3,7 +3,7 @@ package dev.regent.node.core.decision;
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Phase.Primary;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Member;
@@ -26,29 +26,29 @@ import java.util.Set;
 final class MembershipPolicy {
   private MembershipPolicy() {}
 
-  private static final int FEWEST_WITH_DATA = 2;
+  private static final int MIN_DATA_MEMBERS = 2;
 
   /** The member list with the added member; the current list if there is nothing to do. */
-  static MemberList wanted(Order.Add order, DecisionContext context) {
-    return context.rules().memberList().with(order.member());
+  static MemberList wanted(OperatorCommand.Add command, DecisionContext context) {
+    return context.rules().memberList().with(command.member());
   }
 
   /**
    * The member list in which the member is marked as leaving; the current list if there is nothing
    * to do.
    */
-  static MemberList wanted(Order.Remove order, DecisionContext context) {
+  static MemberList wanted(OperatorCommand.Remove command, DecisionContext context) {
     MemberList now = context.rules().memberList();
-    return now.member(order.member())
+    return now.member(command.member())
         .map(configured -> now.with(configured.asLeaving()))
         .orElse(now);
   }
 
   /** The member list with the arbiter's new address. */
-  static MemberList wanted(Order.Move order, DecisionContext context) {
+  static MemberList wanted(OperatorCommand.Move command, DecisionContext context) {
     MemberList now = context.rules().memberList();
-    return now.member(order.member())
-        .map(before -> now.with(MemberBuilder.from(before).host(order.host()).build()))
+    return now.member(command.member())
+        .map(before -> now.with(MemberBuilder.from(before).host(command.host()).build()))
         .orElse(now);
   }
 
@@ -56,8 +56,9 @@ final class MembershipPolicy {
    * Why the arbiter cannot be moved; empty if it can. An arbiter does not vote while it is being
    * moved, so the other voters must form a majority without it.
    */
-  static Optional<String> objection(Order.Move order, Primary primary, DecisionContext context) {
-    MemberId member = order.member();
+  static Optional<String> objection(
+      OperatorCommand.Move command, Primary primary, DecisionContext context) {
+    MemberId member = command.member();
     Optional<Member> before = context.rules().memberList().member(member);
     if (before.isEmpty() || before.get().leaving()) {
       return Optional.of("%s is not a member, or is being removed".formatted(member));
@@ -67,7 +68,7 @@ final class MembershipPolicy {
           "%s is not an arbiter and cannot be moved: add the new machine with regent add"
               .formatted(member));
     }
-    Member after = MemberBuilder.from(before.get()).host(order.host()).build();
+    Member after = MemberBuilder.from(before.get()).host(command.host()).build();
     Optional<String> taken = takenBy(after, context);
     if (taken.isPresent()) {
       return taken;
@@ -91,15 +92,15 @@ final class MembershipPolicy {
    * Why the member cannot be added; empty if it can. A member that is being removed may be added
    * again.
    */
-  static Optional<String> objection(Order.Add order, DecisionContext context) {
-    Member configured = order.member();
+  static Optional<String> objection(OperatorCommand.Add command, DecisionContext context) {
+    Member configured = command.member();
     Optional<Member> before = context.rules().memberList().member(configured.name());
     if (before.filter(it -> it.role() != configured.role()).isPresent()) {
       return Optional.of(
           "%s is a member with another role: remove it first".formatted(configured.name()));
     }
     if (before
-        .filter(it -> !it.isWhere(configured))
+        .filter(it -> !it.hasSameAddress(configured))
         .isPresent()) { // Otherwise two nodes would vote under one name.
       return Optional.of(
           "%s is a member at another address: remove it first".formatted(configured.name()));
@@ -114,14 +115,16 @@ final class MembershipPolicy {
 
   private static Optional<String> takenBy(Member configured, DecisionContext context) {
     return context.rules().memberList().members().stream()
-        .filter(other -> !other.name().equals(configured.name()) && other.meets(configured))
+        .filter(
+            other -> !other.name().equals(configured.name()) && other.sharesPortWith(configured))
         .map(other -> "%s is at that address".formatted(other.name()))
         .findFirst();
   }
 
   /** Why the member cannot be removed; empty if it can. */
-  static Optional<String> objection(Order.Remove order, Primary primary, DecisionContext context) {
-    MemberId member = order.member();
+  static Optional<String> objection(
+      OperatorCommand.Remove command, Primary primary, DecisionContext context) {
+    MemberId member = command.member();
     if (member.equals(context.me())) {
       return Optional.of("%s is the primary: run regent switchover first".formatted(member));
     }
@@ -140,7 +143,7 @@ final class MembershipPolicy {
             .filter(configured -> !context.rules().isRemote(configured.name()))
             .toList();
     long promotable = rest.stream().filter(Member::promotable).count();
-    if (rest.size() < VoterPolicy.FEWEST || promotable < FEWEST_WITH_DATA) {
+    if (rest.size() < VoterPolicy.MIN_VOTERS || promotable < MIN_DATA_MEMBERS) {
       return Optional.of(
           ("without %s only %s answer, which is too few to survive a failure: add a"
                   + " replacement first")
@@ -170,12 +173,12 @@ final class MembershipPolicy {
     return context.rules().memberList().members().stream()
         .filter(Member::leaving)
         .map(Member::name)
-        .filter(member -> !member.equals(context.me()) && isOut(member, phase))
+        .filter(member -> !member.equals(context.me()) && isRemovalComplete(member, phase))
         .findFirst()
         .map(context.rules().memberList()::without);
   }
 
-  private static boolean isOut(MemberId member, Primary phase) {
+  private static boolean isRemovalComplete(MemberId member, Primary phase) {
     return !isVoterOrInSync(member, phase.committed())
         && phase.replication().syncStandbys().copyOf(member).isEmpty();
   }
@@ -197,7 +200,7 @@ final class MembershipPolicy {
   /**
    * Whether this node was removed from the cluster, and is neither a voter nor in sync any more.
    */
-  static boolean isOut(DecisionContext context) {
+  static boolean isRemovalComplete(DecisionContext context) {
     boolean marked = !context.rules().isMember() || context.rules().isLeaving(context.me());
     return marked
         && context

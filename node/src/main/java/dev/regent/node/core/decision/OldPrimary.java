@@ -71,10 +71,10 @@ final class OldPrimary {
    * has exited and this member was the only in-sync standby. After a clean shutdown, this member
    * must also have the WAL up to the reported end. After a crash, commits must have been
    * synchronous, so that this member has every acknowledged commit. A switchover to another site
-   * also skips the step: see {@code hasLeftAllToThis}.
+   * also skips the step: see {@code hasSentAllWal}.
    */
   static boolean hasEnded(ClusterState newest, DecisionContext context) {
-    if (hasLeftAllToThis(newest, context)) {
+    if (hasSentAllWal(newest, context)) {
       return true;
     }
     Position mine = context.facts().data().position();
@@ -98,7 +98,7 @@ final class OldPrimary {
    * shut down cleanly and named this member as its successor, and this member has all of its WAL.
    * This member then has every commit, although it was never in sync.
    */
-  static boolean hasLeftAllToThis(ClusterState newest, DecisionContext context) {
+  static boolean hasSentAllWal(ClusterState newest, DecisionContext context) {
     Position mine = context.facts().data().position();
     return context.rules().isRemote(context.me())
         && context

@@ -45,9 +45,9 @@ public final class PrimaryCopy {
   }
 
   /** Logs once that the primary's data directory is missing or was replaced, and what to do. */
-  static void logTroubleOnce(Facts before, DecisionContext context) {
-    Optional<String> trouble = trouble(context.facts(), context.me());
-    if (!trouble.equals(trouble(before, context.me()))) {
+  static void logProblemOnce(Facts before, DecisionContext context) {
+    Optional<String> trouble = problem(context.facts(), context.me());
+    if (!trouble.equals(problem(before, context.me()))) {
       trouble.ifPresent(sentence -> context.warn("%s", sentence));
     }
   }
@@ -56,7 +56,7 @@ public final class PrimaryCopy {
    * Describes the problem and its fix if the cluster state names this member as the primary, but
    * the member no longer has the primary's data directory. Otherwise returns empty.
    */
-  public static Optional<String> trouble(Facts facts, MemberId me) {
+  public static Optional<String> problem(Facts facts, MemberId me) {
     return facts
         .clusterState()
         .filter(

@@ -40,7 +40,7 @@ final class PromotionPolicy {
     context.log(
         "no member has data, and none knows of an existing cluster: creating a new cluster here%s",
         directory.toAdopt().map(system -> ", with the existing database " + system).orElse(""));
-    Epoch first = new Epoch(directory.past().keySet().stream().reduce(1, Integer::max));
+    Epoch first = new Epoch(directory.timelineStarts().keySet().stream().reduce(1, Integer::max));
     return begin(
         ClusterState.founding(first, context.me(), context.rules().initialVoters()), context);
   }
@@ -103,7 +103,7 @@ final class PromotionPolicy {
           when operation == operationOf(phase) -> {
         context.warn(
             "%s failed, giving up epoch %s: %s",
-            operation.inWords(), phase.clusterState().epoch(), reason);
+            operation.description(), phase.clusterState().epoch(), reason);
         yield DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
       }
       case Event.Exited e -> {

@@ -54,13 +54,13 @@ final class RejoinPolicy {
     if (isOfAnotherSystem(data, clusterState)) {
       return Mismatch.needingClone(
           "the cluster was upgraded, and the data here is of another major version",
-          KeptDataPolicy.doubtIfForcedAfter(0, history));
+          KeptDataPolicy.reasonToKeepIfForcedAfter(0, history));
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
       Epoch begun = data.directory().flatMap(Directory::promotion).orElseThrow().epoch();
       return Mismatch.needingClone(
           "the data here had a promotion that the cluster never recorded",
-          KeptDataPolicy.doubtAboutOwnPromotion(begun, me, history));
+          KeptDataPolicy.reasonToKeepOwnPromotion(begun, me, history));
     }
     Optional<Mismatch> another = divergedTimeline(data, clusterState);
     if (another.isPresent()) {
@@ -73,7 +73,7 @@ final class RejoinPolicy {
     if (history.stream().noneMatch(r -> r.timeline() == end.timeline())) {
       return Mismatch.needingClone(
           unrecordedTimeline(end.timeline(), clusterState),
-          KeptDataPolicy.doubtAboutTimeline(end.timeline(), clusterState));
+          KeptDataPolicy.reasonToKeepTimeline(end.timeline(), clusterState));
     }
     return surplus(end, history);
   }
@@ -91,7 +91,8 @@ final class RejoinPolicy {
             "the WAL here ends at %s, %d bytes after timeline %d began"
                 .formatted(end, excess, promotion.timeline());
         return Optional.of(
-            new Mismatch(reason, true, excess, KeptDataPolicy.doubtAboutSurplus(history, index)));
+            new Mismatch(
+                reason, true, excess, KeptDataPolicy.reasonToKeepExtraWal(history, index)));
       }
     }
     return Optional.empty();
@@ -108,15 +109,15 @@ final class RejoinPolicy {
    * Whether an upgrade is being rolled back, and this member must switch to the data directory that
    * it kept from before the upgrade.
    */
-  static boolean isFormerWanted(ClusterState clusterState, DecisionContext context) {
+  static boolean needsRollback(ClusterState clusterState, DecisionContext context) {
     return isOfAnotherSystem(context.facts().data(), clusterState)
         && context.facts().data().rejoinAttempts().isDue(context.now())
         && clusterState.inSync().copyOf(context.me()).isPresent();
   }
 
-  static Phase goBack(DecisionContext context) {
+  static Phase rollBack(DecisionContext context) {
     context.warn("using the data of the version before the upgrade again");
-    return stop(RejoinStep.ENDING_TO_GO_BACK, context);
+    return stop(RejoinStep.STOPPING_TO_ROLL_BACK, context);
   }
 
   /**
@@ -150,7 +151,7 @@ final class RejoinPolicy {
    * never recorded.
    */
   private static Optional<Mismatch> divergedTimeline(Facts.Data data, ClusterState clusterState) {
-    Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).past();
+    Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).timelineStarts();
     return clusterState.history().stream()
         .filter(r -> !past.getOrDefault(r.timeline(), r.switchLsn()).equals(r.switchLsn()))
         .findFirst()
@@ -202,7 +203,7 @@ final class RejoinPolicy {
     context.warn(
         "%s: %s", mismatch.reason(), rewind ? "rewinding to " + primary : "cloning the data again");
     context.recordDiscardedWal(mismatch.excess());
-    return stop(rewind ? RejoinStep.ENDING_TO_REWIND : RejoinStep.ENDING_TO_CLONE, context);
+    return stop(rewind ? RejoinStep.STOPPING_TO_REWIND : RejoinStep.STOPPING_TO_CLONE, context);
   }
 
   /**
@@ -211,14 +212,14 @@ final class RejoinPolicy {
    */
   static Phase replace(String reason, DecisionContext context) {
     context.warn("%s: cloning the data again", reason);
-    return stop(RejoinStep.ENDING_TO_CLONE, context);
+    return stop(RejoinStep.STOPPING_TO_CLONE, context);
   }
 
   /** Replaces a healthy data directory at an operator's request. */
-  static Phase replaceOnOrder(DecisionContext context) {
+  static Phase reinitialize(DecisionContext context) {
     context.log("cloning the data again, at an operator's request");
     context.forgetRejoinAttempts();
-    return stop(RejoinStep.ENDING_AS_ORDERED, context);
+    return stop(RejoinStep.STOPPING_TO_REINITIALIZE, context);
   }
 
   private static Phase stop(RejoinStep step, DecisionContext context) {
@@ -232,24 +233,24 @@ final class RejoinPolicy {
       return DemotionPolicy.stop(true, context);
     }
     return switch (event) {
-      case Event.Stopped e when phase.step() == RejoinStep.ENDING_TO_REWIND -> rewind(context);
-      case Event.Stopped e when phase.step() == RejoinStep.ENDING_TO_CLONE -> copy(context);
-      case Event.Stopped e when phase.step() == RejoinStep.ENDING_AS_ORDERED ->
+      case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_REWIND -> rewind(context);
+      case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_CLONE -> copy(context);
+      case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_REINITIALIZE ->
           copyOfPrimary(context);
-      case Event.Stopped e when phase.step() == RejoinStep.ENDING_TO_GO_BACK ->
+      case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_ROLL_BACK ->
           context
               .emit(new Effect.UseFormer())
-              .to(new Rejoining(RejoinStep.GOING_BACK, context.now()));
+              .to(new Rejoining(RejoinStep.ROLLING_BACK, context.now()));
       case Event.DirectoryMade e -> {
         context.log(
             switch (phase.step()) {
               case REWINDING -> "rewind complete, starting PostgreSQL";
-              case GOING_BACK -> "starting PostgreSQL of the version before the upgrade";
+              case ROLLING_BACK -> "starting PostgreSQL of the version before the upgrade";
               case CLONING,
-                  ENDING_TO_REWIND,
-                  ENDING_TO_CLONE,
-                  ENDING_AS_ORDERED,
-                  ENDING_TO_GO_BACK ->
+                  STOPPING_TO_REWIND,
+                  STOPPING_TO_CLONE,
+                  STOPPING_TO_REINITIALIZE,
+                  STOPPING_TO_ROLL_BACK ->
                   "clone complete, starting PostgreSQL";
             });
         yield context
@@ -272,7 +273,7 @@ final class RejoinPolicy {
         yield retryLater(context);
       }
       case Event.Failed(Operation operation, String reason)
-          when phase.step() == RejoinStep.GOING_BACK && operation == Operation.CLONE -> {
+          when phase.step() == RejoinStep.ROLLING_BACK && operation == Operation.CLONE -> {
         context.warn("the data of the version before the upgrade cannot be used: %s", reason);
         yield retryLater(context);
       }

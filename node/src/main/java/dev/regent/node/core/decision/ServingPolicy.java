@@ -75,10 +75,10 @@ final class ServingPolicy {
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.SET_SYNC_STANDBYS -> {
         context.warn("setting synchronous_standby_names failed, trying again: %s", reason);
-        yield phase.replication(replication.againAt(context.now() + RETRY_NANOS));
+        yield phase.replication(replication.withRetryAt(context.now() + RETRY_NANOS));
       }
       case Event.Failed(Event.Operation operation, String reason) -> {
-        context.warn("%s failed: %s", operation.inWords(), reason);
+        context.warn("%s failed: %s", operation.description(), reason);
         yield phase;
       }
       case Event.LeaveRequested(var member) -> {

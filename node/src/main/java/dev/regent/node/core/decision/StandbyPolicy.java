@@ -41,7 +41,7 @@ public final class StandbyPolicy {
     Standby phase =
         switch (event) {
           case Event.Started e -> before.server(ServerState.RUNNING, now);
-          case Event.Stopped e when before.server() == ServerState.ENDING ->
+          case Event.Stopped e when before.server() == ServerState.STOPPING ->
               before.server(ServerState.FAILED, now);
           case Event.Followed e -> before.moved(true, now);
           case Event.Failed(var operation, String reason) ->
@@ -54,7 +54,7 @@ public final class StandbyPolicy {
                     : "PostgreSQL exited; restarting in %d s, attempt %d"
                         .formatted(Math.max(1, crashes.delaySeconds()), crashes.inARow()));
             yield before.server(
-                isLeftDown(before, context) ? ServerState.LEFT : ServerState.FAILED, now);
+                isLeftDown(before, context) ? ServerState.LEFT_STOPPED : ServerState.FAILED, now);
           }
           case Event.CandidacyRequested e
               when context
@@ -77,8 +77,8 @@ public final class StandbyPolicy {
           case Event.FromDatabase other -> before;
           case Event.FromOperator other -> before;
         };
-    FullDiskPolicy.askNotToWait(phase, event, context);
-    boolean out = MembershipPolicy.isOut(context);
+    FullDiskPolicy.askToLeaveInSyncSet(phase, event, context);
+    boolean out = MembershipPolicy.isRemovalComplete(context);
     boolean ends = context.facts().stopping() || out;
     if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
       context.log("PostgreSQL is not restarted: this standby may have to take over");
@@ -109,10 +109,10 @@ public final class StandbyPolicy {
     if (operation == Event.Operation.START) {
       context.warn(
           "PostgreSQL does not start, next attempt in %d s: %s",
-          rest(context.facts()) / 1_000_000_000, reason);
+          restartDelay(context.facts()) / 1_000_000_000, reason);
       return phase.server(ServerState.FAILED, context.now());
     }
-    context.warn("%s failed: %s", operation.inWords(), reason);
+    context.warn("%s failed: %s", operation.description(), reason);
     return switch (operation) {
       case FOLLOW -> phase.moved(false, context.now());
       case INITIALIZE, START, DETACH, SET_SYNC_STANDBYS, PROMOTE, STOP, REWIND, CLONE, UPGRADE ->
@@ -124,10 +124,10 @@ public final class StandbyPolicy {
    * How long to wait before the next start of PostgreSQL. With a full disk a start usually fails,
    * but it is still tried occasionally, because starting PostgreSQL may free disk space.
    */
-  private static long rest(Facts facts) {
+  private static long restartDelay(Facts facts) {
     return facts.data().shortage().isPresent()
         ? FULL_DISK_RETRY_NANOS
-        : facts.data().rejoinAttempts().rest();
+        : facts.data().rejoinAttempts().startDelay();
   }
 
   /**
@@ -152,9 +152,10 @@ public final class StandbyPolicy {
     Standby phase = before.isCandidacyRequested(now) ? before : before.withoutCandidacyRequest();
     boolean left = isLeftDown(phase, context);
     boolean ended =
-        phase.server() == ServerState.FAILED || (phase.server() == ServerState.LEFT && !left);
+        phase.server() == ServerState.FAILED
+            || (phase.server() == ServerState.LEFT_STOPPED && !left);
     boolean rests = facts.health().crashes().isRestartDelayed(now);
-    if (ended && now - phase.since() > rest(facts) && !rests) {
+    if (ended && now - phase.since() > restartDelay(facts) && !rests) {
       return context.emit(new Effect.Start()).to(phase.server(ServerState.STARTING, now));
     }
     boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
@@ -162,16 +163,16 @@ public final class StandbyPolicy {
       context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
       return context
           .emit(new Effect.AdmitReaders(false), new Effect.Kill())
-          .to(phase.server(ServerState.ENDING, now));
+          .to(phase.server(ServerState.STOPPING, now));
     }
     Optional<ClusterState> clusterState = facts.clusterState();
     if (clusterState.isEmpty()) {
       return phase;
     }
-    if (RejoinPolicy.isFormerWanted(clusterState.get(), context)
-        && phase.server() != ServerState.ENDING
+    if (RejoinPolicy.needsRollback(clusterState.get(), context)
+        && phase.server() != ServerState.STOPPING
         && !phase.moving()) {
-      return RejoinPolicy.goBack(context);
+      return RejoinPolicy.rollBack(context);
     }
     if (isSuspected(clusterState.get(), phase, context)) {
       return suspect(phase, clusterState.get(), context);
@@ -232,8 +233,7 @@ public final class StandbyPolicy {
         phase.server() == ServerState.RUNNING
             || (phase.server() == ServerState.ABSENT && clusterState.systemId().isEmpty());
     boolean recorded =
-        context.facts().isNamedIn(clusterState)
-            || OldPrimary.hasLeftAllToThis(clusterState, context);
+        context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
     boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
     return ready && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
   }
@@ -268,10 +268,10 @@ public final class StandbyPolicy {
   private static Phase stopPostgres(Standby phase, DecisionContext context) {
     boolean mayRun =
         switch (phase.server()) {
-          case ABSENT, FAILED, LEFT -> false;
-          case STARTING, RUNNING, ENDING -> true;
+          case ABSENT, FAILED, LEFT_STOPPED -> false;
+          case STARTING, RUNNING, STOPPING -> true;
         };
-    if (context.facts().stopping() || MembershipPolicy.isOut(context)) {
+    if (context.facts().stopping() || MembershipPolicy.isRemovalComplete(context)) {
       return DemotionPolicy.stop(mayRun, context);
     }
     Standby staying = phase.staying();
@@ -282,7 +282,7 @@ public final class StandbyPolicy {
     return context
         .log("restarting PostgreSQL, at an operator's request")
         .emit(new Effect.AdmitReaders(false), new Effect.Stop())
-        .to(staying.server(ServerState.ENDING, context.now()));
+        .to(staying.server(ServerState.STOPPING, context.now()));
   }
 
   /** Becomes a candidate soon, because another member asked for it. */
@@ -317,7 +317,7 @@ public final class StandbyPolicy {
             new Effect.Detach(asked.epoch()))
         .to(
             new Detaching(
-                phase.cut(context.now()),
+                phase.withoutUpstream(context.now()),
                 asked.epoch(),
                 asked.replyId(),
                 Optional.empty(),

@@ -66,7 +66,7 @@ final class StartPolicy {
   static Phase starting(Starting before, Event event, DecisionContext context) {
     Starting phase =
         event instanceof Event.Answered(long round, var from, Answer.Known known)
-            ? before.heard(from, known)
+            ? before.withAnswer(from, known)
             : before;
     Facts facts = context.facts();
     if (facts.stopping()) {
@@ -81,11 +81,12 @@ final class StartPolicy {
     if (!facts.witnesses().witnessed()) {
       return phase; // S2: a member does nothing until its witness has a record.
     }
-    if (context.rules().isArbiter() && !MembershipPolicy.isOut(context)) {
+    if (context.rules().isArbiter() && !MembershipPolicy.isRemovalComplete(context)) {
       return context.log("arbiter is ready to vote").to(new Arbiter(context.now(), true));
     }
     return facts.data().directory().isEmpty()
-            || MembershipPolicy.isOut(context) // A removed member waits until it is added again.
+            || MembershipPolicy.isRemovalComplete(
+                context) // A removed member waits until it is added again.
         ? phase
         : joinOrCreate(phase, facts.data().directory().get(), context);
   }
@@ -186,8 +187,8 @@ final class StartPolicy {
 
   private static Optional<String> refusal(
       Starting phase, Directory directory, DecisionContext context) {
-    if (directory.alien().isPresent()) {
-      return directory.alien();
+    if (directory.foreignReason().isPresent()) {
+      return directory.foreignReason();
     }
     Optional<ClusterState> clusterState = context.facts().clusterState();
     if (clusterState.isEmpty() && isFounder(context.rules()) && !directory.isPresent()) {

@@ -38,7 +38,7 @@ final class StreamingPolicy {
     boolean named = context.facts().isNamedIn(clusterState);
     if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && !named) {
       return replaceBroken(
-          phase, "PostgreSQL does not start: " + complaint(context), clusterState, context);
+          phase, "PostgreSQL does not start: " + lastError(context), clusterState, context);
     }
     if (phase.server() != ServerState.RUNNING
         || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
@@ -79,7 +79,7 @@ final class StreamingPolicy {
       Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
     Facts.Data data = context.facts().data();
     Optional<String> doubt =
-        KeptDataPolicy.doubtAboutBrokenCopy(
+        KeptDataPolicy.reasonToKeepBrokenCopy(
             data,
             clusterState.history(),
             RejoinPolicy.mismatch(data, clusterState, context.me()).flatMap(Mismatch::doubt));
@@ -90,12 +90,12 @@ final class StreamingPolicy {
     return phase;
   }
 
-  private static String complaint(DecisionContext context) {
+  private static String lastError(DecisionContext context) {
     return context
         .facts()
         .data()
         .rejoinAttempts()
-        .complaint()
+        .lastError()
         .map(ProcessFailure::sentence)
         .orElse("its log does not say why");
   }
@@ -141,7 +141,7 @@ final class StreamingPolicy {
               "the disk is full: disconnected from primary %s until there is space for" + " WAL",
               primary)
           .emit(new Effect.BlockUpstream(Optional.of(primary)))
-          .to(phase.cut(now));
+          .to(phase.withoutUpstream(now));
     }
     Duration timeout = context.rules().timing().timeout();
     if (now - phase.since() <= timeout.toNanos() || clusterState.isUpgrading()) {
@@ -149,18 +149,18 @@ final class StreamingPolicy {
     }
     String reason =
         "no WAL from primary %s for %d s: %s"
-            .formatted(primary, timeout.toSeconds(), complaint(context));
+            .formatted(primary, timeout.toSeconds(), lastError(context));
     RejoinAttempts rejoinAttempts = context.facts().data().rejoinAttempts();
     if (mayBeReplaced && rejoinAttempts.mayRestartHelp()) {
       return context
           .restart(
               "%s; restarting PostgreSQL, which then reads WAL from the archive".formatted(reason))
-          .to(phase.server(ServerState.ENDING, now));
+          .to(phase.server(ServerState.STOPPING, now));
     }
     if (rejoinAttempts.isCopyAtFault()) {
       return mayBeReplaced ? replaceBroken(phase, reason, clusterState, context) : phase;
     }
-    return context.warn("%s; reconnecting", reason).to(phase.cut(now));
+    return context.warn("%s; reconnecting", reason).to(phase.withoutUpstream(now));
   }
 
   /**

@@ -103,8 +103,8 @@ final class SuccessorPolicy {
    * Whether the reason for rejecting this member as a successor may be temporary. Gossip notices a
    * standby's return some seconds later than replication does.
    */
-  static boolean mayPass(MemberId target, DecisionContext context) {
-    return context.facts().lost().contains(target) || maySoonTakeOverThere(target, context);
+  static boolean mayBeTemporary(MemberId target, DecisionContext context) {
+    return context.facts().lost().contains(target) || canTakeOverOnceCaughtUp(target, context);
   }
 
   private static Optional<String> lag(MemberId target, long bytes, DecisionContext context) {
@@ -119,17 +119,17 @@ final class SuccessorPolicy {
    */
   private static Optional<String> objectionInAnotherSite(
       MemberId target, Primary primary, DecisionContext context) {
-    return lastingObjectionInAnotherSite(target, context)
-        .or(() -> passingObjectionInAnotherSite(target, primary, context));
+    return permanentObjectionInAnotherSite(target, context)
+        .or(() -> temporaryObjectionInAnotherSite(target, primary, context));
   }
 
   /** Whether a member in another site can take over as soon as it has caught up. */
-  private static boolean maySoonTakeOverThere(MemberId target, DecisionContext context) {
+  private static boolean canTakeOverOnceCaughtUp(MemberId target, DecisionContext context) {
     return context.rules().isRemote(target)
-        && lastingObjectionInAnotherSite(target, context).isEmpty();
+        && permanentObjectionInAnotherSite(target, context).isEmpty();
   }
 
-  private static Optional<String> lastingObjectionInAnotherSite(
+  private static Optional<String> permanentObjectionInAnotherSite(
       MemberId target, DecisionContext context) {
     boolean mayBePrimary =
         context
@@ -149,7 +149,7 @@ final class SuccessorPolicy {
         : Optional.empty();
   }
 
-  private static Optional<String> passingObjectionInAnotherSite(
+  private static Optional<String> temporaryObjectionInAnotherSite(
       MemberId target, Primary primary, DecisionContext context) {
     Standbys standbys = primary.replication().standbys();
     Optional<Copy> copy = standbys.streaming(target);

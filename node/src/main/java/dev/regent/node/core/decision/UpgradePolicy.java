@@ -12,11 +12,11 @@ import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Phase.HandingOver.Expected;
 import dev.regent.node.core.decision.state.Phase.HandoverStep;
 import dev.regent.node.core.decision.state.Phase.Primary;
-import dev.regent.node.core.decision.state.Phase.UpgradeOrder;
+import dev.regent.node.core.decision.state.Phase.UpgradeRequest;
 import dev.regent.node.core.decision.state.Phase.UpgradeStep;
 import dev.regent.node.core.decision.state.Phase.Upgrading;
 import dev.regent.node.core.decision.state.VoteRound;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
@@ -42,7 +42,8 @@ final class UpgradePolicy {
   private UpgradePolicy() {}
 
   /** Begins to prepare an upgrade, while clients are served. */
-  static Phase ordered(Primary phase, Order.Upgrade order, long replyId, DecisionContext context) {
+  static Phase onCommand(
+      Primary phase, OperatorCommand.Upgrade command, long replyId, DecisionContext context) {
     Optional<String> refusal = refusal(phase);
     if (refusal.isPresent()) {
       return context.decline(replyId, refusal.get(), false).to(phase);
@@ -53,15 +54,16 @@ final class UpgradePolicy {
             ? Optional.of("no standby is in sync, so a failed upgrade could not be rolled back")
             : SuccessorPolicy.objection(target.get(), phase, context);
     if (objection.isPresent()) {
-      boolean passing = target.filter(it -> SuccessorPolicy.mayPass(it, context)).isPresent();
+      boolean passing =
+          target.filter(it -> SuccessorPolicy.mayBeTemporary(it, context)).isPresent();
       return context.decline(replyId, objection.get(), passing).to(phase);
     }
     context.accept(
         replyId,
         "%s prepares the upgrade to PostgreSQL %d; %s keeps the present version"
-            .formatted(context.me(), order.version(), target.get()));
-    UpgradeOrder upgrade =
-        new UpgradeOrder(order.version(), Duration.ofMillis(order.limitMillis()).toNanos());
+            .formatted(context.me(), command.version(), target.get()));
+    UpgradeRequest upgrade =
+        new UpgradeRequest(command.version(), Duration.ofMillis(command.limitMillis()).toNanos());
     return HandoverPolicy.upgrade(phase, target.get(), upgrade, context);
   }
 
@@ -80,7 +82,7 @@ final class UpgradePolicy {
   /**
    * Whether PostgreSQL has shut down cleanly for an upgrade, so that {@code pg_upgrade} can begin.
    */
-  static boolean isToBegin(HandingOver phase, Event event, DecisionContext context) {
+  static boolean isReadyToBegin(HandingOver phase, Event event, DecisionContext context) {
     return phase.upgrade().isPresent()
         && phase.step() == HandoverStep.STOPPING
         && event instanceof Event.Stopped stopped
@@ -91,27 +93,27 @@ final class UpgradePolicy {
   }
 
   static Phase begin(HandingOver phase, Event event, DecisionContext context) {
-    UpgradeOrder order = phase.upgrade().orElseThrow();
-    ClusterState next = phase.clusterState().upgradingTo(order.version());
+    UpgradeRequest request = phase.upgrade().orElseThrow();
+    ClusterState next = phase.clusterState().upgradingTo(request.version());
     return context
-        .log("PostgreSQL has stopped: upgrading it to version %d", order.version())
-        .emit(new Effect.Upgrade(order.version()))
+        .log("PostgreSQL has stopped: upgrading it to version %d", request.version())
+        .emit(new Effect.Upgrade(request.version()))
         .to(
             new Upgrading(
                 UpgradeStep.UPGRADING,
                 phase.before(),
-                order.version(),
+                request.version(),
                 phase.target(),
                 ((Event.Stopped) event).end(),
                 ClusterStateUpdate.begin(next, context),
                 Optional.empty(),
                 Optional.empty(),
-                context.now() + order.limit()));
+                context.now() + request.limit()));
   }
 
   static Phase upgrading(Upgrading phase, Event event, DecisionContext context) {
     if (phase.end().isEmpty()) {
-      return goingBack(phase, event, context);
+      return rollingBack(phase, event, context);
     }
     if (context.facts().stopping() || context.now() > phase.until()) {
       context.warn(
@@ -189,18 +191,18 @@ final class UpgradePolicy {
    * earlier primary may have admitted some, and a logical replication subscription writes without a
    * client connection.
    */
-  static Phase goBack(
-      Primary phase, Order.UndoUpgrade order, long replyId, DecisionContext context) {
-    if (keeper(phase).isEmpty()) {
+  static Phase rollBack(
+      Primary phase, OperatorCommand.UndoUpgrade command, long replyId, DecisionContext context) {
+    if (memberWithOldData(phase).isEmpty()) {
       return context.decline(replyId, "no data from before an upgrade is kept", false).to(phase);
     }
-    return order.force()
-        ? leave(phase, UpgradeStep.GOING_BACK, replyId, context)
-        : context.emit(new Effect.LookForWrites(replyId)).to(phase);
+    return command.force()
+        ? leave(phase, UpgradeStep.ROLLING_BACK, replyId, context)
+        : context.emit(new Effect.CheckForWrites(replyId)).to(phase);
   }
 
   /** The member that has kept a data directory of the old version. */
-  private static Optional<MemberId> keeper(Primary phase) {
+  private static Optional<MemberId> memberWithOldData(Primary phase) {
     return phase
         .committed()
         .formerSystem()
@@ -209,14 +211,17 @@ final class UpgradePolicy {
   }
 
   /** Rolls back if nothing has been written, or reports what would be lost. */
-  static Phase looked(Primary phase, Event.LookedForWrites event, DecisionContext context) {
-    if (phase.update().isPresent() || phase.renewal().isPresent() || keeper(phase).isEmpty()) {
+  static Phase onWritesChecked(
+      Primary phase, Event.CheckedForWrites event, DecisionContext context) {
+    if (phase.update().isPresent()
+        || phase.renewal().isPresent()
+        || memberWithOldData(phase).isEmpty()) {
       return context.decline(event.replyId(), "the cluster state is being changed", true).to(phase);
     }
     if (event.found()) {
       return context.decline(event.replyId(), loss(phase, context), false).to(phase);
     }
-    return leave(phase, UpgradeStep.LOOKING_BACK, event.replyId(), context);
+    return leave(phase, UpgradeStep.CHECKING_ROLLBACK, event.replyId(), context);
   }
 
   /**
@@ -240,8 +245,8 @@ final class UpgradePolicy {
    */
   private static Phase leave(
       Primary phase, UpgradeStep step, long replyId, DecisionContext context) {
-    MemberId holder = keeper(phase).orElseThrow();
-    boolean sure = step == UpgradeStep.GOING_BACK;
+    MemberId holder = memberWithOldData(phase).orElseThrow();
+    boolean sure = step == UpgradeStep.ROLLING_BACK;
     context.warn("going back to the version before the upgrade: blocking client connections");
     return context
         .accept(replyId, takesOver(phase))
@@ -255,7 +260,7 @@ final class UpgradePolicy {
                 Optional.of(holder).filter(member -> !member.equals(context.me())),
                 Optional.empty(),
                 sure
-                    ? ClusterStateUpdate.begin(phase.committed().backInFormerSystem(), context)
+                    ? ClusterStateUpdate.begin(phase.committed().rolledBack(), context)
                     : ClusterStateUpdate.inForce(phase.committed(), context.now()),
                 Optional.empty(),
                 Optional.empty(),
@@ -263,22 +268,23 @@ final class UpgradePolicy {
   }
 
   private static String takesOver(Primary phase) {
-    return keeper(phase).orElseThrow() + " takes over with the data from before the upgrade";
+    return memberWithOldData(phase).orElseThrow()
+        + " takes over with the data from before the upgrade";
   }
 
   /** S15: checks for writes again after the shutdown, when no client can write any more. */
   private static Phase checkingForWrites(Upgrading phase, Event event, DecisionContext context) {
     boolean unclean = event instanceof Event.Stopped stopped && stopped.end().isEmpty();
-    boolean written = event instanceof Event.LookedForWrites looked && looked.found();
+    boolean written = event instanceof Event.CheckedForWrites looked && looked.found();
     if (unclean || written || context.now() > phase.until()) {
       context.warn(
           "rollback cancelled: clients may have written since the upgrade, so the new version stays");
       return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
     }
     if (event instanceof Event.Stopped) {
-      return context.emit(new Effect.LookForWrites(FINAL_CHECK_ID)).to(phase);
+      return context.emit(new Effect.CheckForWrites(FINAL_CHECK_ID)).to(phase);
     }
-    if (!(event instanceof Event.LookedForWrites looked)) {
+    if (!(event instanceof Event.CheckedForWrites looked)) {
       return phase;
     }
     // Only the final check counts. A repeated command starts its own check, which may have run
@@ -287,11 +293,11 @@ final class UpgradePolicy {
         ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
         : phase
             .ended()
-            .update(ClusterStateUpdate.begin(phase.clusterState().backInFormerSystem(), context));
+            .update(ClusterStateUpdate.begin(phase.clusterState().rolledBack(), context));
   }
 
-  private static Phase goingBack(Upgrading before, Event event, DecisionContext context) {
-    if (before.step() == UpgradeStep.LOOKING_BACK) {
+  private static Phase rollingBack(Upgrading before, Event event, DecisionContext context) {
+    if (before.step() == UpgradeStep.CHECKING_ROLLBACK) {
       return checkingForWrites(before, event, context);
     }
     Upgrading phase = event instanceof Event.Stopped ? before.ended() : before;
@@ -300,7 +306,7 @@ final class UpgradePolicy {
     } else if (event instanceof Event.Ticked) {
       phase = phase.update(phase.update().again(context));
     }
-    if (phase.step() == UpgradeStep.GOING_BACK) {
+    if (phase.step() == UpgradeStep.ROLLING_BACK) {
       return phase; // S3: no other member may serve before every process has exited.
     }
     if (phase.update().isCommitted()) {

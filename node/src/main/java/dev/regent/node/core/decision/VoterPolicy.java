@@ -19,7 +19,7 @@ final class VoterPolicy {
   private VoterPolicy() {}
 
   /** The smallest number of voters that still has a majority after losing one voter. */
-  static final int FEWEST = 3;
+  static final int MIN_VOTERS = 3;
 
   /** What to do about the list of voters. */
   sealed interface Change {
@@ -110,7 +110,7 @@ final class VoterPolicy {
     Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
     answering.add(context.me());
     Set<MemberId> eligible = eligible(current, answering, context);
-    Set<MemberId> goal = eligible.size() < FEWEST ? Set.of(soleVoter) : eligible;
+    Set<MemberId> goal = eligible.size() < MIN_VOTERS ? Set.of(soleVoter) : eligible;
     return step(current, goal, answering, soleVoter).filter(next -> next.hasMajority(answering));
   }
 

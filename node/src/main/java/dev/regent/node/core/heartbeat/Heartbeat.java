@@ -23,7 +23,7 @@ public final class Heartbeat {
   public sealed interface Command {}
 
   /** Sends heartbeats with this epoch and revision from now on. */
-  public record Begin(Effect.SendHeartbeats order) implements Command {}
+  public record Begin(Effect.SendHeartbeats effect) implements Command {}
 
   /** Stops sending heartbeats. */
   public record End() implements Command {}
@@ -92,9 +92,9 @@ public final class Heartbeat {
   private Behavior<Command> idle(PendingHeartbeats pending) {
     return Behaviors.receiveMessage(
         command -> {
-          if (command instanceof Begin(Effect.SendHeartbeats order)) {
+          if (command instanceof Begin(Effect.SendHeartbeats effect)) {
             timers.startSingleTimer(Tick.DUE, interval);
-            return sending(order, send(order, pending, peers.members()), begun());
+            return sending(effect, send(effect, pending, peers.members()), begun());
           }
           return Behaviors.same();
         });
@@ -111,24 +111,24 @@ public final class Heartbeat {
   }
 
   private Behavior<Command> sending(
-      Effect.SendHeartbeats order, PendingHeartbeats pending, WitnessLiveness liveness) {
+      Effect.SendHeartbeats effect, PendingHeartbeats pending, WitnessLiveness liveness) {
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
               case Begin(Effect.SendHeartbeats other) -> {
-                boolean sameEpoch = other.epoch().equals(order.epoch());
+                boolean sameEpoch = other.epoch().equals(effect.epoch());
                 yield sending(
                     other,
                     send(other, sameEpoch ? pending : pending.cleared(), peers.members()),
                     sameEpoch ? liveness : begun());
               }
               case Tick.UNANSWERED ->
-                  sending(order, send(order, pending, peers.members()), liveness);
+                  sending(effect, send(effect, pending, peers.members()), liveness);
               case Tick.DUE -> {
                 timers.startSingleTimer(Tick.DUE, interval);
                 yield sending(
-                    order,
-                    sendNext(order, pending),
+                    effect,
+                    sendNext(effect, pending),
                     reportChanges(liveness, liveness.at(System.nanoTime()).among(peers.members())));
               }
               case End end -> {
@@ -136,34 +136,34 @@ public final class Heartbeat {
                 yield idle(pending.cleared());
               }
               case Replied(Reply reply) when peers.isOurs(reply) ->
-                  onReply(order, pending, liveness, reply);
+                  onReply(effect, pending, liveness, reply);
               case Replied stranger -> Behaviors.same();
             });
   }
 
   private Behavior<Command> onReply(
-      Effect.SendHeartbeats order,
+      Effect.SendHeartbeats effect,
       PendingHeartbeats pending,
       WitnessLiveness liveness,
       Reply reply) {
     return switch (reply.answer()) {
-      case Answer.HeartbeatAcked acked when acked.epoch().equals(order.epoch()) -> {
-        if (acked.revision() < order.revision() && !reply.from().equals(peers.me())) {
+      case Answer.HeartbeatAcked acked when acked.epoch().equals(effect.epoch()) -> {
+        if (acked.revision() < effect.revision() && !reply.from().equals(peers.me())) {
           coordinator.tell(new Event.WitnessBehind(reply.from(), acked.revision()));
         }
         PendingHeartbeats.Counted counted =
-            pending.acknowledged(acked.sequence(), reply.from(), order.voters());
+            pending.acknowledged(acked.sequence(), reply.from(), effect.voters());
         counted
             .leaseStart()
             .ifPresent(
                 sentAt ->
                     coordinator.tell(
-                        new Event.LeaseExtended(order.epoch(), sentAt + lease.toNanos())));
+                        new Event.LeaseExtended(effect.epoch(), sentAt + lease.toNanos())));
         if (counted.leaseStart().isPresent() && acked.sequence() == pending.sequence()) {
           timers.cancel(Tick.UNANSWERED);
         }
         WitnessLiveness heard = liveness.heard(reply.from(), System.nanoTime());
-        yield sending(order, counted.pending(), reportChanges(liveness, heard));
+        yield sending(effect, counted.pending(), reportChanges(liveness, heard));
       }
       case Answer.Refused no -> {
         coordinator.tell(
@@ -177,21 +177,21 @@ public final class Heartbeat {
   }
 
   /** Sends the next periodic heartbeat, which may skip the arbiters. */
-  private PendingHeartbeats sendNext(Effect.SendHeartbeats order, PendingHeartbeats pending) {
+  private PendingHeartbeats sendNext(Effect.SendHeartbeats effect, PendingHeartbeats pending) {
     Set<MemberId> all = peers.members();
-    Set<MemberId> to = pending.recipients(all, peers.arbiters(), order.voters());
+    Set<MemberId> to = pending.recipients(all, peers.arbiters(), effect.voters());
     if (!to.equals(all)) {
       timers.startSingleTimer(Tick.UNANSWERED, interval.dividedBy(2));
     }
-    return send(order, pending, to);
+    return send(effect, pending, to);
   }
 
   private PendingHeartbeats send(
-      Effect.SendHeartbeats order, PendingHeartbeats pending, Set<MemberId> to) {
+      Effect.SendHeartbeats effect, PendingHeartbeats pending, Set<MemberId> to) {
     PendingHeartbeats next = pending.send(System.nanoTime(), lease.toNanos());
     long sequence = next.sequence();
     Request.Heartbeat heartbeat =
-        new Request.Heartbeat(order.epoch(), order.revision(), sequence, lease.toNanos());
+        new Request.Heartbeat(effect.epoch(), effect.revision(), sequence, lease.toNanos());
     to.forEach(member -> peers.send(member, heartbeat, sequence, replyTo));
     return next;
   }

@@ -17,7 +17,7 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
    * Messages of PostgreSQL 15 to 19 that blame the data directory. {@code ServerSettings} makes the
    * server log in English.
    */
-  private static final List<String> OF_DATA =
+  private static final List<String> DATA_ERRORS =
       List.of(
           // The WAL that the standby needs next no longer exists.
           WAL_REMOVED,
@@ -66,6 +66,6 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
    */
   public static ProcessFailure of(String sentence) {
     String own = sentence.substring(0, (sentence + '"').indexOf('"'));
-    return new ProcessFailure(sentence, OF_DATA.stream().anyMatch(own::contains), false);
+    return new ProcessFailure(sentence, DATA_ERRORS.stream().anyMatch(own::contains), false);
   }
 }

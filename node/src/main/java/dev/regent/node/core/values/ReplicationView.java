@@ -60,7 +60,7 @@ public record ReplicationView(
   }
 
   /** Returns this view marked as receiving WAL, even though no WAL receiver is streaming. */
-  public ReplicationView fed() {
+  public ReplicationView asReceiving() {
     return new ReplicationView(
         inRecovery, timeline, lsn, standbys, true, sourceEnd, replayed, remote);
   }

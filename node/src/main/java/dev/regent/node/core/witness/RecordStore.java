@@ -20,7 +20,7 @@ final class RecordStore {
 
   private final ClusterHash cluster;
   private final MemberId me;
-  private final KeptRecord kept;
+  private final DurableRecord kept;
   private final Consumer<String> trouble;
   private final ClusterLog log = ClusterLog.current();
   private String lastError = "";
@@ -31,7 +31,7 @@ final class RecordStore {
    * @param trouble receives the error when the record cannot be written, and an empty string when
    *     it can be written again
    */
-  RecordStore(KeptRecord kept, ClusterHash cluster, MemberId me, Consumer<String> trouble) {
+  RecordStore(DurableRecord kept, ClusterHash cluster, MemberId me, Consumer<String> trouble) {
     this.cluster = cluster;
     this.me = me;
     this.kept = kept;
@@ -64,7 +64,7 @@ final class RecordStore {
     return kept.write(record)
         .handle(
             (done, failure) -> {
-              log.wrap(() -> reportTrouble(failure == null ? "" : reason(failure))).run();
+              log.wrap(() -> reportError(failure == null ? "" : reason(failure))).run();
               return failure == null;
             });
   }
@@ -77,7 +77,7 @@ final class RecordStore {
     throw new CompletionException(failure);
   }
 
-  private void reportTrouble(String reason) {
+  private void reportError(String reason) {
     if (reason.equals(lastError)) {
       return;
     }

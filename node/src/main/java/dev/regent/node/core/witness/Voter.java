@@ -32,7 +32,7 @@ final class Voter {
       return new Memory(now, Optional.empty(), Epoch.NONE, now, 0);
     }
 
-    Memory holding(MemberId primary, Epoch epoch, long until) {
+    Memory withLease(MemberId primary, Epoch epoch, long until) {
       return new Memory(startedAt, Optional.of(primary), epoch, until, ring);
     }
 
@@ -107,7 +107,7 @@ final class Voter {
     long lease = heartbeat.leaseNanos();
     return new Result(
         record.acknowledging(epoch, from, lease),
-        memory.holding(from, epoch, now + Request.Heartbeat.hold(lease)),
+        memory.withLease(from, epoch, now + Request.Heartbeat.hold(lease)),
         new Answer.HeartbeatAcked(epoch, heartbeat.sequence(), revision));
   }
 

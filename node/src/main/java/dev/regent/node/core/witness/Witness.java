@@ -102,8 +102,9 @@ public final class Witness {
           return Behaviors.withTimers(
               timers -> {
                 timers.startTimerWithFixedDelay(
-                    Wakeup.TO_INQUIRE, Duration.ZERO, SilentStart.INQUIRY_INTERVAL);
-                return witness.silent(new SilentStart(identity, store, peers), memory, timers);
+                    Wakeup.TO_INQUIRE, Duration.ZERO, StartWithoutRecord.INQUIRY_INTERVAL);
+                return witness.silent(
+                    new StartWithoutRecord(identity, store, peers), memory, timers);
               });
         });
   }
@@ -123,7 +124,7 @@ public final class Witness {
   }
 
   private Behavior<Command> silent(
-      SilentStart silence, Voter.Memory memory, TimerScheduler<Command> timers) {
+      StartWithoutRecord silence, Voter.Memory memory, TimerScheduler<Command> timers) {
     return Behaviors.receive(
         (context, command) -> {
           switch (command) {

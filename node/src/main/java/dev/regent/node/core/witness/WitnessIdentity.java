@@ -20,4 +20,4 @@ public record WitnessIdentity(
     boolean holdsData,
     Optional<String> toAdopt,
     Duration lease,
-    KeptRecord record) {}
+    DurableRecord record) {}

@@ -11,7 +11,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSla
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.node.http.JsonPage;
+import dev.regent.node.http.JsonResponse;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.settings.FormerNames;
 import dev.regent.protocol.text.PlainJson;
@@ -85,7 +85,7 @@ public final class HealthRoutes {
                               ? StatusCodes.OK
                               : StatusCodes.SERVICE_UNAVAILABLE;
                       return method.equals(HttpMethods.GET)
-                          ? JsonPage.of(code, document(now))
+                          ? JsonResponse.of(code, document(now))
                           : complete(HttpResponse.create().withStatus(code));
                     })
                 : reject());

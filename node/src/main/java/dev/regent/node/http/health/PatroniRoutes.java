@@ -6,7 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.node.http.JsonPage;
+import dev.regent.node.http.JsonResponse;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ClusterStatus;
@@ -34,7 +34,8 @@ public final class PatroniRoutes {
   /** Describes this member, from memory. */
   public static Route member(String cluster, Supplier<Observation> member) {
     return path(
-        "patroni", () -> get(() -> JsonPage.of(StatusCodes.OK, document(cluster, member.get()))));
+        "patroni",
+        () -> get(() -> JsonResponse.of(StatusCodes.OK, document(cluster, member.get()))));
   }
 
   /** Describes all data members. Patroni has no arbiters, so they are left out. */
@@ -48,8 +49,8 @@ public final class PatroniRoutes {
                         status.get(),
                         answer ->
                             answer.isSuccess()
-                                ? JsonPage.of(StatusCodes.OK, document(answer.get()))
-                                : JsonPage.of(
+                                ? JsonResponse.of(StatusCodes.OK, document(answer.get()))
+                                : JsonResponse.of(
                                     StatusCodes.SERVICE_UNAVAILABLE,
                                     PlainJson.NODES
                                         .objectNode()

@@ -112,7 +112,7 @@ public final class HttpPort {
             incoming,
             Flow.of(ByteString.class)
                 .initialTimeout(requestTimeout)
-                .flatMapPrefix(1, first -> speak(first, from, local))
+                .flatMapPrefix(1, first -> protocolFlow(first, from, local))
                 .watchTermination((nothing, done) -> done));
     end.whenComplete((done, failure) -> open.closed(from));
   }
@@ -125,7 +125,7 @@ public final class HttpPort {
    * Builds the HTTP and TLS stages after the first bytes arrive, so that idle connections are
    * cheap.
    */
-  private Flow<ByteString, ByteString, NotUsed> speak(
+  private Flow<ByteString, ByteString, NotUsed> protocolFlow(
       List<ByteString> first, InetAddress from, boolean local) {
     boolean encrypted = tls.isPresent() && !first.isEmpty() && first.getFirst().head() == HANDSHAKE;
     Optional<SSLEngine> engine = tls.filter(some -> encrypted).map(Supplier::get);

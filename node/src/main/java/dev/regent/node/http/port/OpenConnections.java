@@ -9,7 +9,7 @@ import java.util.Map;
  * total, so that remote clients cannot lock out an operator on this machine.
  */
 final class OpenConnections {
-  static final int MOST_OF_ONE = 64;
+  static final int MAX_PER_ADDRESS = 64;
   static final int MOST = 256;
 
   private final Map<InetAddress, Integer> open = new HashMap<>();
@@ -19,7 +19,7 @@ final class OpenConnections {
   synchronized boolean admit(InetAddress from) {
     boolean local = from.isLoopbackAddress();
     InetAddress network = Connection.network(from);
-    if (open.getOrDefault(network, 0) >= MOST_OF_ONE || (!local && remote >= MOST)) {
+    if (open.getOrDefault(network, 0) >= MAX_PER_ADDRESS || (!local && remote >= MOST)) {
       return false;
     }
     open.merge(network, 1, Integer::sum);

@@ -142,7 +142,7 @@ final class GossipSensor {
     Seen now =
         new Seen(
             last.generation(),
-            view.isWelcomed(),
+            view.hasJoined(),
             view.isUp(),
             view.reached(ringMembers),
             view.lost(last.lost(), ringMembers));

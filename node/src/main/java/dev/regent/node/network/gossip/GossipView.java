@@ -49,7 +49,7 @@ record GossipView(
   }
 
   /** Whether a ring has accepted this node, even if it is not up yet. */
-  boolean isWelcomed() {
+  boolean hasJoined() {
     return statuses.containsKey(self);
   }
 

@@ -4,7 +4,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
@@ -101,10 +101,10 @@ public final class RequestRouter {
           recipients
               .confirmFromMemory()
               .accept(() -> peers.answer(envelope, new Answer.ConfirmsFromMemory()));
-      case Request.ExecuteOrder(Order order) ->
+      case Request.ExecuteCommand(OperatorCommand command) ->
           recipients
               .coordinator()
-              .tell(new Event.Ordered(order, recipients.pendingReplies().open(envelope)));
+              .tell(new Event.CommandReceived(command, recipients.pendingReplies().open(envelope)));
       case Request.ReportStatus asked ->
           recipients
               .status()

@@ -34,7 +34,7 @@ public final class MemberTls implements SSLEngineProvider {
   private final MemberId me;
   private final Supplier<MemberList> members;
   private final RejectedCertificates rejected = new RejectedCertificates();
-  private final UnprovenConnections unproven = new UnprovenConnections();
+  private final UnauthenticatedConnections unproven = new UnauthenticatedConnections();
 
   /**
    * Creates the engine provider for this node.

@@ -14,8 +14,8 @@ public interface Check {
    */
   List<Finding> findings() throws Exception;
 
-  /** Returns the check's name for messages, derived from the class name. */
-  default String concern() {
+  /** Returns the check's name for messages. A renamed class overrides this to keep the name. */
+  default String name() {
     return getClass().getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(ROOT);
   }
 }

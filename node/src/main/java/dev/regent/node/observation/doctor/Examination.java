@@ -55,7 +55,7 @@ public final class Examination {
     private static Finding unknown(Check check, String reason) {
       return Finding.warning(
           ProblemCode.CHECK_FAILED,
-          "cannot check %s: %s".formatted(check.concern(), reason),
+          "cannot check %s: %s".formatted(check.name(), reason),
           "check that this member's PostgreSQL, disk and DNS server respond, then run regent doctor again");
     }
   }

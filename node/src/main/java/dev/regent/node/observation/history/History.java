@@ -32,13 +32,13 @@ public final class History {
 
   private final MemberId member;
   private final HistoryFile file;
-  private final Executor writer = new Background(MAX_QUEUED, () -> {});
+  private final Executor writer = new SerialExecutor(MAX_QUEUED, () -> {});
 
   /**
    * Writes the file on a separate thread. If the disk hangs, the entry that reports the hang can
    * then still be added and passed to the followers.
    */
-  private final Executor disk = new Background(MAX_QUEUED, () -> {});
+  private final Executor disk = new SerialExecutor(MAX_QUEUED, () -> {});
 
   // Used by the writer's thread only.
   private final List<Predicate<Entry>> followers = new ArrayList<>();

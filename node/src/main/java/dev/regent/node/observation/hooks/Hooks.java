@@ -1,8 +1,8 @@
 package dev.regent.node.observation.hooks;
 
-import dev.regent.node.observation.history.Background;
 import dev.regent.node.observation.history.Entry;
 import dev.regent.node.observation.history.History;
+import dev.regent.node.observation.history.SerialExecutor;
 import dev.regent.node.observation.report.Change;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class Hooks {
   private record Hook(String target, Executor runner) {}
 
   private static Executor runner(String kind) {
-    return new Background(
+    return new SerialExecutor(
         MAX_QUEUED,
         () ->
             LOG.warn(

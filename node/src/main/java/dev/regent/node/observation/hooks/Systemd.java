@@ -1,6 +1,6 @@
 package dev.regent.node.observation.hooks;
 
-import dev.regent.node.observation.history.Background;
+import dev.regent.node.observation.history.SerialExecutor;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.concurrent.Executor;
@@ -18,7 +18,7 @@ public final class Systemd {
   private static final long DEADLINE_SECONDS = 10;
 
   private final boolean isStartedBySystemd;
-  private final Executor thread = new Background(MAX_QUEUED, () -> {});
+  private final Executor thread = new SerialExecutor(MAX_QUEUED, () -> {});
 
   private Systemd(boolean isStartedBySystemd) {
     this.isStartedBySystemd = isStartedBySystemd;

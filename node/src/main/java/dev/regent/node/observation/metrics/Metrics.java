@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
 public final class Metrics {
   private static final List<String> ROLES = List.of("primary", "standby", "arbiter", "none");
   private static final long QUERY_TIMEOUT_MILLIS = 500;
-  private static final double MILLIS = 1000;
+  private static final double MILLIS_PER_SECOND = 1000;
 
   /** How long a query's result is reused, because each query costs a PostgreSQL session. */
   private static final long CACHE_NANOS = 1_000_000_000L;
@@ -61,8 +61,8 @@ public final class Metrics {
     this.member = member;
     this.wal = wal;
     tally.register(registry);
-    ofTheMember();
-    ofTheLease(tally);
+    addMemberMetrics();
+    addLeaseMetrics(tally);
     ofReplication();
     ofWal();
     ofBackups();
@@ -99,13 +99,13 @@ public final class Metrics {
           MemberStatus status = member.get().status();
           Map<String, Long> lags = new HashMap<>();
           if (status.role().equals("primary")) {
-            lags.putAll(leastOfEachSite(lastSeen.get(), siteOf));
+            lags.putAll(minimumPerSite(lastSeen.get(), siteOf));
           }
           Map<String, Long> streaming = new HashMap<>();
           status
               .standbys()
               .forEach(it -> streaming.merge(it.member().name(), it.lagBytes(), Math::min));
-          lags.putAll(leastOfEachSite(streaming, siteOf));
+          lags.putAll(minimumPerSite(streaming, siteOf));
           siteOf.apply(status.member().name()).ifPresent(lags::remove);
           lags.forEach((site, lag) -> gauge.call((double) lag, site));
         },
@@ -113,7 +113,7 @@ public final class Metrics {
     return this;
   }
 
-  private static Map<String, Long> leastOfEachSite(
+  private static Map<String, Long> minimumPerSite(
       Map<String, Long> lags, Function<String, Optional<String>> siteOf) {
     Map<String, Long> least = new HashMap<>();
     lags.forEach(
@@ -196,7 +196,7 @@ public final class Metrics {
     return new Page(writer.getContentType(), content.toString(StandardCharsets.UTF_8));
   }
 
-  private void ofTheMember() {
+  private void addMemberMetrics() {
     gauge(
         "regent_role",
         "1 for the role that this member has.",
@@ -218,12 +218,12 @@ public final class Metrics {
         now -> is(now.status().clusterState().filter(known -> known.paused()).isPresent()));
   }
 
-  private void ofTheLease(Tally tally) {
+  private void addLeaseMetrics(Tally tally) {
     value("regent_client_access", "1 while clients can write here.", now -> is(now.serves()));
     value(
         "regent_lease_remaining_seconds",
         "The remaining time of the primary's lease.",
-        now -> now.status().leaseLeftMillis() / MILLIS);
+        now -> now.status().leaseLeftMillis() / MILLIS_PER_SECOND);
     value(
         "regent_witnesses_answering",
         "Witnesses that acknowledge this primary's heartbeats.",
@@ -250,7 +250,7 @@ public final class Metrics {
     value(
         "regent_replay_delay_seconds",
         "The configured apply delay of a delayed standby.",
-        now -> now.status().replayDelayMillis() / MILLIS);
+        now -> now.status().replayDelayMillis() / MILLIS_PER_SECOND);
     value("regent_in_sync", "1 for a standby that may take over.", now -> is(now.inSync()));
     value(
         "regent_in_sync_standbys",

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Counts events as they happen, for metrics that cannot be read at scrape time. */
 public final class Tally {
-  private static final double MILLIS = 1000;
+  private static final double MILLIS_PER_SECOND = 1000;
   private static final double NANOS = 1e9;
 
   private final double leaseNanos;
@@ -104,7 +104,7 @@ public final class Tally {
           (stage, took) ->
               stages
                   .labelValues(String.valueOf(stage))
-                  .observe(((Number) took).doubleValue() / MILLIS));
+                  .observe(((Number) took).doubleValue() / MILLIS_PER_SECOND));
     }
   }
 }

@@ -271,12 +271,15 @@ public final class ChangeRecorder {
     }
     if (after.phase() instanceof Rejoining rejoining
         && !(before instanceof Rejoining old && old.step() == rejoining.step())) {
-      back = rejoining.step() == RejoinStep.GOING_BACK;
+      back = rejoining.step() == RejoinStep.ROLLING_BACK;
       switch (rejoining.step()) {
         case REWINDING -> rejoin("rewinding the data to the primary's timeline", "rewind", after);
         case CLONING -> rejoin("cloning the primary's data", "clone", after);
-        case GOING_BACK -> rejoin("using the data from before the upgrade again", "back", after);
-        case ENDING_TO_REWIND, ENDING_TO_CLONE, ENDING_AS_ORDERED, ENDING_TO_GO_BACK -> {}
+        case ROLLING_BACK -> rejoin("using the data from before the upgrade again", "back", after);
+        case STOPPING_TO_REWIND,
+            STOPPING_TO_CLONE,
+            STOPPING_TO_REINITIALIZE,
+            STOPPING_TO_ROLL_BACK -> {}
       }
     }
     if (before instanceof Rejoining && after.phase() instanceof Standby) {
@@ -291,7 +294,7 @@ public final class ChangeRecorder {
   }
 
   private String undone(State after) {
-    long bytes = after.facts().data().rejoinAttempts().givenUp();
+    long bytes = after.facts().data().rejoinAttempts().discardedBytes();
     boolean news = bytes != undone && bytes > 0;
     undone = bytes;
     return news
@@ -300,7 +303,7 @@ public final class ChangeRecorder {
   }
 
   private void rejoin(String sentence, String step, State after) {
-    long givenUp = after.facts().data().rejoinAttempts().givenUp();
+    long givenUp = after.facts().data().rejoinAttempts().discardedBytes();
     add(Change.Kind.REJOIN, sentence, Map.of("step", step, "walGivenUpBytes", givenUp));
   }
 

@@ -93,7 +93,9 @@ final class Outage {
     if (after.phase() instanceof Phase.Primary) {
       return after.facts().fence().open() ? Optional.empty() : Optional.of(Reason.BLOCKED);
     }
-    return known.filter(it -> !isHeard(it, after.facts(), now)).flatMap(it -> why(it, after, now));
+    return known
+        .filter(it -> !isHeard(it, after.facts(), now))
+        .flatMap(it -> findReason(it, after, now));
   }
 
   private boolean isHeard(ClusterState known, Facts facts, long now) {
@@ -102,7 +104,7 @@ final class Outage {
         && now <= facts.witnesses().leaseEnd(rules.lease());
   }
 
-  private Optional<Reason> why(ClusterState known, State after, long now) {
+  private Optional<Reason> findReason(ClusterState known, State after, long now) {
     return switch (after.phase()) {
       case Phase.Arbiter arbiter -> Optional.of(Reason.ARBITER);
       case Phase.Standby standby -> Optional.of(idle(standby, known, after.facts(), now));
@@ -162,7 +164,7 @@ final class Outage {
         .clusterState()
         .map(known -> known.voters().members())
         .orElse(List.of())
-        .forEach(voter -> voters.put(voter.name(), said(voter, after, now)));
+        .forEach(voter -> voters.put(voter.name(), describeVoter(voter, after, now)));
     return new Change(
         Change.Kind.OUTAGE,
         "no primary is known to serve clients for %d s: %s (%s)"
@@ -175,7 +177,7 @@ final class Outage {
         Map.of("reason", why.name().toLowerCase(Locale.ROOT).replace('_', '-'), "voters", voters));
   }
 
-  private String said(MemberId voter, State after, long now) {
+  private String describeVoter(MemberId voter, State after, long now) {
     if (after.phase() instanceof Phase.Primary) {
       return after.facts().heard().answering().contains(voter) ? "answers" : "no answer";
     }

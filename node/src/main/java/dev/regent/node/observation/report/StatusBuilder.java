@@ -36,8 +36,8 @@ public final class StatusBuilder {
   private static final Description ROLLING_BACK =
       new Description(PhaseCode.ROLLING_BACK, "going back to the version before the upgrade");
 
-  private static final long MINUTE = 60;
-  private static final long HOUR = 60 * MINUTE;
+  private static final long SECONDS_PER_MINUTE = 60;
+  private static final long HOUR = 60 * SECONDS_PER_MINUTE;
 
   /**
    * Returns the member's status. The caller adds the values that the coordinator does not know,
@@ -46,7 +46,8 @@ public final class StatusBuilder {
   public static MemberStatus of(Rules rules, State state, long now) {
     Facts facts = state.facts();
     Position position = facts.data().position();
-    long leaseLeft = access(state.phase()).map(it -> Math.max(0, it.ordered() - now)).orElse(0L);
+    long leaseLeft =
+        access(state.phase()).map(it -> Math.max(0, it.admittedUntil() - now)).orElse(0L);
     Facts.FenceReport fence = facts.fence();
     Description phase = phase(rules, state, now);
     MemberStatus status =
@@ -99,7 +100,7 @@ public final class StatusBuilder {
         .data()
         .shortage()
         .map(MemberFindings::diskAlmostFull)
-        .or(() -> PrimaryCopy.trouble(facts, me).map(MemberFindings::primaryDataMissing))
+        .or(() -> PrimaryCopy.problem(facts, me).map(MemberFindings::primaryDataMissing))
         .or(() -> attempts.kept().map(reason -> MemberFindings.dataDiverged(me, reason)))
         .or(
             () ->
@@ -109,7 +110,7 @@ public final class StatusBuilder {
         .or(
             () ->
                 attempts
-                    .complaint()
+                    .lastError()
                     .filter(complaint -> attempts.failedStarts() > 0)
                     .map(complaint -> MemberFindings.startFailed(complaint.sentence())))
         .or(() -> attempts.failure().map(reason -> withoutData(facts, reason)))
@@ -133,7 +134,7 @@ public final class StatusBuilder {
             && standby.server() == Phase.ServerState.RUNNING
             && !data.receiving()
         ? data.rejoinAttempts()
-            .complaint()
+            .lastError()
             .map(said -> MemberFindings.notStreaming(said.sentence()))
         : Optional.empty();
   }
@@ -144,7 +145,7 @@ public final class StatusBuilder {
    * last report still says open.
    */
   private static boolean admitsClients(State state, long now) {
-    boolean lapsed = access(state.phase()).filter(it -> it.ordered() - now <= 0).isPresent();
+    boolean lapsed = access(state.phase()).filter(it -> it.admittedUntil() - now <= 0).isPresent();
     return state.facts().fence().open() && !lapsed;
   }
 
@@ -186,13 +187,13 @@ public final class StatusBuilder {
               .orElseGet(() -> idle(p.server()));
       case Phase.Rejoining p ->
           switch (p.step()) {
-            case ENDING_TO_REWIND ->
+            case STOPPING_TO_REWIND ->
                 new Description(PhaseCode.REWINDING, "stopping PostgreSQL, to rewind");
             case REWINDING -> new Description(PhaseCode.REWINDING, "rewinding");
-            case ENDING_TO_CLONE, ENDING_AS_ORDERED ->
+            case STOPPING_TO_CLONE, STOPPING_TO_REINITIALIZE ->
                 new Description(PhaseCode.CLONING, "stopping PostgreSQL, to clone");
             case CLONING -> new Description(PhaseCode.CLONING, "cloning");
-            case ENDING_TO_GO_BACK, GOING_BACK -> ROLLING_BACK;
+            case STOPPING_TO_ROLL_BACK, ROLLING_BACK -> ROLLING_BACK;
           };
       case Phase.Candidate p ->
           new Description(
@@ -266,15 +267,17 @@ public final class StatusBuilder {
     String upstream = remote.upstream().isEmpty() ? "" : " by way of " + remote.upstream();
     return remote.delay().isZero()
         ? upstream
-        : "%s, delayed by %s as configured".formatted(upstream, inWords(remote.delay()));
+        : "%s, delayed by %s as configured".formatted(upstream, format(remote.delay()));
   }
 
   /** Formats the delay in the largest unit that gives a whole number. */
-  private static String inWords(Duration delay) {
+  private static String format(Duration delay) {
     long seconds = delay.toSeconds();
     return seconds % HOUR == 0
         ? seconds / HOUR + " h"
-        : seconds % MINUTE == 0 ? seconds / MINUTE + " min" : seconds + " s";
+        : seconds % SECONDS_PER_MINUTE == 0
+            ? seconds / SECONDS_PER_MINUTE + " min"
+            : seconds + " s";
   }
 
   private static Description idle(Phase.ServerState server) {
@@ -282,10 +285,11 @@ public final class StatusBuilder {
       case ABSENT -> new Description(PhaseCode.NO_DATA, "no data yet");
       case STARTING -> new Description(PhaseCode.POSTGRES_STARTING, "PostgreSQL starts");
       case RUNNING -> new Description(PhaseCode.WAITING_FOR_PRIMARY, "has no primary to follow");
-      case ENDING -> new Description(PhaseCode.POSTGRES_STARTING, "PostgreSQL is being restarted");
+      case STOPPING ->
+          new Description(PhaseCode.POSTGRES_STARTING, "PostgreSQL is being restarted");
       case FAILED ->
           new Description(PhaseCode.POSTGRES_DOWN, "PostgreSQL is down and will be restarted");
-      case LEFT ->
+      case LEFT_STOPPED ->
           new Description(PhaseCode.POSTGRES_DOWN, "PostgreSQL is down until regent resume");
     };
   }

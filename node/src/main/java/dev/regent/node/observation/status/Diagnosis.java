@@ -33,7 +33,8 @@ public final class Diagnosis {
   public Diagnosis(ClusterStatus status) {
     this.status = status;
     this.primary = status.servingPrimary();
-    this.outage = primary.isPresent() ? Optional.empty() : Optional.of(new NoPrimary(status).why());
+    this.outage =
+        primary.isPresent() ? Optional.empty() : Optional.of(new NoPrimary(status).explain());
     this.obstacle = primary.flatMap(serving -> new Successors(status, serving).obstacle());
   }
 
@@ -214,7 +215,7 @@ public final class Diagnosis {
                       : status.isRemote(member)
                           ? "the primary's site is not affected"
                           : "one more failure may stop the cluster",
-                  Silence.isLong(member)
+                  UnreachableTime.isLong(member)
                       ? "start its node if it is stopped; otherwise check its log and its network"
                       : "")
               .since(member.silentMillis())

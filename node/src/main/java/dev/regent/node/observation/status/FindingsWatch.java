@@ -29,7 +29,7 @@ public final class FindingsWatch {
   }
 
   /** Compares this status with the previous ones, and reports the differences. */
-  public synchronized void look(ClusterStatus status) {
+  public synchronized void update(ClusterStatus status) {
     Map<String, Finding> now = new LinkedHashMap<>();
     status.findings().forEach(finding -> now.put(sentence(finding), finding));
     boolean isReporter =

@@ -43,7 +43,7 @@ public final class LastAnswers {
    * Clears the cache because a command was accepted. Otherwise a client that waits for the command
    * could see a status from before the command, and conclude that the command was cancelled.
    */
-  public synchronized void ordered() {
+  public synchronized void invalidate() {
     last.clear();
     outdatedUntil = clock.getAsLong() + MAX_REQUEST_TIME.toNanos();
   }

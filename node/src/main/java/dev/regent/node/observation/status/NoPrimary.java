@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 record NoPrimary(ClusterStatus status) {
 
-  Finding why() {
+  Finding explain() {
     return status
         .clusterState()
         .map(
@@ -34,8 +34,8 @@ record NoPrimary(ClusterStatus status) {
   }
 
   private Finding notInitialized() {
-    String silent = names(Silence.of(status));
-    boolean majority = 2 * Silence.of(status).size() < status.members().size();
+    String silent = names(UnreachableTime.of(status));
+    boolean majority = 2 * UnreachableTime.of(status).size() < status.members().size();
     return Finding.of(
         ProblemCode.CLUSTER_NOT_INITIALIZED,
         majority ? Tone.BAD : Tone.UNKNOWN,
@@ -79,7 +79,7 @@ record NoPrimary(ClusterStatus status) {
             "check %s: start any that are stopped, and run regent status on the others"
                 .formatted(names(silent)));
     return Optional.of(
-        silent.stream().allMatch(Silence::isGone)
+        silent.stream().allMatch(UnreachableTime::isGone)
             ? candidate(state).map(left -> lastResort(finding, state, left, silent)).orElse(finding)
             : finding);
   }
@@ -139,7 +139,7 @@ record NoPrimary(ClusterStatus status) {
                     ProblemCode.PRIMARY_BLOCKS_CLIENTS,
                     "%s is primary but %s".formatted(row.member(), row.phase()),
                     "clients can connect as soon as that condition is met",
-                    Silence.start(status)));
+                    UnreachableTime.start(status)));
   }
 
   private static Optional<Finding> paused(RecordedState state) {
@@ -170,7 +170,7 @@ record NoPrimary(ClusterStatus status) {
             ProblemCode.NO_ELIGIBLE_CANDIDATE,
             "no reachable member is known to have every commit",
             "no other standby is promoted, because acknowledged commits could be lost",
-            "start " + names(Silence.of(status))));
+            "start " + names(UnreachableTime.of(status))));
   }
 
   private boolean hasEnoughStandbys(RecordedState state) {
@@ -218,7 +218,7 @@ record NoPrimary(ClusterStatus status) {
             "this takes about a second",
             "");
     Optional<MemberRow> former = status.member(status.recordedPrimary());
-    return former.filter(Silence::isLong).isPresent()
+    return former.filter(UnreachableTime::isLong).isPresent()
         ? bad(
                 ProblemCode.NO_PRIMARY,
                 "no primary has been elected for some time",

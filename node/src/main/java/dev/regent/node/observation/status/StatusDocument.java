@@ -170,17 +170,18 @@ public final class StatusDocument {
         .postgres(Optional.of(answer.postgres()))
         .synchronousCommit(Optional.of(answer.synchronousCommit()))
         .starts(Optional.of(answer.starts()))
-        .copy(some(answer.copy()))
-        .lastBackup(some(answer.lastBackup()))
+        .copy(nonEmpty(answer.copy()))
+        .lastBackup(nonEmpty(answer.lastBackup()))
         .slots(Optional.of(answer.slots().stream().map(this::slot).toList()))
-        .trouble(some(answer.trouble()))
-        .loss(some(answer.loss()))
+        .trouble(nonEmpty(answer.trouble()))
+        .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))
-        .upstream(some(answer.upstream()));
+        .upstream(nonEmpty(answer.upstream()));
   }
 
   private MemberRow.Slot slot(MemberStatus.Slot slot) {
-    return new MemberRow.Slot(slot.name(), some(slot.reader()), slot.retainedBytes(), state(slot));
+    return new MemberRow.Slot(
+        slot.name(), nonEmpty(slot.reader()), slot.retainedBytes(), state(slot));
   }
 
   /**
@@ -239,7 +240,7 @@ public final class StatusDocument {
     return answers.stream().filter(answer -> answer.member().equals(member)).findFirst();
   }
 
-  private static Optional<String> some(String text) {
+  private static Optional<String> nonEmpty(String text) {
     return Optional.of(text).filter(it -> !it.isEmpty());
   }
 }

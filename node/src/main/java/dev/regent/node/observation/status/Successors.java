@@ -20,7 +20,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
 
   /** Describes which standby takes over, and how soon. */
   String sentence() {
-    List<String> able = able();
+    List<String> able = eligible();
     long lease = status.leaseMillis();
     return "%s%s takes over%s"
         .formatted(
@@ -54,16 +54,16 @@ record Successors(ClusterStatus status, MemberRow primary) {
           found(
               ProblemCode.NO_SYNC_STANDBY,
               "no standby is in sync" + standbys(),
-              Silence.start(status)));
+              UnreachableTime.start(status)));
     }
     // Enough in-sync standbys must be ready that one of them is certain to have the last commit
     // (S4).
-    if (able().size() < inSync.size() - status.acks() + 1) {
+    if (eligible().size() < inSync.size() - status.acks() + 1) {
       return Optional.of(
           found(
               ProblemCode.TOO_FEW_SYNC_STANDBYS,
               "too few in-sync standbys are ready" + standbys(),
-              Silence.start(status)));
+              UnreachableTime.start(status)));
     }
     List<String> voters = status.clusterState().map(RecordedState::witnesses).orElse(List.of());
     if (voters.equals(List.of(primary.member()))) {
@@ -72,7 +72,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
               ProblemCode.QUORUM_AT_RISK,
               "only %s votes, because fewer than three members were left"
                   .formatted(primary.member()),
-              Silence.start(status)));
+              UnreachableTime.start(status)));
     }
     long votes =
         status.members().stream()
@@ -86,7 +86,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
                 ProblemCode.QUORUM_AT_RISK,
                 "only %d of %d voters would be left, and %d must agree"
                     .formatted(votes, voters.size(), majority),
-                Silence.start(status)))
+                UnreachableTime.start(status)))
         : Optional.empty();
   }
 
@@ -107,7 +107,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
         remedy);
   }
 
-  private List<String> able() {
+  private List<String> eligible() {
     return status.members().stream()
         .filter(member -> member.inSync() && member.isStandby() && member.ready())
         .map(MemberRow::member)

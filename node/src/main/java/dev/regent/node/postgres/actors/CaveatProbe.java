@@ -27,11 +27,11 @@ public final class CaveatProbe {
   }
 
   /** A probe that checks once a period. */
-  public static Behavior<Repeated.Command> create(
+  public static Behavior<Poller.Command> create(
       Supplier<CompletionStage<List<Finding>>> question,
       Duration period,
       Consumer<List<Finding>> status) {
-    return Repeated.create(period, period, question, new CaveatProbe(status)::checked);
+    return Poller.create(period, period, question, new CaveatProbe(status)::checked);
   }
 
   private void checked(@Nullable List<Finding> caveats, @Nullable Throwable failure) {

@@ -12,9 +12,9 @@ public final class DatabaseProbe {
   private DatabaseProbe() {}
 
   /** Reports PostgreSQL's health. If it does not answer, it is reported as unresponsive. */
-  public static Behavior<Repeated.Command> ofHealth(
+  public static Behavior<Poller.Command> ofHealth(
       Postgres postgres, Duration period, ActorRef<Event> coordinator) {
-    return Repeated.create(
+    return Poller.create(
         Duration.ZERO,
         period,
         postgres::probe,
@@ -25,9 +25,9 @@ public final class DatabaseProbe {
   }
 
   /** Reports PostgreSQL's replication. Reports nothing while it does not answer. */
-  public static Behavior<Repeated.Command> ofReplication(
+  public static Behavior<Poller.Command> ofReplication(
       Postgres postgres, Duration period, ActorRef<Event> coordinator) {
-    return Repeated.create(
+    return Poller.create(
         Duration.ZERO,
         period,
         postgres::replication,

@@ -29,12 +29,12 @@ public final class DiskSpaceProbe {
    *
    * @param shortage says why there is too little space; empty if there is enough
    */
-  public static Behavior<Repeated.Command> create(
+  public static Behavior<Poller.Command> create(
       Supplier<CompletionStage<Optional<String>>> shortage,
       Duration period,
       ActorRef<Event> coordinator) {
     DiskSpaceProbe probe = new DiskSpaceProbe(coordinator);
-    return Repeated.create(
+    return Poller.create(
         Duration.ZERO,
         period,
         shortage,

@@ -82,7 +82,7 @@ final class AdoptionChecks {
   }
 
   /** Returns notes about replication slots, a linked {@code pg_wal} and tablespaces. */
-  List<String> remarks() throws IOException {
+  List<String> notes() throws IOException {
     List<String> remarks = new ArrayList<>();
     try (DirectoryStream<Path> slots = Files.newDirectoryStream(data.resolve("pg_replslot"))) {
       for (Path slot : slots) {

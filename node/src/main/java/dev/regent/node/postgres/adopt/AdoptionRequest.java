@@ -109,7 +109,7 @@ public final class AdoptionRequest {
   /**
    * Checks whether the directory can be adopted. Blocks for a second or two, and changes nothing.
    */
-  public Assessment look() throws IOException, InterruptedException {
+  public Assessment assess() throws IOException, InterruptedException {
     if (folder.isAbsent()) {
       return Assessment.refused(
           folder.data, "the directory is empty: move the database's data directory there");
@@ -137,7 +137,7 @@ public final class AdoptionRequest {
       return Assessment.refused(folder.data, String.valueOf(e.getMessage()));
     }
     boolean runs = Processes.any(folder.data);
-    boolean recovers = isToRecover();
+    boolean recovers = needsRecovery();
     obstacles.addAll(
         recovers
             ? AdoptionObstacles.beforeRecovery(folder.data, control)
@@ -162,13 +162,13 @@ public final class AdoptionRequest {
       system.ofLocales(folder.data);
       system.ofExtensions(folder.data);
       new ConfigurationChecks(folder.data, settings.tls().enabled(), inheritedSettings, findings)
-          .look(system);
+          .runChecks(system);
     } catch (PostgresException e) {
       findings.obstacles.add(String.valueOf(e.getMessage()));
     }
     obstacles.addAll(findings.allObstacles());
     List<String> remarks = findings.remarks;
-    remarks.addAll(checks.remarks());
+    remarks.addAll(checks.notes());
     Names unlogged = Names.NONE;
     // A standby's unlogged tables are already empty.
     if (!AdoptionObstacles.isForAStandby(folder.data)) {
@@ -185,7 +185,7 @@ public final class AdoptionRequest {
    * cluster. The file {@code backup_label} may be missing, because PostgreSQL removes it when
    * recovery begins.
    */
-  public boolean isToRecover() throws IOException {
+  public boolean needsRecovery() throws IOException {
     return founder
         && Files.exists(folder.data.resolve("recovery.signal"))
         && (BackupLabel.isIn(folder.data) || folder.copyFile().read().isEmpty());
@@ -196,7 +196,7 @@ public final class AdoptionRequest {
    * take hours. After a failure, calling this method again resumes the recovery.
    */
   public void recover() throws IOException, InterruptedException {
-    List<String> obstacles = look().obstacles();
+    List<String> obstacles = assess().obstacles();
     if (!obstacles.isEmpty()) {
       throw new PostgresException(
           "recovery was not started, because the database could not be adopted afterwards:\n  "
@@ -213,7 +213,7 @@ public final class AdoptionRequest {
   }
 
   private String kind() throws IOException {
-    if (isToRecover()) {
+    if (needsRecovery()) {
       return "a backup, which will first be recovered to its recovery target";
     }
     if (BackupLabel.isIn(folder.data)) {
@@ -226,7 +226,7 @@ public final class AdoptionRequest {
   private List<String> ofMember() throws IOException {
     List<String> obstacles = new ArrayList<>();
     boolean standbys = AdoptionObstacles.isForAStandby(folder.data);
-    if (isToRecover()) {
+    if (needsRecovery()) {
       standbys = false; // After recovery it is the data directory of a primary.
     } else if (founder && BackupLabel.isIn(folder.data)) {
       obstacles.add(

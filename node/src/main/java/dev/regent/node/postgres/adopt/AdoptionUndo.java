@@ -34,7 +34,7 @@ final class AdoptionUndo {
       // This also recovers a killed server and shuts it down cleanly.
       rolesAndDatabases.undo(data, statements);
     }
-    new FormerConfiguration(data).putBack();
+    new FormerConfiguration(data).restoreOriginals();
     removeOwn(Set.of(AdoptionMark.NAME, FormerConfiguration.FOLDER));
     removeOwn(Set.of(AdoptionMark.NAME));
     mark.remove();

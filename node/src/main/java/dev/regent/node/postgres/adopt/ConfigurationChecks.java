@@ -58,7 +58,7 @@ final class ConfigurationChecks {
    * Runs all checks. Does nothing if the configuration files are missing, because {@code
    * AdoptionObstacles} reports that.
    */
-  void look(SystemChecks system) throws IOException, InterruptedException {
+  void runChecks(SystemChecks system) throws IOException, InterruptedException {
     if (!Files.isRegularFile(data.resolve(FormerConfiguration.MAIN))
         || !Files.isRegularFile(data.resolve(FormerConfiguration.HOSTS))) {
       return;

@@ -153,11 +153,12 @@ public final class StandbyAdoption {
       throws IOException {
     Timelines timelines = new Timelines(folder.data);
     Position end = control.minimumRecoveryEnd();
-    Map<Integer, Lsn> past = timelines.past(end.timeline());
+    Map<Integer, Lsn> past = timelines.startLsns(end.timeline());
     if (label.filter(BackupLabel::ofStandby).isPresent() && end.timeline() > 1 && past.isEmpty()) {
       return Optional.of("the backup was taken from a standby and lacks its timeline history file");
     }
-    Optional<String> atStart = primaryTimelines.mismatch(start, timelines.past(start.timeline()));
+    Optional<String> atStart =
+        primaryTimelines.mismatch(start, timelines.startLsns(start.timeline()));
     return atStart.isPresent() || end.equals(Position.NONE)
         ? atStart
         : primaryTimelines.mismatch(end, past);
@@ -165,7 +166,7 @@ public final class StandbyAdoption {
 
   /** Cancels the running adoption. May be called from any thread. */
   void cancel() {
-    open.breakOff();
+    open.abortAll();
   }
 
   private void requireSameSystem(ControlFile control, Session session) throws SQLException {

@@ -242,16 +242,16 @@ public interface Postgres {
    * Returns why this node cannot log in to its running server, and the remedy; empty if it can.
    * Does not run a query.
    */
-  Optional<Finding> loginTrouble();
+  Optional<Finding> loginProblem();
 
-  /** Whether the cause of {@link #loginTrouble} also keeps clients from logging in. */
+  /** Whether the cause of {@link #loginProblem} also keeps clients from logging in. */
   boolean refusesLogins();
 
   /**
    * Returns the reason and the remedy if the server runs with its previous settings because it
    * failed to start with the current ones; empty otherwise. Does not run a query.
    */
-  Optional<Finding> settingsTrouble();
+  Optional<Finding> settingsProblem();
 
   /** Reads the state of the replication slots and the archiver. Used for reports only. */
   CompletionStage<WalUsage> walUsage();

@@ -21,12 +21,12 @@ import java.util.function.Consumer;
  * PostgreSQL's manual (section "Database Page Layout").
  */
 final class CatalogFile {
-  private static final int PAGE = 8192;
+  private static final int PAGE_SIZE = 8192;
   private static final int PAGE_HEADER = 24;
   private static final int NORMAL = 1;
 
   /** The size of the read buffer in bytes. */
-  private static final int PIECE = 32 * PAGE;
+  private static final int READ_SIZE = 32 * PAGE_SIZE;
 
   /** The OID of {@code pg_class}. */
   static final int RELATIONS = 1259;
@@ -86,10 +86,10 @@ final class CatalogFile {
   }
 
   private static void read(Path file, Row rows) throws IOException {
-    byte[] bytes = new byte[PAGE];
+    byte[] bytes = new byte[PAGE_SIZE];
     ByteBuffer page = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), PIECE)) {
-      while (in.readNBytes(bytes, 0, PAGE) == PAGE) {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), READ_SIZE)) {
+      while (in.readNBytes(bytes, 0, PAGE_SIZE) == PAGE_SIZE) {
         read(page, rows);
       }
     }
@@ -158,12 +158,12 @@ final class CatalogFile {
   }
 
   private static void read(ByteBuffer page, Row rows) {
-    int end = Math.min(Short.toUnsignedInt(page.getShort(12)), PAGE);
+    int end = Math.min(Short.toUnsignedInt(page.getShort(12)), PAGE_SIZE);
     for (int item = PAGE_HEADER; item + 4 <= end; item += 4) {
       int pointer = page.getInt(item);
       int start = pointer & 0x7fff;
       int length = pointer >>> 17;
-      boolean normal = ((pointer >>> 15) & 3) == NORMAL && start + length <= PAGE;
+      boolean normal = ((pointer >>> 15) & 3) == NORMAL && start + length <= PAGE_SIZE;
       if (normal && isLive(page, start)) {
         int header = page.get(start + 22);
         rows.accept(

@@ -29,7 +29,7 @@ public final class CommitLevels {
           List.of("on", "true", "yes", "1"),
           List.of("remote_apply"));
 
-  private static final int DATABASES = 1262;
+  private static final int PG_DATABASE_OID = 1262;
   private static final int ROLES = 1260;
   private static final int SETTINGS = 2964;
 
@@ -84,7 +84,7 @@ public final class CommitLevels {
   /** Reads these settings from a data directory whose server does not run. */
   public static List<Setting> in(Path data) throws IOException {
     Path global = data.resolve("global");
-    Map<String, String> databases = CatalogFile.names(global, DATABASES);
+    Map<String, String> databases = CatalogFile.names(global, PG_DATABASE_OID);
     Map<String, String> roles = CatalogFile.names(global, ROLES);
     List<Setting> all = new ArrayList<>();
     CatalogFile.read(

@@ -11,10 +11,10 @@ import java.util.Map;
 
 /** Lists the databases of a data directory from its files. */
 public final class Databases {
-  private static final int CATALOG = 1262;
+  private static final int PG_DATABASE_OID = 1262;
 
   /** The offset of {@code datistemplate} in a row of {@code pg_database} in PostgreSQL 15 to 19. */
-  private static final int IS_TEMPLATE = 77;
+  private static final int IS_TEMPLATE_OFFSET = 77;
 
   /** This file identifies the directory that holds a database's catalogs. */
   private static final String MAP = "pg_filenode.map";
@@ -31,7 +31,7 @@ public final class Databases {
       }
     }
     Map<String, Path> folders = new LinkedHashMap<>();
-    CatalogFile.names(data.resolve("global"), CATALOG)
+    CatalogFile.names(data.resolve("global"), PG_DATABASE_OID)
         .forEach(
             (number, name) ->
                 places.stream()
@@ -61,8 +61,10 @@ public final class Databases {
     List<String> templates = new ArrayList<>();
     CatalogFile.read(
         data.resolve("global"),
-        CATALOG,
-        row -> (row.get(IS_TEMPLATE) == 0 ? databases : templates).add(CatalogFile.name(row, 4)));
+        PG_DATABASE_OID,
+        row ->
+            (row.get(IS_TEMPLATE_OFFSET) == 0 ? databases : templates)
+                .add(CatalogFile.name(row, 4)));
     databases.addAll(templates);
     return databases;
   }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /** Reads the installed extensions from the catalog files of a data directory. */
 public final class Extensions {
-  private static final int EXTENSIONS = 3079;
+  private static final int PG_EXTENSION_OID = 3079;
 
   private Extensions() {}
 
@@ -17,7 +17,7 @@ public final class Extensions {
   public static Map<String, List<String>> in(Path data) throws IOException {
     Map<String, List<String>> found = new TreeMap<>();
     for (Map.Entry<String, Path> database : Databases.folders(data).entrySet()) {
-      CatalogFile.names(database.getValue(), EXTENSIONS)
+      CatalogFile.names(database.getValue(), PG_EXTENSION_OID)
           .values()
           .forEach(
               name ->

@@ -172,7 +172,7 @@ public final class Configuration {
             System.getProperty("user.name", "postgres"), former.users()));
     // PostgreSQL reads postgresql.auto.conf last, so its settings would override all others.
     Durable.write(directory.resolve(FormerConfiguration.AUTO), "# Regent keeps this file empty.\n");
-    if (majorVersion < ServerSettings.ALTER_SYSTEM_OFF) {
+    if (majorVersion < ServerSettings.ALLOW_ALTER_SYSTEM_SINCE) {
       // ALTER SYSTEM writes a temporary file with this name, so a directory with the same name
       // makes ALTER SYSTEM fail. From version 17 on, allow_alter_system = off has that effect.
       Files.createDirectory(directory.resolve(FormerConfiguration.AUTO + ".tmp"));
@@ -411,7 +411,7 @@ public final class Configuration {
    */
   private String clientLines(Path directory) throws IOException {
     PostgresSettings.Clients rules = settings.clients();
-    return FormerConfiguration.bytes(HostAuthentication.clientsBegin(rules.lines()))
+    return FormerConfiguration.bytes(HostAuthentication.firstClientRules(rules.lines()))
         + new FormerConfiguration(directory)
             .hosts()
             .orElse(HostAuthentication.clientsFrom(rules.networks()));

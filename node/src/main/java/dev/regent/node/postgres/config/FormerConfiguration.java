@@ -48,7 +48,7 @@ public final class FormerConfiguration {
    * A character set that preserves every byte, because the encoding of the files' comments is
    * unknown.
    */
-  private static final Charset BYTES = StandardCharsets.ISO_8859_1;
+  private static final Charset BYTE_PRESERVING_CHARSET = StandardCharsets.ISO_8859_1;
 
   private final Path directory;
   private final Path kept;
@@ -105,7 +105,7 @@ public final class FormerConfiguration {
    * Restores the original files and removes those that Regent added. Can be repeated after an
    * interruption.
    */
-  public void putBack() throws IOException {
+  public void restoreOriginals() throws IOException {
     Durable.deleteTree(directory.resolve(AUTO + ".tmp")); // This directory blocked ALTER SYSTEM.
     for (String name : List.of(MAIN, AUTO, HOSTS, USERS)) {
       Path file = kept.resolve(name);
@@ -164,17 +164,17 @@ public final class FormerConfiguration {
 
   /** Reads a configuration file as {@link #write} writes it. */
   public static String read(Path file) throws IOException {
-    return new String(Files.readAllBytes(file), BYTES);
+    return new String(Files.readAllBytes(file), BYTE_PRESERVING_CHARSET);
   }
 
   /** Encodes new text for {@link #write}. */
   static String bytes(String text) {
-    return new String(text.getBytes(StandardCharsets.UTF_8), BYTES);
+    return new String(text.getBytes(StandardCharsets.UTF_8), BYTE_PRESERVING_CHARSET);
   }
 
   /** Replaces a configuration file, whose text may be of an unknown encoding. */
   static void write(Path file, String text) throws IOException {
-    Durable.write(file, text.getBytes(BYTES));
+    Durable.write(file, text.getBytes(BYTE_PRESERVING_CHARSET));
   }
 
   private Optional<String> read(String name) throws IOException {

@@ -101,7 +101,7 @@ public final class HostAuthentication {
    * Renders the first part of the rules for clients, including the operator's own lines. Clients
    * are admitted over TCP only, because a firewall cannot block a Unix-domain socket.
    */
-  public static String clientsBegin(List<String> operatorLines) {
+  public static String firstClientRules(List<String> operatorLines) {
     StringBuilder text = new StringBuilder();
     line(text, "local", "postgres", ANY_CLIENT, "", "scram-sha-256");
     line(text, "local", "all", "all", "", "reject");
@@ -119,7 +119,8 @@ public final class HostAuthentication {
   }
 
   /**
-   * Returns the lines of an adopted pg_hba.conf that have no effect after {@link #clientsBegin}.
+   * Returns the lines of an adopted pg_hba.conf that have no effect after {@link
+   * #firstClientRules}.
    */
   public static List<String> withoutEffect(String former) {
     return lines(former).filter(line -> WITHOUT_EFFECT.matcher(line).lookingAt()).toList();

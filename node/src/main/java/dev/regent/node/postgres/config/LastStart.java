@@ -44,7 +44,7 @@ public final class LastStart {
    * Returns the given settings with the values from the last successful start substituted. Returns
    * empty if the values are the same, or if no start has been recorded.
    */
-  public Optional<PostgresSettings> insteadOf(PostgresSettings next) throws IOException {
+  public Optional<PostgresSettings> fallbackFor(PostgresSettings next) throws IOException {
     String text = read();
     if (!text.startsWith(HEAD) || text.equals(text(next))) {
       return Optional.empty();

@@ -19,7 +19,7 @@ public final class LogicalSlots {
    * The offset of the database OID in a slot's state file ({@code ReplicationSlotOnDisk}). The OID
    * is 0 for a physical slot.
    */
-  private static final int DATABASE = 80;
+  private static final int DATABASE_OFFSET = 80;
 
   private LogicalSlots() {}
 
@@ -44,8 +44,8 @@ public final class LogicalSlots {
   private static boolean isLogical(Path state) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(state);
-      return bytes.length >= DATABASE + Integer.BYTES
-          && ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt(DATABASE) != 0;
+      return bytes.length >= DATABASE_OFFSET + Integer.BYTES
+          && ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt(DATABASE_OFFSET) != 0;
     } catch (NoSuchFileException e) {
       return false; // The slot is being created or dropped right now.
     }

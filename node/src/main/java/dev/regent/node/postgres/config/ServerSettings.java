@@ -27,7 +27,7 @@ final class ServerSettings {
   static final String SOCKETS = "unix_socket_directories";
 
   /** First version with the setting {@code allow_alter_system}. */
-  static final int ALTER_SYSTEM_OFF = 17;
+  static final int ALLOW_ALTER_SYSTEM_SINCE = 17;
 
   private static final String LOG = "log_destination";
 
@@ -60,10 +60,10 @@ final class ServerSettings {
   private static final String LOGICAL = "logical";
 
   /** The first version that can synchronize logical replication slots to standbys. */
-  private static final int COPIED_SLOTS = 17;
+  private static final int FAILOVER_SLOTS_SINCE = 17;
 
   /** First version with the setting {@code reserved_connections}. */
-  private static final int RESERVED_CONNECTIONS = 16;
+  private static final int RESERVED_CONNECTIONS_SINCE = 16;
 
   /** Settings that the operator cannot change, because safety depends on them. */
   private static final Set<String> RESERVED =
@@ -186,7 +186,7 @@ final class ServerSettings {
    * Whether a standby with these settings synchronizes logical replication slots from its primary.
    */
   static boolean copiesSlots(PostgresSettings settings, int majorVersion, Place place) {
-    return majorVersion >= COPIED_SLOTS
+    return majorVersion >= FAILOVER_SLOTS_SINCE
         && (wantsLogical(requested(settings, place)) || !place.logicalSlots().isEmpty());
   }
 
@@ -266,7 +266,7 @@ final class ServerSettings {
     lines.put("restart_after_crash", "off");
 
     SHARED.forEach(name -> lines.put(name, Integer.toString(OF_CLIENTS + OF_MEMBERS)));
-    if (majorVersion >= RESERVED_CONNECTIONS) {
+    if (majorVersion >= RESERVED_CONNECTIONS_SINCE) {
       lines.put("reserved_connections", reservedConnections(requested(settings, place)));
     }
     lines.put("wal_keep_size", "256MB");
@@ -286,7 +286,7 @@ final class ServerSettings {
     if (needsCronWorkers(requested(settings, place))) {
       lines.put("cron.use_background_workers", "on");
     }
-    if (majorVersion >= ALTER_SYSTEM_OFF) {
+    if (majorVersion >= ALLOW_ALTER_SYSTEM_SINCE) {
       // Settings made with ALTER SYSTEM would override the generated files.
       lines.put("allow_alter_system", "off");
     }

@@ -49,7 +49,7 @@ final class CloneProgress implements AutoCloseable {
     return progress;
   }
 
-  String inWords() {
+  String describe() {
     return words;
   }
 
@@ -67,7 +67,7 @@ final class CloneProgress implements AutoCloseable {
     Duration idle = elapsed.minus(lastGrowth);
     words =
         idle.compareTo(STALL_NOTICE) < 0
-            ? inWords(bytes, all, elapsed)
+            ? describe(bytes, all, elapsed)
             : "%d MB, no progress for %d min".formatted(bytes >> 20, idle.toMinutes());
     if (idle.compareTo(STALL_LIMIT) >= 0) {
       stalled = true;
@@ -94,7 +94,7 @@ final class CloneProgress implements AutoCloseable {
    * Describes the progress in words. The final size may be larger, because new WAL is copied as
    * well.
    */
-  static String inWords(long done, long all, Duration taken) {
+  static String describe(long done, long all, Duration taken) {
     if (done >= all || done == 0) {
       return "%d MB".formatted(done >> 20);
     }

@@ -34,7 +34,7 @@ public final class Cloning {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The timeout for a checkpoint on the source, which may have much to write. */
-  private static final Duration CHECKPOINT = Duration.ofMinutes(15);
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
   /** An existing copy below this size is not reused, because comparing it would save no time. */
   private static final long WORTH_COMPARING = 256L << 20;
@@ -88,7 +88,7 @@ public final class Cloning {
     Tablespaces.Places tablespaces;
     long bytes;
     boolean resumes;
-    try (Session session = sessions.examiner(source, name, TIMEOUT)) {
+    try (Session session = sessions.forCloneChecks(source, name, TIMEOUT)) {
       resumes = !Tablespaces.any(session) && isWorthResuming();
       if (resumes) {
         folder.side.keepInterruptedClone();
@@ -183,7 +183,7 @@ public final class Cloning {
     }
     String replayed = Integer.toString(sessions.position(source, TIMEOUT).timeline());
     if (!session.text(CHECKPOINTED).equals(replayed)) {
-      session.timeout(CHECKPOINT);
+      session.timeout(CHECKPOINT_TIMEOUT);
       session.run("checkpoint");
       if (!session.text(CHECKPOINTED).equals(replayed)) {
         throw new PostgresException(
@@ -210,7 +210,7 @@ public final class Cloning {
 
   /** Describes the progress of the current clone; empty if there is none. */
   public String progress() {
-    return progress.map(CloneProgress::inWords).orElse("");
+    return progress.map(CloneProgress::describe).orElse("");
   }
 
   /** Cancels the current clone. */

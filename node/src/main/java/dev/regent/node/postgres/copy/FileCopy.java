@@ -119,9 +119,9 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
 
   private long send(String path, long from, FileChannel file) throws SQLException, IOException {
     byte[] chunk = remote.chunk(path, from);
-    if (!pages.fit(path, from, ByteBuffer.wrap(chunk))) {
+    if (!pages.areValid(path, from, ByteBuffer.wrap(chunk))) {
       chunk = remote.chunk(path, from); // The chunk may have been read while it was being written.
-      if (!pages.fit(path, from, ByteBuffer.wrap(chunk))) {
+      if (!pages.areValid(path, from, ByteBuffer.wrap(chunk))) {
         pages.note(path);
       }
     }
@@ -150,7 +150,7 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
         buffer.clear();
         long at = from + (long) i * CHUNK;
         while (buffer.hasRemaining() && file.read(buffer, at + buffer.position()) > 0) {}
-        if (!pages.fit(path, at, buffer.flip())) {
+        if (!pages.areValid(path, at, buffer.flip())) {
           damaged.set(i);
         }
         sha256.update(buffer);

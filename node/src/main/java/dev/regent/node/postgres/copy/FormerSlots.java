@@ -55,7 +55,7 @@ final class FormerSlots {
     for (Map.Entry<String, byte[]> slot : slots.entrySet()) {
       String name = slot.getKey();
       if (survives(slot.getValue(), undone)
-          && primary.yes(
+          && primary.isTrue(
               "select count(*) = 0 from pg_replication_slots where slot_name = '%s'"
                   .formatted(name))) {
         Path folder = Files.createDirectories(data.resolve(FOLDER).resolve(name));
@@ -68,19 +68,19 @@ final class FormerSlots {
   static boolean survives(byte[] file, Lsn undone) {
     ByteBuffer state = ByteBuffer.wrap(file).order(ByteOrder.nativeOrder());
     return file.length == Layout.LENGTH
-        && state.getInt(Layout.VERSION) == Layout.KNOWN
+        && state.getInt(Layout.VERSION) == Layout.KNOWN_VERSION
         && state.getInt(Layout.INVALIDATED) == 0
         && state.get(Layout.SYNCED) == 0
         && state.get(Layout.FAILOVER) == 1
-        && !new Lsn(state.getLong(Layout.CONFIRMED)).isAfter(undone);
+        && !new Lsn(state.getLong(Layout.CONFIRMED_LSN_OFFSET)).isAfter(undone);
   }
 
   /** Offsets in the file. */
   private static final class Layout {
-    static final int KNOWN = 5;
+    static final int KNOWN_VERSION = 5;
     static final int VERSION = 8;
     static final int INVALIDATED = 104;
-    static final int CONFIRMED = 112;
+    static final int CONFIRMED_LSN_OFFSET = 112;
     static final int SYNCED = 193;
     static final int FAILOVER = 194;
     static final int LENGTH = 200;

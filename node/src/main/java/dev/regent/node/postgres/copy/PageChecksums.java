@@ -54,7 +54,7 @@ final class PageChecksums {
    *
    * @param position the position of the bytes in the file
    */
-  boolean fit(String path, long position, ByteBuffer bytes) {
+  boolean areValid(String path, long position, ByteBuffer bytes) {
     Matcher table = TABLE.matcher(path);
     if (!enabled || !table.matches()) {
       return true;

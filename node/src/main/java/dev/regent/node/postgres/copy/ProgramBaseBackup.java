@@ -35,7 +35,7 @@ public final class ProgramBaseBackup implements BaseBackup {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Practically no timeout: {@link CloneProgress} cancels a copy that makes no progress. */
-  private static final Duration LIMIT = Duration.ofDays(365);
+  private static final Duration PROGRAM_TIMEOUT = Duration.ofDays(365);
 
   private final Commands commands;
   private final Conninfo conninfo;
@@ -72,7 +72,7 @@ public final class ProgramBaseBackup implements BaseBackup {
     if (!wanted.getAsBoolean()) {
       throw new PostgresException("cancelled before it began");
     }
-    try (Session session = sessions.examiner(source, name, TIMEOUT)) {
+    try (Session session = sessions.forCloneChecks(source, name, TIMEOUT)) {
       major = Integer.parseInt(session.text(VERSION));
     }
     List<String> command =
@@ -98,7 +98,7 @@ public final class ProgramBaseBackup implements BaseBackup {
             (there, here) ->
                 command.add("--tablespace-mapping=%s=%s".formatted(escaped(there), escaped(here))));
     try {
-      commands.run(LIMIT, command);
+      commands.run(PROGRAM_TIMEOUT, command);
     } catch (PostgresException e) {
       List<String> damaged = DamagedFiles.in(String.valueOf(e.getMessage()));
       if (damaged.isEmpty()) {
@@ -121,7 +121,7 @@ public final class ProgramBaseBackup implements BaseBackup {
     try (Session session = sessions.rewind(source, name, TIMEOUT)) {
       RemoteFiles remote = new RemoteFiles(session);
       Path wal = to.side().resolve("pg_wal");
-      WalCopy.resume(session, remote, wal, ControlFile.of(to.side()).segmentSize()).throughNow();
+      WalCopy.resume(session, remote, wal, ControlFile.of(to.side()).segmentSize()).copyAvailable();
       WalCopy.histories(remote, wal);
     }
     for (Path each : to.folders()) {

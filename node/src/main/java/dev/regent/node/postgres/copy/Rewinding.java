@@ -41,12 +41,12 @@ public final class Rewinding {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The timeout for a checkpoint on the primary, which may have much to write. */
-  private static final Duration CHECKPOINT = Duration.ofMinutes(15);
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** The timeout for {@code pg_rewind}. The caller's own deadline is shorter. */
-  private static final Duration LIMIT = Duration.ofDays(1);
+  private static final Duration PROGRAM_TIMEOUT = Duration.ofDays(1);
 
   private final MemberId me;
   private final DataFolder folder;
@@ -93,18 +93,18 @@ public final class Rewinding {
     try (Session reservation = open.opened(sessions.replicator(primary, TIMEOUT), wanted);
         Session session = open.opened(sessions.rewind(primary, name, TIMEOUT), wanted)) {
       // The cluster state may name the new primary before its promotion is complete.
-      if (!Polling.until(CHECKPOINT, POLL_INTERVAL, () -> !session.inRecovery())) {
+      if (!Polling.until(CHECKPOINT_TIMEOUT, POLL_INTERVAL, () -> !session.inRecovery())) {
         throw new PostgresException(primary.member() + " is still being promoted");
       }
       RewindRights.check(session, primary);
       Tablespaces.checkRewind(session, folder.data);
       reservation.run(
           "CREATE_REPLICATION_SLOT \"%s\" TEMPORARY PHYSICAL RESERVE_WAL".formatted(name));
-      session.timeout(CHECKPOINT);
+      session.timeout(CHECKPOINT_TIMEOUT);
       // pg_rewind up to version 15 reads the timeline from pg_control, which a checkpoint updates.
       session.run("checkpoint");
       session.timeout(TIMEOUT);
-      Path side = takeAway();
+      Path side = moveAside();
       rewind(session, primary, side, name);
       adaptation.adapt(side, copy);
     } finally {
@@ -121,7 +121,7 @@ public final class Rewinding {
   /** Cancels the current rewind from any thread. */
   public void cancel() {
     commands.cancel();
-    open.breakOff();
+    open.abortAll();
   }
 
   /**
@@ -130,8 +130,8 @@ public final class Rewinding {
    * which writes a checkpoint at the end of the WAL. Without that checkpoint, {@code pg_rewind}
    * might overlook WAL of a server that was stopped in recovery.
    */
-  private Path takeAway() throws IOException {
-    Path side = folder.side.takeAwayToRewind();
+  private Path moveAside() throws IOException {
+    Path side = folder.side.moveAsideForRewind();
     new CopyFile(me, side).forget();
     for (String file : List.of("standby.signal", "recovery.signal", "postmaster.pid")) {
       Durable.delete(side.resolve(file));
@@ -160,7 +160,7 @@ public final class Rewinding {
       throws SQLException, IOException, InterruptedException {
     while (true) {
       try {
-        return commands.run(LIMIT, command);
+        return commands.run(PROGRAM_TIMEOUT, command);
       } catch (PostgresException e) {
         if (!wal.fetch(String.valueOf(e.getMessage()))) {
           throw e;

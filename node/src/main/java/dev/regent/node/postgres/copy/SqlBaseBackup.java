@@ -36,7 +36,7 @@ public final class SqlBaseBackup implements BaseBackup {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The timeout for the checkpoint at the beginning of a backup, which may have much to write. */
-  private static final Duration CHECKPOINT = Duration.ofMinutes(15);
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
   static final String DAMAGED = "{} has damaged pages, which were copied to this member: {}";
 
@@ -88,7 +88,7 @@ public final class SqlBaseBackup implements BaseBackup {
 
   @Override
   public void cancel() {
-    open.breakOff();
+    open.abortAll();
   }
 
   @Override
@@ -101,7 +101,7 @@ public final class SqlBaseBackup implements BaseBackup {
     Path side = to.side();
     boolean ofStandby = session.inRecovery();
     RemoteFiles remote = new RemoteFiles(session);
-    session.timeout(CHECKPOINT);
+    session.timeout(CHECKPOINT_TIMEOUT);
     Lsn start =
         Lsn.parse(session.ask("select pg_backup_start(?, true)", Session.Reader::text, name));
     session.timeout(TIMEOUT);
@@ -128,7 +128,7 @@ public final class SqlBaseBackup implements BaseBackup {
     }
     controlFile(remote, side.resolve(ControlFile.PATH));
     Lsn stop = stop(session, source, side);
-    wal.through(stop);
+    wal.copyThrough(stop);
     WalCopy.histories(remote, side.resolve("pg_wal"));
     // If the source was promoted after the backup ended, the WAL and history files that were copied
     // since then may belong to another timeline.

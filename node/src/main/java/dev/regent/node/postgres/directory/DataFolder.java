@@ -17,7 +17,7 @@ import java.time.Duration;
  */
 public final class DataFolder {
   /** How many bytes of WAL a slow disk can write in a second. */
-  private static final int FILLED_IN_A_SECOND = 64 << 20;
+  private static final int PADDING_BYTES_PER_SECOND = 64 << 20;
 
   public final Path data;
 
@@ -94,9 +94,9 @@ public final class DataFolder {
    * Returns the extra time that a primary needs to shut down if it archives WAL. Such a primary
    * pads its last WAL segment to full size, and sends the whole segment to the standbys.
    */
-  public Duration fillingOfSegment() {
+  public Duration segmentPaddingTime() {
     try {
-      return Duration.ofSeconds(ControlFile.of(data).segmentSize() / FILLED_IN_A_SECOND);
+      return Duration.ofSeconds(ControlFile.of(data).segmentSize() / PADDING_BYTES_PER_SECOND);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Duration.ZERO;

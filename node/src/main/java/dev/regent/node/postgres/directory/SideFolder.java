@@ -101,13 +101,13 @@ public final class SideFolder {
 
   /** Deletes the remains of an earlier {@code initdb}. */
   public void clearInitdb() throws IOException {
-    makeOwn();
+    createOwnFolder();
     Durable.deleteTree(initdb);
   }
 
   /** Deletes the remains of an earlier clone. */
   public void clearClone() throws IOException {
-    makeOwn();
+    createOwnFolder();
     Durable.delete(cloneComplete);
     tablespaces.clear(data);
     WalFolder.delete(clone, data);
@@ -119,7 +119,7 @@ public final class SideFolder {
    * the next attempt can resume from them.
    */
   public void keepInterruptedClone() throws IOException {
-    makeOwn();
+    createOwnFolder();
     Durable.delete(cloneComplete);
     WalFolder.delete(clone, data);
     Durable.deleteTree(clone.resolve("pg_wal"));
@@ -140,12 +140,12 @@ public final class SideFolder {
 
   /** Deletes the remains of an earlier upgrade. */
   public void clearUpgrade() throws IOException {
-    makeOwn();
+    createOwnFolder();
     Tablespaces.deleteWithCopy(upgrade, data);
   }
 
   /** Creates an empty folder for the files and sockets of {@code pg_upgrade}. */
-  public Path workOfUpgrade() throws IOException {
+  public Path createUpgradeFolder() throws IOException {
     return emptyFolder("pg_upgrade");
   }
 
@@ -155,7 +155,7 @@ public final class SideFolder {
    * folder, which containers forbid in {@code /tmp}.
    */
   public Path rehearsal() throws IOException {
-    makeOwn();
+    createOwnFolder();
     return emptyFolder("rehearsal");
   }
 
@@ -185,7 +185,7 @@ public final class SideFolder {
     if (!Files.exists(former)) {
       throw new IOException("the data from before the upgrade is missing: there is no " + former);
     }
-    makeOwn();
+    createOwnFolder();
     Tablespaces.deleteWithCopy(old, data);
     if (Files.exists(data)) {
       moveData(old);
@@ -245,7 +245,7 @@ public final class SideFolder {
     Tablespaces.deleteWithCopy(former, data);
   }
 
-  private void makeOwn() throws IOException {
+  private void createOwnFolder() throws IOException {
     if (!Files.isDirectory(own)) {
       OwnerOnly.makeFolder(own);
       Durable.syncFolder(data.resolveSibling(""));
@@ -261,8 +261,8 @@ public final class SideFolder {
    * Moves the data directory aside for a rewind, and returns its new path. It is moved back only
    * after a successful rewind.
    */
-  public Path takeAwayToRewind() throws IOException {
-    makeOwn();
+  public Path moveAsideForRewind() throws IOException {
+    createOwnFolder();
     Durable.deleteTree(rewind);
     moveData(rewind);
     return rewind;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 /** Checks whether the WAL disk accepts writes. Used when no session is available to test that. */
 final class DiskCheck {
   /** After this time a write is abandoned. */
-  private static final Duration LIMIT = Duration.ofDays(1);
+  private static final Duration TIMEOUT = Duration.ofDays(1);
 
   private final Path file;
   private CompletableFuture<Void> write = CompletableFuture.completedFuture(null);
@@ -27,7 +27,7 @@ final class DiskCheck {
    */
   boolean acceptsWrites(Duration deadline) throws InterruptedException {
     if (write.isDone()) {
-      write = Calls.run("testing writes to the WAL disk", LIMIT, () -> Durable.write(file, ""));
+      write = Calls.run("testing writes to the WAL disk", TIMEOUT, () -> Durable.write(file, ""));
     }
     try {
       write.get(deadline.toMillis(), TimeUnit.MILLISECONDS);

@@ -26,7 +26,7 @@ final class SessionCheck {
   private static final Duration WRITE_INTERVAL = Duration.ofSeconds(5);
 
   /** After this time an unanswered query is abandoned, and its session closed. */
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final String WAL =
       """
@@ -45,7 +45,7 @@ final class SessionCheck {
   private volatile long provenAt;
 
   SessionCheck(Sessions sessions) {
-    this.session = new PersistentSession(sessions, LIMIT);
+    this.session = new PersistentSession(sessions, TIMEOUT);
   }
 
   /** The end of the inserted WAL and of the WAL on disk; both zero in recovery. */
@@ -69,7 +69,7 @@ final class SessionCheck {
   boolean answers(Duration deadline) throws InterruptedException {
     boolean old = unanswered != null;
     CompletableFuture<Boolean> question =
-        unanswered == null ? Calls.repeat("health check query", LIMIT, this::ask) : unanswered;
+        unanswered == null ? Calls.repeat("health check query", TIMEOUT, this::ask) : unanswered;
     unanswered = question;
     try {
       boolean answered = question.get(old ? 0 : deadline.toMillis(), TimeUnit.MILLISECONDS);

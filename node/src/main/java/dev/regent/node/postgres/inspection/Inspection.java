@@ -53,7 +53,7 @@ public final class Inspection {
           folder.copyFile().read(),
           control.checkpoint().timeline(),
           new PromotionMark(data).read(),
-          new Timelines(data).past(control.timeline()));
+          new Timelines(data).startLsns(control.timeline()));
     } catch (PostgresException | IllegalArgumentException e) {
       return new DataDirectory.Alien(data + " has no readable pg_control: " + e.getMessage());
     }
@@ -68,7 +68,7 @@ public final class Inspection {
         ? new DataDirectory.Adoptable(
             control.systemId(),
             AdoptionObstacles.isForAStandby(data),
-            new Timelines(data).past(control.timeline()))
+            new Timelines(data).startLsns(control.timeline()))
         : new DataDirectory.Alien(
             "%s is marked for adoption, but cannot be adopted: %s. Nothing was changed"
                 .formatted(data, String.join("; ", obstacles)));

@@ -63,17 +63,17 @@ final class CollectedLog {
   void follow(BooleanSupplier wanted) {
     try {
       while (wanted.getAsBoolean()) {
-        readOn();
+        readNewLines();
         Thread.sleep(POLL_INTERVAL);
       }
-      readOn();
+      readNewLines();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** Reads the lines that were added since the last call. */
-  synchronized void readOn() {
+  synchronized void readNewLines() {
     try {
       readAll();
     } catch (IOException e) {

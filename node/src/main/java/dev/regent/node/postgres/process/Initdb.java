@@ -15,7 +15,7 @@ public final class Initdb {
    * The first version with the builtin locale provider. Text search uses it only from version 18
    * on.
    */
-  private static final int BUILTIN_LOCALE = 17;
+  private static final int BUILTIN_LOCALE_SINCE = 17;
 
   /**
    * The size of a WAL segment. Small, because a promotion writes a complete segment while clients
@@ -39,7 +39,7 @@ public final class Initdb {
    */
   public void run(Path directory, int majorVersion) throws IOException, InterruptedException {
     List<String> own =
-        majorVersion >= BUILTIN_LOCALE
+        majorVersion >= BUILTIN_LOCALE_SINCE
             ? List.of("--locale-provider=builtin", "--builtin-locale=C.UTF-8")
             : List.of();
     try {

@@ -73,7 +73,7 @@ public final class InstalledVersions {
   }
 
   /** The directories that are searched for this major version, besides the configured one. */
-  public List<Path> places(int major) {
+  public List<Path> searchPath(int major) {
     return candidates(major).skip(1).distinct().toList();
   }
 

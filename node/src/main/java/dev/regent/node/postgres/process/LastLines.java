@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Keeps the last lines of a server's log, to explain why the server exited. Thread-safe. */
 public final class LastLines {
-  private static final int KEPT = 20;
+  private static final int MAX_LINES = 20;
 
   /**
    * Matches lines that explain a failure: errors, and also messages about a bad configuration file
@@ -36,7 +36,7 @@ public final class LastLines {
   }
 
   synchronized void add(String line) {
-    if (lines.size() == KEPT) {
+    if (lines.size() == MAX_LINES) {
       lines.removeFirst();
     }
     lines.addLast(LogLine.withoutTime(line));

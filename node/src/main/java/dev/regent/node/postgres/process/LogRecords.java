@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * log. Long fields are truncated. Text that a client supplies cannot start a new record.
  */
 final class LogRecords {
-  private static final int LONGEST = 4096;
+  private static final int MAX_LENGTH = 4096;
   private static final int LONGEST_JSON = 1 << 20;
   private static final char SEPARATOR = '\u001f';
 
@@ -52,7 +52,7 @@ final class LogRecords {
       } else if (csv && each == ',' && !quoted) {
         record.append(SEPARATOR);
         length = 0;
-      } else if (length++ < (json ? LONGEST_JSON : LONGEST)) {
+      } else if (length++ < (json ? LONGEST_JSON : MAX_LENGTH)) {
         record.append(each == '\n' ? ' ' : each);
       }
     }

@@ -39,7 +39,7 @@ public final class Postmaster {
   private static final String TITLE = "postgres: ";
 
   /** The exit status after SIGKILL, which this class sends. */
-  private static final int KILLED = 137;
+  private static final int SIGKILL_EXIT_STATUS = 137;
 
   /** The last line that PostgreSQL writes to stderr when {@code logging_collector} is on. */
   private static final String COLLECTED = "redirecting log output to logging collector process";
@@ -90,7 +90,7 @@ public final class Postmaster {
   }
 
   /** Whether the server accepts sessions, according to its lock file. */
-  public boolean takesSessions() {
+  public boolean acceptsConnections() {
     Process current = process;
     if (current == null || !current.isAlive()) {
       return false;
@@ -313,7 +313,7 @@ public final class Postmaster {
   public String lastLog() {
     CollectedLog log = collected;
     if (log != null) {
-      log.readOn();
+      log.readNewLines();
     }
     return lastLines.reason();
   }
@@ -325,7 +325,7 @@ public final class Postmaster {
         if (!retries.isRepeated(line, System.nanoTime())) {
           SERVER_LOG.info("{}", line);
         }
-        onLogLine(lines.last(BoundedLines.LONGEST));
+        onLogLine(lines.last(BoundedLines.MAX_LINE_LENGTH));
         if (line.contains(COLLECTED)) {
           Thread.ofVirtual()
               .name("postgresql's log files")
@@ -333,7 +333,7 @@ public final class Postmaster {
         }
       }
       int status = started.waitFor();
-      if (status != 0 && status != KILLED) {
+      if (status != 0 && status != SIGKILL_EXIT_STATUS) {
         LOG.warn("PostgreSQL exited with status {}: {}", status, lastLog());
       }
     } catch (IOException e) {

@@ -95,7 +95,7 @@ public final class Processes {
                   .sorted((a, b) -> Boolean.compare(b.pid() == postmaster, a.pid() == postmaster))
                   .forEach(Processes::kill);
               all.addAll(left);
-              return left.isEmpty() && all.stream().noneMatch(Processes::lives);
+              return left.isEmpty() && all.stream().noneMatch(Processes::isAlive);
             });
     if (!gone) {
       throw new PostgresException(
@@ -151,12 +151,12 @@ public final class Processes {
 
     /** Whether all these processes have exited. Any server that runs now was then started later. */
     public boolean isOver() {
-      return processes.stream().noneMatch(Processes::lives);
+      return processes.stream().noneMatch(Processes::isAlive);
     }
 
     /** Whether one of these processes was resumed by another program. */
     public boolean isBroken() {
-      return processes.stream().anyMatch(each -> !isStopped(each.pid()) && lives(each));
+      return processes.stream().anyMatch(each -> !isStopped(each.pid()) && isAlive(each));
     }
   }
 
@@ -182,7 +182,7 @@ public final class Processes {
     if (none.isOver() && !none.isBroken()) {
       resume(nowhere, signals);
     }
-    if (!lives(noProcess)) {
+    if (!isAlive(noProcess)) {
       kill(nowhere);
     }
   }
@@ -287,7 +287,7 @@ public final class Processes {
    * Whether the process is running and not exiting. An exiting process remains visible until its
    * memory is freed and its parent has reaped it.
    */
-  public static boolean works(ProcessHandle process) {
+  public static boolean isActive(ProcessHandle process) {
     String[] fields = state(PROC.resolve(Long.toString(process.pid())));
     return !startTime(fields).isEmpty() && (Long.parseLong(fields[6]) & EXITING) == 0;
   }
@@ -303,11 +303,11 @@ public final class Processes {
   /**
    * Whether the process is in interruptible sleep. This is false while it has a signal to handle.
    */
-  public static boolean sleeps(long pid) {
+  public static boolean isSleeping(long pid) {
     return state(PROC.resolve(Long.toString(pid)))[0].equals("S");
   }
 
-  private static boolean lives(Seen seen) {
+  private static boolean isAlive(Seen seen) {
     return startTime(PROC.resolve(Long.toString(seen.pid()))).equals(seen.startTime());
   }
 

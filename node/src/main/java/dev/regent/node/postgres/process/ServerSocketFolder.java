@@ -16,7 +16,7 @@ public final class ServerSocketFolder {
    * The maximum length of a socket path. The kernel allows 108 bytes, including the terminating
    * zero.
    */
-  private static final int LONGEST = 107;
+  private static final int MAX_PATH_LENGTH = 107;
 
   public final Path folder;
   public final Path socket;
@@ -30,7 +30,7 @@ public final class ServerSocketFolder {
     Path data = dataDirectory.toAbsolutePath().normalize();
     Path beside = data.resolveSibling(data.getFileName() + ".socket");
     boolean fits =
-        beside.resolve(name).toString().getBytes(StandardCharsets.UTF_8).length <= LONGEST;
+        beside.resolve(name).toString().getBytes(StandardCharsets.UTF_8).length <= MAX_PATH_LENGTH;
     this.folder =
         fits
             ? beside

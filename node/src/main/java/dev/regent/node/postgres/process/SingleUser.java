@@ -16,7 +16,7 @@ public final class SingleUser {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** The timeout for recovery. It is long, because replaying WAL may take hours. */
-  private static final Duration RECOVERY = Duration.ofDays(7);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofDays(7);
 
   /**
    * These options override settings of an adopted directory that could log the statements,
@@ -71,7 +71,7 @@ public final class SingleUser {
       command.addAll(List.of("-c", option));
     }
     command.add("template1");
-    commands.run(RECOVERY, command, "");
+    commands.run(RECOVERY_TIMEOUT, command, "");
   }
 
   /** Runs a query with one column, and returns its values. */

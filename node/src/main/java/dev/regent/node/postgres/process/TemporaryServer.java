@@ -22,7 +22,7 @@ public final class TemporaryServer implements AutoCloseable {
   private static final String UNTIL_INPUT_ENDS =
       "\"$@\" & server=$!; read -r end; kill -QUIT $server; wait $server";
 
-  private static final Duration START = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final String READY = "ready";
 
@@ -70,7 +70,8 @@ public final class TemporaryServer implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start());
     boolean ready =
-        Polling.until(START, POLL_INTERVAL, () -> isReady(directory) || !server.shell.isAlive())
+        Polling.until(
+                START_TIMEOUT, POLL_INTERVAL, () -> isReady(directory) || !server.shell.isAlive())
             && server.shell.isAlive();
     if (!ready) {
       server.close();
@@ -87,7 +88,7 @@ public final class TemporaryServer implements AutoCloseable {
   public void close() throws IOException {
     shell.getOutputStream().close();
     try {
-      shell.waitFor(START.toSeconds(), TimeUnit.SECONDS);
+      shell.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

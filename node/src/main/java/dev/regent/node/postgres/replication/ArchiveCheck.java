@@ -38,11 +38,11 @@ public final class ArchiveCheck {
   /** The problems that would keep WAL from being archived. */
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
     return session.ask(SETTINGS, Session.Reader::texts).stream()
-        .flatMap(row -> trouble(row.get(0), row.get(1)).stream())
+        .flatMap(row -> problem(row.get(0), row.get(1)).stream())
         .toList();
   }
 
-  private Optional<Finding> trouble(String inForce, String library) {
+  private Optional<Finding> problem(String inForce, String library) {
     if (inForce.isBlank() && library.isBlank()) {
       return Optional.of(
           Finding.warning(

@@ -132,8 +132,8 @@ public final class ReplicationQuery {
    * Reads the replication state. Blocks for at most slightly longer than the timeout. Must not be
    * called concurrently.
    */
-  public ReplicationView look() throws IOException, InterruptedException {
-    if (!watch.takesSessions()) {
+  public ReplicationView poll() throws IOException, InterruptedException {
+    if (!watch.acceptsConnections()) {
       return watch.view();
     }
     CompletableFuture<ReplicationView> question = unanswered;

@@ -50,7 +50,7 @@ public final class SlotCopies {
         return;
       }
       String both;
-      try (Session there = sessions.examiner(primary, Sessions.APPLICATION_NAME, TIMEOUT)) {
+      try (Session there = sessions.forCloneChecks(primary, Sessions.APPLICATION_NAME, TIMEOUT)) {
         both =
             there.text(
                 SURVIVING
@@ -82,7 +82,7 @@ public final class SlotCopies {
     T changed = change.call();
     former.removeAll(LogicalSlots.in(data));
     if (!former.isEmpty()) {
-      try (Session there = sessions.examiner(primary, Sessions.APPLICATION_NAME, TIMEOUT)) {
+      try (Session there = sessions.forCloneChecks(primary, Sessions.APPLICATION_NAME, TIMEOUT)) {
         String lost =
             there.text(
                 ("select coalesce(string_agg(name, ', '), '') from unnest('{%s}'::text[]) name"
@@ -135,7 +135,7 @@ public final class SlotCopies {
   }
 
   private String hindrance(Upstream standby, String missing) throws IOException {
-    try (Session there = sessions.examiner(standby, Sessions.APPLICATION_NAME, TIMEOUT)) {
+    try (Session there = sessions.forCloneChecks(standby, Sessions.APPLICATION_NAME, TIMEOUT)) {
       String names = there.text(missing);
       return names.isEmpty()
           ? ""

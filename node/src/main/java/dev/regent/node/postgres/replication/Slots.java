@@ -119,7 +119,7 @@ public final class Slots {
   public void keep(Optional<Upstream> upstream) throws SQLException, IOException {
     List<MemberId> members = peers;
     try (Session session = sessions.open(TIMEOUT)) {
-      boolean archives = session.yes(ARCHIVES);
+      boolean archives = session.isTrue(ARCHIVES);
       List<String> slots =
           Stream.concat(
                   members.stream().map(Slots::nameOf), Stream.of(ARCHIVE).filter(it -> archives))
@@ -264,7 +264,7 @@ public final class Slots {
     String name = nameOf(me);
     boolean reached = false;
     boolean fromMemory = true;
-    try (Session session = reach(primary)) {
+    try (Session session = connectWithRetries(primary)) {
       reached = true;
       fromMemory = reliesOnMemory(session);
       reserveSkippedTimelines(session, timelines);
@@ -314,7 +314,7 @@ public final class Slots {
    * Drops and recreates this member's slot on the primary, because the old slot may refer to WAL
    * that was removed. Returns the position from which the primary keeps WAL.
    */
-  public Lsn renewOn(Upstream primary) throws SQLException, IOException {
+  public Lsn recreateOn(Upstream primary) throws SQLException, IOException {
     String name = nameOf(me);
     try (Session session = sessions.replicator(primary, TIMEOUT)) {
       try {
@@ -333,9 +333,9 @@ public final class Slots {
    * Drops and recreates this member's slot on the server that is about to be cloned. Returns the
    * slot's name; empty if that failed, for example because no slot is free.
    */
-  public Optional<String> reserveAnewOn(Upstream source) {
+  public Optional<String> recreateForCloneOn(Upstream source) {
     try {
-      renewOn(source);
+      recreateOn(source);
       return Optional.of(nameOf(me));
     } catch (SQLException | IOException e) {
       LOG.warn(
@@ -350,7 +350,8 @@ public final class Slots {
    * Connects to the primary, and retries for a moment, because the fence may just be unblocking the
    * connection.
    */
-  private Session reach(Upstream primary) throws SQLException, IOException, InterruptedException {
+  private Session connectWithRetries(Upstream primary)
+      throws SQLException, IOException, InterruptedException {
     long end = System.nanoTime() + CONNECT_RETRY_TIME.toNanos();
     while (true) {
       try {

@@ -37,7 +37,7 @@ public final class SynchronousStandbys {
   private static final Duration AHEAD = Duration.ofHours(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-  private static final Duration WALSENDERS = Duration.ofMillis(300);
+  private static final Duration WALSENDER_WAIT = Duration.ofMillis(300);
 
   private final DataFolder folder;
   private final Configuration configuration;
@@ -170,6 +170,6 @@ public final class SynchronousStandbys {
                 + " or (sync_priority > 0) <> (application_name in (%s)))")
             .formatted(written, names);
     Polling.until(
-        WALSENDERS, POLL_INTERVAL, () -> orders.ask(late, Session.Reader::text).equals("0"));
+        WALSENDER_WAIT, POLL_INTERVAL, () -> orders.ask(late, Session.Reader::text).equals("0"));
   }
 }

@@ -31,7 +31,7 @@ public final class WalReceiver {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
   /** How long a delayed standby replays without delay after {@link #catchUp}. */
-  private static final Duration CATCH_UP = Duration.ofMinutes(15);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(15);
 
   private static final String RESUME =
       "select pg_wal_replay_resume() where pg_is_in_recovery() and pg_is_wal_replay_paused()";
@@ -58,7 +58,7 @@ public final class WalReceiver {
   private volatile String upstream = "";
 
   private volatile Function<String, Optional<Upstream>> members = name -> Optional.empty();
-  private volatile long caughtUpAt = System.nanoTime() - CATCH_UP.toNanos();
+  private volatile long caughtUpAt = System.nanoTime() - CATCH_UP_TIMEOUT.toNanos();
 
   public WalReceiver(
       DataFolder folder,
@@ -167,12 +167,12 @@ public final class WalReceiver {
   }
 
   /** Whether this remote standby's configured upstream differs from the one in use. */
-  public boolean isMisled(Upstream primary) {
+  public boolean hasWrongUpstream(Upstream primary) {
     return primary.remote() && !remote(primary).upstream().equals(upstream);
   }
 
   private PostgresSettings.Remote remote(Upstream primary) {
-    boolean catchesUp = System.nanoTime() - caughtUpAt < CATCH_UP.toNanos();
+    boolean catchesUp = System.nanoTime() - caughtUpAt < CATCH_UP_TIMEOUT.toNanos();
     return primary.remote() && !catchesUp
         ? configuration.settings().remote()
         : PostgresSettings.Remote.NONE;

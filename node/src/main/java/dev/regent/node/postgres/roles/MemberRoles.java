@@ -39,7 +39,7 @@ public final class MemberRoles {
       "select exists(select from pg_database where datname = '%s')".formatted(MEMBERS_DATABASE);
 
   /** A longer timeout, because creating the database writes some megabytes. */
-  private static final Duration REPAIR = Duration.ofMinutes(1);
+  private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(1);
 
   private final Secrets secrets;
   private final RolesAndDatabases rolesAndDatabases;
@@ -84,20 +84,20 @@ public final class MemberRoles {
             name);
       }
     }
-    if (!session.ask(RewindRights.SOUND, Session.Reader::text).equals("t")) {
+    if (!session.ask(RewindRights.IS_INTACT, Session.Reader::text).equals("t")) {
       grantPrivileges();
     }
   }
 
   private void grantPrivileges() throws SQLException, IOException {
     boolean missing;
-    try (Session local = sessions.open(REPAIR)) {
-      missing = !local.yes(HAS_DATABASE);
+    try (Session local = sessions.open(REPAIR_TIMEOUT)) {
+      missing = !local.isTrue(HAS_DATABASE);
       if (missing) {
         local.run(RewindRights.CREATE_DATABASE);
       }
     }
-    try (Session there = sessions.open(MEMBERS_DATABASE, REPAIR)) {
+    try (Session there = sessions.open(MEMBERS_DATABASE, REPAIR_TIMEOUT)) {
       int version = Integer.parseInt(there.text("show server_version_num")) / 10_000;
       firstWrite.runOwn(there, RewindRights.grants(version));
     }

@@ -79,7 +79,7 @@ public final class Passwords {
         if (stored.isEmpty()) {
           missing.add(role);
         } else if (!fits(stored.get(), role)) {
-          give(session, role);
+          setPassword(session, role);
           changed.add(role);
         }
       }
@@ -91,7 +91,7 @@ public final class Passwords {
    * Changes a role's password. An error is ignored if the password is correct afterwards, because
    * the running node may have changed it at the same time.
    */
-  private void give(Session session, String role) throws IOException, SQLException {
+  private void setPassword(Session session, String role) throws IOException, SQLException {
     try {
       session.run(rolesAndDatabases.role(role, true));
     } catch (SQLException e) {

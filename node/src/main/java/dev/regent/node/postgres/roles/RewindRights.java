@@ -29,7 +29,7 @@ public final class RewindRights {
   private static final String CHECKPOINT = "pg_checkpoint";
 
   /** The first version in which connections can be reserved for a role. */
-  private static final int WITH_RESERVED_CONNECTIONS = 16;
+  private static final int RESERVED_CONNECTIONS_SINCE = 16;
 
   /** The first version with {@code transaction_timeout}. */
   private static final int WITH_TRANSACTION_TIMEOUT = 17;
@@ -43,7 +43,7 @@ public final class RewindRights {
       "create database %s template template0 is_template true".formatted(MEMBERS_DATABASE);
 
   /** Checks that the privileges that {@link #grants} gives are still in place. */
-  static final String SOUND =
+  static final String IS_INTACT =
       """
       select exists(select from pg_database
             where datname = '%s' and datallowconn and datconnlimit < 0 and datacl is not null
@@ -65,7 +65,7 @@ public final class RewindRights {
         new ArrayList<>(Stream.of(FUNCTIONS).map(RewindRights::onFunction).toList());
     grants.add(onCheckpoint());
     grants.add("grant pg_read_all_stats to rewind"); // Needed to read the size of each database.
-    if (majorVersion >= WITH_RESERVED_CONNECTIONS) {
+    if (majorVersion >= RESERVED_CONNECTIONS_SINCE) {
       grants.add("grant pg_use_reserved_connections to rewind");
     }
     if (majorVersion >= WITH_TRANSACTION_TIMEOUT) {
@@ -90,11 +90,11 @@ public final class RewindRights {
     }
     List<String> missing = new ArrayList<>();
     for (String function : FUNCTIONS) {
-      if (!session.yes("select has_function_privilege('%s', 'execute')".formatted(function))) {
+      if (!session.isTrue("select has_function_privilege('%s', 'execute')".formatted(function))) {
         missing.add(onFunction(function));
       }
     }
-    if (!session.yes("select pg_has_role('%s', 'usage')".formatted(CHECKPOINT))) {
+    if (!session.isTrue("select pg_has_role('%s', 'usage')".formatted(CHECKPOINT))) {
       missing.add(onCheckpoint());
     }
     if (!missing.isEmpty()) {

@@ -28,7 +28,7 @@ public final class SupervisorRole {
    * Checks that the role is a superuser that can log in, and that it owns a schema in the database
    * {@code postgres}. PostgreSQL refuses to drop a role that owns a schema.
    */
-  private static final String SOUND =
+  private static final String IS_INTACT =
       "select pg_is_in_recovery() or (exists(%s) and ((%s) or exists(select from pg_namespace"
               .formatted(USABLE, ELSEWHERE)
           + " where nspname = 'regent' and pg_get_userbyid(nspowner) = 'regent')))";
@@ -54,7 +54,7 @@ public final class SupervisorRole {
    * The first version in which a login trigger can reject every session, and {@code
    * transaction_timeout} can interrupt a checkpoint.
    */
-  private static final int WITH_LOGIN_TRIGGERS = 17;
+  private static final int LOGIN_TRIGGERS_SINCE = 17;
 
   private static final String OPEN =
       "select from pg_database where datname = 'postgres' and datallowconn";
@@ -93,28 +93,28 @@ public final class SupervisorRole {
    */
   public void keep() throws SQLException, IOException, InterruptedException {
     sessions.preferOwnRole();
-    if (yes("select exists(%s)".formatted(OPEN))) {
+    if (isTrue("select exists(%s)".formatted(OPEN))) {
       sessions.preferUsualDatabase();
     }
-    if (!yes(SOUND)) {
+    if (!isTrue(IS_INTACT)) {
       repair();
     }
     session.ask(MOVE, ResultSet::next);
-    if (!yes(MOVED)) {
+    if (!isTrue(MOVED)) {
       session.drop();
     }
   }
 
   private void repair() throws SQLException, IOException, InterruptedException {
-    boolean exists = yes(EXISTS);
+    boolean exists = isTrue(EXISTS);
     String first = session.ask(FIRST_SUPERUSER, Session.Reader::text);
     String version = session.ask("show server_version_num", Session.Reader::text);
     List<String> repair = new ArrayList<>();
-    if (yes(POWERLESS)) {
+    if (isTrue(POWERLESS)) {
       repair.add("set role " + first);
     }
     repair.addAll(statements(exists, first, Integer.parseInt(version) / 10_000));
-    if (yes(ELSEWHERE)) {
+    if (isTrue(ELSEWHERE)) {
       repair.removeAll(OWNED);
     }
     repair.add("reset role");
@@ -142,7 +142,7 @@ public final class SupervisorRole {
       // With this membership the role can make itself a superuser again.
       statements.add("grant %s to regent".formatted(first));
     }
-    if (majorVersion >= WITH_LOGIN_TRIGGERS) {
+    if (majorVersion >= LOGIN_TRIGGERS_SINCE) {
       statements.add("alter role regent set event_triggers = off");
       statements.add("alter role regent set transaction_timeout = 0");
     }
@@ -150,7 +150,7 @@ public final class SupervisorRole {
     return statements;
   }
 
-  private boolean yes(String question) throws SQLException, IOException, InterruptedException {
+  private boolean isTrue(String question) throws SQLException, IOException, InterruptedException {
     return session.ask(question, Session.Reader::text).equals("t");
   }
 }

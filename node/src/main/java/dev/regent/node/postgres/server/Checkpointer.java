@@ -14,10 +14,10 @@ import org.slf4j.LoggerFactory;
  * do not wait for standbys (S7). The check uses a session that is already open and calls only
  * functions, because a lock on a catalog would block new logins and queries on views.
  *
- * @param orders the session that queries the checkpointer's wait event
+ * @param session the session that queries the checkpointer's wait event
  * @param process the checkpointer's process
  */
-public record Checkpointer(PersistentSession orders, ProcessWatch process) {
+public record Checkpointer(PersistentSession session, ProcessWatch process) {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
   /**
@@ -48,7 +48,7 @@ public record Checkpointer(PersistentSession orders, ProcessWatch process) {
   }
 
   private boolean isIdle(String process) throws SQLException, IOException, InterruptedException {
-    return Processes.sleeps(Long.parseLong(process)) && idlePid().equals(process);
+    return Processes.isSleeping(Long.parseLong(process)) && idlePid().equals(process);
   }
 
   /**
@@ -56,6 +56,6 @@ public record Checkpointer(PersistentSession orders, ProcessWatch process) {
    * call this query reads no catalog.
    */
   private String idlePid() throws SQLException, IOException, InterruptedException {
-    return orders.ask(IDLE_CHECKPOINTER, Session.Reader::text);
+    return session.ask(IDLE_CHECKPOINTER, Session.Reader::text);
   }
 }

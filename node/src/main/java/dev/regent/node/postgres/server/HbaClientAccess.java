@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class HbaClientAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HbaClientAccess.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private static final Pattern WAITS =
@@ -78,8 +78,8 @@ public final class HbaClientAccess {
     UNKNOWN
   }
 
-  /** Records the requested state immediately; {@link #bring} applies it. */
-  public void want(boolean clients) {
+  /** Records the requested state immediately; {@link #applyAccess} applies it. */
+  public void request(boolean clients) {
     wanted = clients;
   }
 
@@ -98,7 +98,7 @@ public final class HbaClientAccess {
   }
 
   /** Runs work that must not overlap with a start or a change of client access. */
-  <T> T undisturbed(Callable<T> work) throws Exception {
+  <T> T exclusively(Callable<T> work) throws Exception {
     lock.lockInterruptibly();
     try {
       return work.call();
@@ -125,7 +125,7 @@ public final class HbaClientAccess {
    *
    * @return whether access is open; false if no server runs
    */
-  public boolean bring(boolean clients) throws Exception {
+  public boolean applyAccess(boolean clients) throws Exception {
     lock.lockInterruptibly();
     try {
       if (wanted != clients) {
@@ -147,7 +147,7 @@ public final class HbaClientAccess {
       if (!postmaster.runs()) {
         return;
       }
-      if (!postmaster.takesSessions()) {
+      if (!postmaster.acceptsConnections()) {
         throw new PostgresException("PostgreSQL accepts no connections yet");
       }
       ClientAccess before = access;
@@ -180,9 +180,9 @@ public final class HbaClientAccess {
     if (startsOpen) {
       return;
     }
-    want(false);
+    request(false);
     try {
-      bring(false);
+      applyAccess(false);
     } catch (PostgresException | SupersededException | SQLException | IOException e) {
       LOG.warn(
           "clients could not be blocked before the shutdown, and stay connected until PostgreSQL "
@@ -192,7 +192,7 @@ public final class HbaClientAccess {
   }
 
   private boolean admitClients() throws Exception {
-    if (!postmaster.takesSessions()) {
+    if (!postmaster.acceptsConnections()) {
       return false;
     }
     if (access == ClientAccess.SHUT) {
@@ -246,7 +246,10 @@ public final class HbaClientAccess {
     if (!Polling.until(
         TIMEOUT,
         POLL_INTERVAL,
-        () -> sessions.refuseClients(ANSWER) || waitsForLock() || !Processes.any(folder.data))) {
+        () ->
+            sessions.refuseClients(ANSWER_TIMEOUT)
+                || waitsForLock()
+                || !Processes.any(folder.data))) {
       throw new PostgresException(
           "clients are still admitted: PostgreSQL did not load the new pg_hba.conf, and"
               + " its log says why");

@@ -40,7 +40,7 @@ public final class OwnSessions {
 
   /** Closes idle sessions and waits briefly for their backends to exit. */
   public void end() throws Exception {
-    sessions.rest(LOGIN_PAUSE);
+    sessions.pauseLogins(LOGIN_PAUSE);
     Polling.until(
         LIMIT,
         POLL_INTERVAL,

@@ -82,7 +82,7 @@ public final class Promotion {
       await(server::isPrimary);
     }
     int timeline = ControlFile.of(data).timeline();
-    Lsn began = timelines.past(timeline).get(timeline);
+    Lsn began = timelines.startLsns(timeline).get(timeline);
     if (began == null) {
       throw new PostgresException("timeline %d has no history file in pg_wal".formatted(timeline));
     }
@@ -107,7 +107,7 @@ public final class Promotion {
     // Clients may write from now on, so the adoption can no longer be undone.
     new AdoptionMark(data).remove();
     new PromotionMark(data).set(epoch, timelines.next(reached.timeline()));
-    pullTrigger(epoch);
+    consumeTriggerFile(epoch);
   }
 
   /**
@@ -146,7 +146,7 @@ public final class Promotion {
    * Writes and removes the operator's trigger file. Problems with it are only logged, because the
    * member is already elected.
    */
-  private void pullTrigger(Epoch epoch) {
+  private void consumeTriggerFile(Epoch epoch) {
     try {
       trigger.write("epoch " + epoch);
       if (!trigger.consume()) {

@@ -153,7 +153,7 @@ public final class Reconfiguration {
   private List<PendingSetting> use(PostgresSettings settings) throws Exception {
     String reading = Long.toString(++readings);
     Optional<Map<String, Integer>> limits =
-        admission.undisturbed(
+        admission.exclusively(
             () -> {
               configuration.use(settings);
               return postmaster.runs() ? Optional.of(generate(reading)) : Optional.empty();
@@ -170,7 +170,7 @@ public final class Reconfiguration {
    * the next start would fail.
    */
   private void requireReadable() throws Exception {
-    if (!postmaster.takesSessions()) {
+    if (!postmaster.acceptsConnections()) {
       return;
     }
     try (Session session = sessions.open(TIMEOUT)) {
@@ -182,7 +182,7 @@ public final class Reconfiguration {
   }
 
   private Map<String, Integer> generate(String reading) throws IOException, InterruptedException {
-    if (!postmaster.takesSessions()) {
+    if (!postmaster.acceptsConnections()) {
       throw new PostgresException("PostgreSQL accepts no connections yet");
     }
     Map<String, Integer> limits = ControlFile.of(folder.data).limits();

@@ -74,7 +74,7 @@ public final class Reload {
   }
 
   private boolean isShown(String setting, String value) throws InterruptedException {
-    if (!postmaster.takesSessions()) {
+    if (!postmaster.acceptsConnections()) {
       return false;
     }
     try {

@@ -53,12 +53,12 @@ public final class ServerWatch {
   /** Whether the running server was promoted. */
   public boolean isPrimary() throws InterruptedException {
     return ControlFile.of(folder.data).state() == ControlFile.State.IN_PRODUCTION
-        && postmaster.takesSessions();
+        && postmaster.acceptsConnections();
   }
 
   /** Whether the server accepts sessions, even if it may not answer them. */
-  public boolean takesSessions() {
-    return postmaster.takesSessions();
+  public boolean acceptsConnections() {
+    return postmaster.acceptsConnections();
   }
 
   /** The startup process, which replays WAL. */

@@ -14,7 +14,7 @@ import java.util.List;
  * titles. Sessions of this node, of replication and of a rewind are kept.
  */
 final class SessionTermination {
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /**
@@ -46,7 +46,7 @@ final class SessionTermination {
     int[] silent = {0};
     boolean gone =
         Polling.until(
-            LIMIT,
+            TIMEOUT,
             POLL_INTERVAL,
             () -> {
               silent[0] = noneIsLeft(System.nanoTime() - spared < 0) ? silent[0] + 1 : 0;
@@ -54,7 +54,7 @@ final class SessionTermination {
             });
     if (!gone) {
       throw new PostgresException(
-          "client sessions have not ended within " + LIMIT.toSeconds() + " s");
+          "client sessions have not ended within " + TIMEOUT.toSeconds() + " s");
     }
   }
 

@@ -34,10 +34,10 @@ public final class SettingsTrial {
       Pattern.compile("(?s)postgres exited with status \\d\\d?: (.*)");
 
   /** The number of blocks in a megabyte, with the usual block size. */
-  private static final int BLOCKS_IN_A_MEGABYTE = 128;
+  private static final int BLOCKS_PER_MEGABYTE = 128;
 
   /** The smallest {@code shared_buffers} that PostgreSQL accepts. */
-  private static final int FEWEST_BLOCKS = 16;
+  private static final int MIN_BLOCKS = 16;
 
   private final Path data;
   private final Configuration configuration;
@@ -135,8 +135,8 @@ public final class SettingsTrial {
     List<String> check =
         new ArrayList<>(List.of("postgres", "--check", "-D", scratch.toString(), "-F"));
     if (held > 0) {
-      long more = Long.parseLong(prepared.value("shared_buffers")) - held * BLOCKS_IN_A_MEGABYTE;
-      check.addAll(List.of("-c", "shared_buffers=" + Math.max(FEWEST_BLOCKS, more)));
+      long more = Long.parseLong(prepared.value("shared_buffers")) - held * BLOCKS_PER_MEGABYTE;
+      check.addAll(List.of("-c", "shared_buffers=" + Math.max(MIN_BLOCKS, more)));
     }
     commands.run(TIMEOUT, check);
   }

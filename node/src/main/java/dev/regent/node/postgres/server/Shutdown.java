@@ -75,7 +75,7 @@ public final class Shutdown {
     walsenders.endClients();
     while (!postmaster.endsWithin(
         tells || end.isEmpty() ? POLL_INTERVAL : BACKGROUND_POLL_INTERVAL)) {
-      boolean sends = sender.filter(Processes::works).isPresent();
+      boolean sends = sender.filter(Processes::isActive).isPresent();
       ControlFile control = ControlFile.of(folder.data);
       end = end(control);
       long now = System.nanoTime();

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Startup {
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final String EXITED = "PostgreSQL exited during startup";
@@ -84,7 +84,7 @@ public final class Startup {
     }
     LastStart before = new LastStart(folder.data);
     PostgresSettings wanted = configuration.settings();
-    Optional<PostgresSettings> others = before.insteadOf(wanted);
+    Optional<PostgresSettings> others = before.fallbackFor(wanted);
     Position position =
         others.isPresent() ? startWithEither(wanted, others.get(), ordered) : start(ordered);
     try {
@@ -165,7 +165,7 @@ public final class Startup {
             postmaster.start(ordered, sockets.folder, administrators);
           });
       Position position = recover();
-      if (postmaster.takesSessions()) {
+      if (postmaster.acceptsConnections()) {
         admission.confirmStart();
       }
       return position;
@@ -207,13 +207,14 @@ public final class Startup {
         if (told.join()) {
           break;
         }
-        if (postmaster.takesSessions()) {
-          told = Calls.call("asking whether all WAL is replayed", ANSWER, this::waitsForWal);
+        if (postmaster.acceptsConnections()) {
+          told =
+              Calls.call("asking whether all WAL is replayed", ANSWER_TIMEOUT, this::waitsForWal);
         }
       }
       await(progress);
     }
-    if (!postmaster.takesSessions()) {
+    if (!postmaster.acceptsConnections()) {
       LOG.warn(
           "PostgreSQL has replayed its WAL, but accepts no connections yet, because a"
               + " transaction with more than 64 subtransactions was open. It can nevertheless"

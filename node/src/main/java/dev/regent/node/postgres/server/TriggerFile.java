@@ -25,7 +25,7 @@ public final class TriggerFile {
    * Marks a file that this process has written during a promotion, as opposed to an operator's
    * request.
    */
-  private static final String MINE = " in process " + ProcessHandle.current().pid() + "\n";
+  private static final String OWN_MARKER = " in process " + ProcessHandle.current().pid() + "\n";
 
   private final Path file;
 
@@ -42,7 +42,7 @@ public final class TriggerFile {
               temporary,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-        channel.write(ByteBuffer.wrap((text + MINE).getBytes(StandardCharsets.UTF_8)));
+        channel.write(ByteBuffer.wrap((text + OWN_MARKER).getBytes(StandardCharsets.UTF_8)));
       }
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
@@ -52,7 +52,7 @@ public final class TriggerFile {
 
   /** Whether this process wrote the file during a promotion, and is about to remove it. */
   public static boolean isOfPromotion(Path file) throws IOException {
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).endsWith(MINE);
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).endsWith(OWN_MARKER);
   }
 
   /**

@@ -17,7 +17,7 @@ public final class Interruptible {
     return session;
   }
 
-  public void breakOff() {
+  public void abortAll() {
     open.forEach(Session::abort);
   }
 

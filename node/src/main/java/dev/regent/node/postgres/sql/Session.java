@@ -99,12 +99,12 @@ public final class Session implements AutoCloseable {
     return ask(sql, Reader::text);
   }
 
-  public boolean yes(String sql) throws SQLException {
+  public boolean isTrue(String sql) throws SQLException {
     return text(sql).equals("t");
   }
 
   public boolean inRecovery() throws SQLException {
-    return yes("select pg_is_in_recovery()");
+    return isTrue("select pg_is_in_recovery()");
   }
 
   /**

@@ -59,7 +59,7 @@ public final class Sessions {
           + " -c log_statement=none -c log_min_duration_statement=-1";
 
   /** The first version with login triggers and {@code transaction_timeout}. */
-  private static final int WITH_LOGIN_TRIGGERS = 17;
+  private static final int LOGIN_TRIGGERS_SINCE = 17;
 
   /** Additional session options for PostgreSQL 17 and later. */
   private static final String NEWER_OPTIONS = " -c transaction_timeout=0 -c event_triggers=off";
@@ -113,7 +113,7 @@ public final class Sessions {
   /** The database of the last session with the local server. */
   private volatile String database = POSTGRES;
 
-  private volatile LoginTrouble trouble = LoginTrouble.NONE;
+  private volatile LoginProblem trouble = LoginProblem.NONE;
 
   /** Reads the database names without a session. */
   public interface Databases {
@@ -143,20 +143,20 @@ public final class Sessions {
   /**
    * Refuses to open local sessions for the given time, because the server may be shut down soon.
    */
-  public void rest(Duration moment) {
+  public void pauseLogins(Duration moment) {
     pausedUntil = System.nanoTime() + moment.toNanos();
   }
 
-  /** Ends the pause that {@link #rest} began, because a request needs a session. */
-  public void endRest() {
+  /** Ends the pause that {@link #pauseLogins} began, because a request needs a session. */
+  public void resumeLogins() {
     pausedUntil = System.nanoTime();
   }
 
   /** Allows sessions again, because a new server is starting. */
   public void serverStarts() {
     stopping = false;
-    trouble = LoginTrouble.NONE;
-    endRest();
+    trouble = LoginProblem.NONE;
+    resumeLogins();
   }
 
   /**
@@ -170,7 +170,7 @@ public final class Sessions {
       Session session = asSupervisor(properties);
       try {
         session.ask(RESET_OTHER_SETTINGS, ResultSet::next);
-        trouble = LoginTrouble.NONE;
+        trouble = LoginProblem.NONE;
         return session;
       } catch (SQLException e) {
         session.close();
@@ -185,7 +185,7 @@ public final class Sessions {
   }
 
   /** Returns why this node cannot log in to the local server, and the remedy; empty if it can. */
-  public Optional<Finding> loginTrouble() {
+  public Optional<Finding> loginProblem() {
     return trouble.caveat();
   }
 
@@ -213,7 +213,7 @@ public final class Sessions {
    * Returns the options for this server version, because older versions reject unknown settings.
    */
   private String superusersOptions() {
-    return majorVersion() < WITH_LOGIN_TRIGGERS
+    return majorVersion() < LOGIN_TRIGGERS_SINCE
         ? SUPERUSERS_OPTIONS
         : SUPERUSERS_OPTIONS + NEWER_OPTIONS;
   }
@@ -363,7 +363,7 @@ public final class Sessions {
    * Opens a session for the queries before a clone. It uses a replication connection, because
    * clients may have used up the ordinary connection slots.
    */
-  public Session examiner(Upstream source, String name, Duration timeout)
+  public Session forCloneChecks(Upstream source, String name, Duration timeout)
       throws SQLException, IOException {
     Properties properties = replicating("database", timeout);
     properties.setProperty("ApplicationName", name);

@@ -13,13 +13,13 @@ public final class WalWrite {
   private static final String FLUSHED = "select pg_logical_emit_message(false, 'regent', '', true)";
 
   /** The first version that can flush a non-transactional message. */
-  private static final int FLUSHES = 17;
+  private static final int FLUSH_OPTION_SINCE = 17;
 
   private WalWrite() {}
 
   /** Blocks until the WAL is flushed. Always returns true, to fit {@link PersistentSession.Use}. */
   public static boolean flush(Session session) throws SQLException {
-    session.run(session.majorVersion() >= FLUSHES ? FLUSHED : COMMITTED);
+    session.run(session.majorVersion() >= FLUSH_OPTION_SINCE ? FLUSHED : COMMITTED);
     return true;
   }
 }

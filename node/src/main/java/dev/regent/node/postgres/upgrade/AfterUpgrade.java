@@ -58,7 +58,7 @@ public final class AfterUpgrade {
         || maintenanceSession.ask("select pg_is_in_recovery()", Session.Reader::text).equals("t")) {
       return;
     }
-    var unused = firstWrite.isToCome(); // Scan the WAL now, before PostgreSQL recycles it.
+    var unused = firstWrite.hasNotHappened(); // Scan the WAL now, before PostgreSQL recycles it.
     if (marked && working.compareAndSet(false, true)) {
       Thread.ofVirtual().name("after the upgrade").start(this::work);
     }

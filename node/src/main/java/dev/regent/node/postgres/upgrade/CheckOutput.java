@@ -36,7 +36,7 @@ final class CheckOutput {
     List<String> listed = new ArrayList<>();
     FILE.matcher(said).results().forEach(file -> listed.addAll(lines(Path.of(file.group(1)))));
     String reason = FILE.matcher(said).replaceAll("").strip().replaceAll("\\s*\\n\\s*", " ");
-    return Remarks.obstacle(
+    return UpgradeFindings.obstacle(
         ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
         "pg_upgrade --check: " + reason + (listed.isEmpty() ? "" : " " + String.join("; ", listed)),
         "fix this problem, then check again: pg_upgrade reports only the first"

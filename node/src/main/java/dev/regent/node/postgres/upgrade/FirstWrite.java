@@ -48,18 +48,18 @@ public final class FirstWrite {
   }
 
   /** Whether the WAL on disk contains no client write. */
-  public boolean isToCome() throws IOException, InterruptedException {
-    return isToCome(Lsn.ZERO);
+  public boolean hasNotHappened() throws IOException, InterruptedException {
+    return hasNotHappened(Lsn.ZERO);
   }
 
   /** Flushes the running server's WAL and checks all of it, including open transactions. */
-  public boolean isStillToCome() throws SQLException, IOException, InterruptedException {
+  public boolean hasNotHappenedAfterFlush() throws SQLException, IOException, InterruptedException {
     Lsn reached = Lsn.parse(postgres.ask(REACHED, Session.Reader::text));
     postgres.use(WalWrite::flush);
-    return isToCome(reached);
+    return hasNotHappened(reached);
   }
 
-  private synchronized boolean isToCome(Lsn until) throws IOException, InterruptedException {
+  private synchronized boolean hasNotHappened(Lsn until) throws IOException, InterruptedException {
     if (!isOpen()) {
       return false;
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MajorUpgrade {
   /** Only a backstop: the upgrade policy cancels the upgrade much earlier if it takes too long. */
-  private static final Duration LIMIT = Duration.ofDays(1);
+  private static final Duration TIMEOUT = Duration.ofDays(1);
 
   /** Background workers of extensions must not change data during the upgrade. */
   private static final String WITHOUT_WORKERS = "-c max_worker_processes=0";
@@ -71,7 +71,7 @@ public final class MajorUpgrade {
     Copy copy = CopyFile.fresh(me);
     List<String> wal =
         folder.side.walOf(copy).map(place -> List.of("--waldir=" + place)).orElse(List.of());
-    EmptySystem.create(next, major, folder.side.upgrade, folder.data, server, wal);
+    EmptyCluster.create(next, major, folder.side.upgrade, folder.data, server, wal);
     // This is checked last, so that it runs as close to the shutdown as possible.
     requireNone(UnconsumedChanges.obstacles(folder.data, query));
     prepared = Optional.of(copy);
@@ -92,7 +92,7 @@ public final class MajorUpgrade {
                 () ->
                     new PostgresException(
                         "PostgreSQL %d is not installed here: it was not found in %s"
-                            .formatted(major, versions.places(major)))));
+                            .formatted(major, versions.searchPath(major)))));
   }
 
   /**
@@ -106,11 +106,11 @@ public final class MajorUpgrade {
             () -> new PostgresException("the new database system has not been prepared"));
     prepared = Optional.empty();
     Path made = folder.side.upgrade;
-    Path work = folder.side.workOfUpgrade();
+    Path work = folder.side.createUpgradeFolder();
     Commands next = programs(major).in(work);
     running = next;
     try {
-      next.run(LIMIT, command(next, made, work));
+      next.run(TIMEOUT, command(next, made, work));
     } catch (PostgresException e) {
       killServer();
       throw new PostgresException(CheckOutput.reason(String.valueOf(e.getMessage())), e);

@@ -29,7 +29,7 @@ final class MinorReleases {
   static Optional<Finding> between(ServerVersion from, ServerVersion to) {
     if (refusesCap(from) || refusesCap(to)) {
       return Optional.of(
-          Remarks.obstacle(
+          UpgradeFindings.obstacle(
               ProblemCode.UPGRADE_MINOR_VERSION,
               "pg_upgrade cannot start PostgreSQL %s with max_slot_wal_keep_size, which Regent sets"
                   .formatted(refusesCap(from) ? from : to),
@@ -38,7 +38,7 @@ final class MinorReleases {
     }
     if (marksColumns(from) && !marksColumns(to) && MARKING.containsKey(to.major())) {
       return Optional.of(
-          Remarks.obstacle(
+          UpgradeFindings.obstacle(
               ProblemCode.UPGRADE_MINOR_VERSION,
               "PostgreSQL %s does not support pg_attver, which %s uses in every column definition"
                   .formatted(to, from),

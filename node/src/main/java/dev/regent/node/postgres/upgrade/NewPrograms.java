@@ -50,7 +50,7 @@ record NewPrograms(int major, Commands commands, Path data) {
     return missing.isEmpty()
         ? List.of()
         : List.of(
-            Remarks.obstacle(
+            UpgradeFindings.obstacle(
                 ProblemCode.UPGRADE_PACKAGES_MISSING,
                 "%s lacks %s".formatted(commands.folder(), String.join(", ", missing)),
                 "install both the server and the client package of PostgreSQL %d"
@@ -66,7 +66,7 @@ record NewPrograms(int major, Commands commands, Path data) {
         offline.require(setting.getKey(), setting.getValue());
       } catch (PostgresException e) {
         findings.add(
-            Remarks.obstacle(
+            UpgradeFindings.obstacle(
                 ProblemCode.UPGRADE_SETTING_REJECTED,
                 "PostgreSQL %d %s the setting %s"
                     .formatted(
@@ -93,7 +93,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       extensions.forEach(
           (name, databases) ->
               findings.add(
-                  Remarks.obstacle(
+                  UpgradeFindings.obstacle(
                       ProblemCode.UPGRADE_PACKAGES_MISSING,
                       "the extension %s, used in %s, is not installed for PostgreSQL %d here"
                           .formatted(name, Names.of(databases), major),
@@ -102,7 +102,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       for (String library : FormerSettings.libraries(preloaded)) {
         if (!here.hasLibrary(library)) {
           findings.add(
-              Remarks.obstacle(
+              UpgradeFindings.obstacle(
                   ProblemCode.UPGRADE_PACKAGES_MISSING,
                   "shared_preload_libraries names %s, which is not installed for PostgreSQL %d here"
                       .formatted(library, major),
@@ -125,7 +125,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       here.run(locale.creation(trial));
     } catch (PostgresException e) {
       return List.of(
-          Remarks.obstacle(
+          UpgradeFindings.obstacle(
               ProblemCode.LOCALE_MISSING,
               "PostgreSQL %d does not support the locale or encoding of the databases %s: %s"
                   .formatted(
@@ -140,7 +140,7 @@ record NewPrograms(int major, Commands commands, Path data) {
     return version.equals(locale.version()) || databases.equals(UNVERSIONED)
         ? List.of()
         : List.of(
-            Remarks.note(
+            UpgradeFindings.note(
                 ProblemCode.UPGRADE_NEEDS_REINDEX,
                 ("PostgreSQL %d has a different collation version here than these databases"
                         + " were created with: %s")

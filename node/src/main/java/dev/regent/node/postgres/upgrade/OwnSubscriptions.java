@@ -25,7 +25,7 @@ final class OwnSubscriptions {
       return List.of();
     }
     return List.of(
-        Remarks.obstacle(
+        UpgradeFindings.obstacle(
             ProblemCode.UPGRADE_SUBSCRIPTIONS,
             "after an upgrade from PostgreSQL %d, these subscriptions would silently discard changes: %s"
                 .formatted(from, String.join(", ", names)),

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * only read.
  */
 final class Rehearsal implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofHours(2);
+  private static final Duration TIMEOUT = Duration.ofHours(2);
 
   /** The number of attempts to dump the schema, because a recovery conflict may cancel the dump. */
   private static final int ATTEMPTS = 5;
@@ -67,7 +67,7 @@ final class Rehearsal implements AutoCloseable {
 
   /** Creates the empty database system with the same checksum and WAL options as the old one. */
   void create(int major) throws IOException, InterruptedException {
-    EmptySystem.create(next, major, directory, data, server, List.of());
+    EmptyCluster.create(next, major, directory, data, server, List.of());
   }
 
   /** Runs {@code pg_upgrade --check}, and returns the problem that it reports, if any. */
@@ -75,7 +75,7 @@ final class Rehearsal implements AutoCloseable {
     Path shown = new OldPrograms(old).in(folder.resolve("old"));
     try {
       next.run(
-          LIMIT,
+          TIMEOUT,
           List.of(
               "pg_upgrade",
               "--check",
@@ -114,7 +114,7 @@ final class Rehearsal implements AutoCloseable {
                 "max_worker_processes", "0"))) {
       said =
           next.run(
-              LIMIT,
+              TIMEOUT,
               List.of(
                   "psql",
                   "--no-psqlrc",
@@ -136,7 +136,7 @@ final class Rehearsal implements AutoCloseable {
     return errors.isEmpty()
         ? List.of()
         : List.of(
-            Remarks.obstacle(
+            UpgradeFindings.obstacle(
                 ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
                 "the new version rejects parts of the schema: "
                     + errors.stream().limit(NAMED).collect(Collectors.joining("; "))
@@ -160,7 +160,7 @@ final class Rehearsal implements AutoCloseable {
             "--file=" + to);
     for (int attempt = 1; ; attempt++) {
       try {
-        next.run(LIMIT, command);
+        next.run(TIMEOUT, command);
         return;
       } catch (PostgresException e) {
         if (attempt == ATTEMPTS || !String.valueOf(e.getMessage()).contains(CANCELLED)) {

@@ -32,7 +32,7 @@ record RunningServer(
     boolean archives,
     int subscriptions,
     String extensionSettings) {
-  private static final String QUESTION =
+  private static final String QUERY =
       """
       select current_setting('data_checksums'), current_setting('shared_preload_libraries'),
         (select rolname from pg_authid where oid = 10), cast(pg_is_in_recovery() as text),
@@ -46,12 +46,12 @@ record RunningServer(
       """;
 
   static RunningServer ask(Function<String, CompletionStage<List<List<String>>>> postgres) {
-    return of(postgres.apply(QUESTION).toCompletableFuture().join());
+    return of(postgres.apply(QUERY).toCompletableFuture().join());
   }
 
   static RunningServer ask(PersistentSession postgres)
       throws SQLException, IOException, InterruptedException {
-    return of(postgres.ask(QUESTION, Session.Reader::texts));
+    return of(postgres.ask(QUERY, Session.Reader::texts));
   }
 
   private static RunningServer of(List<List<String>> rows) {

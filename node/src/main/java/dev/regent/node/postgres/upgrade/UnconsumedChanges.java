@@ -59,7 +59,7 @@ final class UnconsumedChanges {
       return List.of();
     }
     return List.of(
-        Remarks.obstacle(
+        UpgradeFindings.obstacle(
             ProblemCode.UPGRADE_LOGICAL_SLOTS,
             "pg_upgrade would fail, because these logical replication slots have unconsumed changes"
                 + " or their database is being written to: "

@@ -100,9 +100,11 @@ public final class UpgradeCheck {
     Optional<Path> folder = versions.folder(major);
     if (folder.isEmpty()) {
       String places =
-          versions.places(major).stream().map(Path::toString).collect(Collectors.joining(" or "));
+          versions.searchPath(major).stream()
+              .map(Path::toString)
+              .collect(Collectors.joining(" or "));
       findings.add(
-          Remarks.obstacle(
+          UpgradeFindings.obstacle(
               ProblemCode.UPGRADE_PACKAGES_MISSING,
               "PostgreSQL %d is not installed here: it was not found in %s"
                   .formatted(major, places),
@@ -139,7 +141,9 @@ public final class UpgradeCheck {
     findings.addAll(
         part(
             "replication and archiving",
-            () -> Afterwards.notes(ServerVersion.of(versions.commands()).major(), major, server)));
+            () ->
+                UpgradeWarnings.notes(
+                    ServerVersion.of(versions.commands()).major(), major, server)));
     Query query = sql -> postgres.apply(sql).toCompletableFuture().join();
     findings.addAll(
         part(
@@ -169,7 +173,7 @@ public final class UpgradeCheck {
     if (!server.installUser().equals("postgres")) {
       return new Rehearsed(
           List.of(
-              Remarks.obstacle(
+              UpgradeFindings.obstacle(
                   ProblemCode.UPGRADE_INSTALL_USER,
                   ("pg_upgrade must log in as the bootstrap superuser %s, but Regent runs it"
                           + " only as postgres")
@@ -197,7 +201,9 @@ public final class UpgradeCheck {
             }));
     return new Rehearsed(
         findings,
-        took[0] == 0 ? Optional.empty() : Optional.of(Outage.after(Duration.ofNanos(took[0]))));
+        took[0] == 0
+            ? Optional.empty()
+            : Optional.of(DowntimeEstimate.after(Duration.ofNanos(took[0]))));
   }
 
   private static List<Finding> part(String what, Part part) {
@@ -217,7 +223,7 @@ public final class UpgradeCheck {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    return Remarks.obstacle(
+    return UpgradeFindings.obstacle(
         ProblemCode.UPGRADE_CHECK_FAILED,
         "cannot check %s: %s".formatted(what, Failures.describe(cause)),
         "fix the reported error, then run regent upgrade with --check again");
@@ -239,7 +245,7 @@ public final class UpgradeCheck {
     return free >= all
         ? List.of()
         : List.of(
-            Remarks.obstacle(
+            UpgradeFindings.obstacle(
                 ProblemCode.UPGRADE_DISK_SPACE,
                 ("only %d MB are free in %s, but PostgreSQL %d needs %d MB in addition to the"
                         + " current data")

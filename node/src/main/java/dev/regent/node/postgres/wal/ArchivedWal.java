@@ -37,7 +37,7 @@ public final class ArchivedWal {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** The timeout for one segment. */
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration PROGRAM_TIMEOUT = Duration.ofMinutes(1);
 
   /** The timeout for all segments. The member can neither stream nor be promoted meanwhile. */
   private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
@@ -88,7 +88,7 @@ public final class ArchivedWal {
   private record Gap(List<WalSegment> missing, WalSegment kept) {}
 
   /** Whether a {@code restore_command} is configured. */
-  public boolean isThere() {
+  public boolean isConfigured() {
     return !configuration.restoreCommand().isEmpty();
   }
 
@@ -119,7 +119,7 @@ public final class ArchivedWal {
       Position end = new WalTail(data, control).end();
       Gap gap = gap(end, primary, session, remote, control.segmentSize());
       List<WalSegment> missing = gap.missing();
-      requireWorth((long) missing.size() * control.segmentSize());
+      requireWorthFetching((long) missing.size() * control.segmentSize());
       Path fetched = side.resolve(WAL);
       OwnerOnly.makeFolder(side);
       OwnerOnly.makeFolder(fetched);
@@ -140,13 +140,14 @@ public final class ArchivedWal {
       Position end, Upstream primary, Session session, RemoteFiles remote, int segmentSize)
       throws SQLException, IOException {
     PrimaryTimelines timelines = PrimaryTimelines.of(session, remote);
-    Optional<String> mismatch = timelines.mismatch(end, new Timelines(data).past(end.timeline()));
+    Optional<String> mismatch =
+        timelines.mismatch(end, new Timelines(data).startLsns(end.timeline()));
     if (mismatch.isPresent()) {
       throw new PostgresException(mismatch.get());
     }
     WalSegment kept = WalSegment.at(end.timeline(), reservation.on(primary), segmentSize);
     List<WalSegment> all =
-        timelines.stretches(end, kept.end(), segmentSize).stream()
+        timelines.spans(end, kept.end(), segmentSize).stream()
             .flatMap(PrimaryTimelines.TimelineSpan::segments)
             .filter(segment -> segment.number() <= kept.number())
             .toList();
@@ -156,7 +157,7 @@ public final class ArchivedWal {
     return new Gap(all.subList(0, all.size() - 1), all.getLast());
   }
 
-  private void requireWorth(long bytes) throws IOException {
+  private void requireWorthFetching(long bytes) throws IOException {
     long free = Files.getFileStore(data.resolve(WAL)).getUsableSpace();
     if (bytes > free / 2) { // The server itself also needs some space.
       throw new PostgresException(
@@ -196,7 +197,7 @@ public final class ArchivedWal {
             gap.missing().getLast().name());
       }
       Path file = SIDE.resolve(WAL).resolve(segment.name());
-      command.run(LIMIT, file, segment.name());
+      command.run(PROGRAM_TIMEOUT, file, segment.name());
       if (Files.size(data.resolve(file)) != segment.size()) {
         throw new PostgresException(segment.name() + " is incomplete in the archive");
       }

@@ -48,7 +48,7 @@ public final class EarlierWal {
     RemoteFiles files = new RemoteFiles(primary);
     for (int fetched = 0; fetched < segments; fetched++) {
       try {
-        new WalCopy(primary, files, copy.resolve("pg_wal"), segment).through(segment.end());
+        new WalCopy(primary, files, copy.resolve("pg_wal"), segment).copyThrough(segment.end());
       } catch (PostgresException e) {
         return fetched > 0;
       }

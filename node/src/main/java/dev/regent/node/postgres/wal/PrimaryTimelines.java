@@ -29,7 +29,7 @@ public record PrimaryTimelines(NavigableMap<Integer, Lsn> began) {
     int current = Integer.parseUnsignedInt(segment.substring(0, 8), 16);
     byte[] history = remote.read("pg_wal/" + Timelines.nameOf(current));
     String text = new String(history, StandardCharsets.US_ASCII);
-    return new PrimaryTimelines(Timelines.past(current, text));
+    return new PrimaryTimelines(Timelines.startLsns(current, text));
   }
 
   /**
@@ -67,7 +67,7 @@ public record PrimaryTimelines(NavigableMap<Integer, Lsn> began) {
    * timeline. A segment in which a new timeline began is taken from the new timeline, because that
    * file also contains the WAL before the switch.
    */
-  List<TimelineSpan> stretches(Position from, Lsn to, int segmentSize) {
+  List<TimelineSpan> spans(Position from, Lsn to, int segmentSize) {
     List<TimelineSpan> stretches = new ArrayList<>();
     WalSegment next = WalSegment.at(from.timeline(), from.lsn(), segmentSize);
     for (int timeline : began.tailMap(from.timeline(), true).keySet()) {

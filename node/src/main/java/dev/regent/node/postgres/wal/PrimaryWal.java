@@ -47,8 +47,8 @@ public record PrimaryWal(
     clear(WalSegment.at(from.timeline(), from.lsn(), control.segmentSize()));
     RemoteFiles remote = new RemoteFiles(session);
     for (PrimaryTimelines.TimelineSpan each :
-        primaryTimelines.stretches(from, to, control.segmentSize())) {
-      new WalCopy(session, remote, wal, each.first()).through(each.end());
+        primaryTimelines.spans(from, to, control.segmentSize())) {
+      new WalCopy(session, remote, wal, each.first()).copyThrough(each.end());
     }
     WalCopy.histories(remote, wal);
     Durable.syncTree(wal);

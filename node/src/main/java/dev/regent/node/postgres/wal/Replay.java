@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Replays a directory's WAL up to an LSN, with a server that accepts no connections. */
 public final class Replay {
   /** The timeout for the server. The caller's own deadline is shorter. */
-  private static final Duration LIMIT = Duration.ofDays(1);
+  private static final Duration TIMEOUT = Duration.ofDays(1);
 
   private static final String FILE = "regent.replay.conf";
 
@@ -75,7 +75,7 @@ public final class Replay {
     Durable.write(own, CONFIGURATION + RuntimeSettings.line("recovery_target_lsn", end.toString()));
     try {
       commands.run(
-          LIMIT, List.of("postgres", "-D", folder.data.toString(), "-c", "config_file=" + own));
+          TIMEOUT, List.of("postgres", "-D", folder.data.toString(), "-c", "config_file=" + own));
     } catch (PostgresException e) {
       if (String.valueOf(e.getMessage()).contains(INCONSISTENT)) {
         return Optional.of("the end of its backup is not in the primary's WAL");

@@ -40,7 +40,7 @@ public final class RewoundWal {
     Position end = control.minimumRecoveryEnd();
     RemoteFiles remote = new RemoteFiles(session);
     WalCopy copy = WalCopy.from(session, remote, before, wal);
-    copy.through(flushed(session, end.lsn()));
+    copy.copyThrough(flushed(session, end.lsn()));
     WalCopy.histories(remote, wal);
     Durable.syncTree(wal);
     check(wal, BackupLabel.of(side).start().lsn(), end, control.segmentSize());

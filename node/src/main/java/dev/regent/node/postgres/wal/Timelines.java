@@ -102,7 +102,7 @@ public final class Timelines {
    * @param timeline the primary's timeline
    */
   public void reserveUnused(int timeline, String history) throws IOException {
-    NavigableMap<Integer, Lsn> used = past(timeline, history);
+    NavigableMap<Integer, Lsn> used = startLsns(timeline, history);
     int first = 2;
     for (int number : used.keySet()) {
       reserve(first, number - 1);
@@ -133,14 +133,14 @@ public final class Timelines {
       newest++;
     }
     Path file = wal.resolve(nameOf(newest));
-    return past(newest, Files.exists(file) ? Files.readString(file) : "");
+    return startLsns(newest, Files.exists(file) ? Files.readString(file) : "");
   }
 
   /**
    * Returns the start LSN of each timeline up to the given one; empty if that timeline's history
    * file is missing.
    */
-  public Map<Integer, Lsn> past(int timeline) throws IOException {
+  public Map<Integer, Lsn> startLsns(int timeline) throws IOException {
     Path file = wal.resolve(nameOf(timeline));
     return Files.isRegularFile(file) ? beginnings(timeline, Files.readString(file)) : Map.of();
   }
@@ -153,17 +153,17 @@ public final class Timelines {
   NavigableMap<Integer, Lsn> latest(int reached) throws IOException {
     for (Map.Entry<Integer, Path> history : histories().descendingMap().entrySet()) {
       if (Files.size(history.getValue()) > 0) {
-        return past(history.getKey(), Files.readString(history.getValue()));
+        return startLsns(history.getKey(), Files.readString(history.getValue()));
       }
     }
-    return past(reached, "");
+    return startLsns(reached, "");
   }
 
   /**
    * Parses a history file like {@code beginnings}, and adds the first timeline with LSN 0 as its
    * start.
    */
-  static NavigableMap<Integer, Lsn> past(int timeline, String history) {
+  static NavigableMap<Integer, Lsn> startLsns(int timeline, String history) {
     List<String[]> lines = lines(history);
     NavigableMap<Integer, Lsn> began = new TreeMap<>(beginnings(timeline, history));
     began.put(lines.isEmpty() ? timeline : Integer.parseInt(lines.getFirst()[0]), Lsn.ZERO);

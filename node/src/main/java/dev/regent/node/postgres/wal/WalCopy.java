@@ -77,8 +77,8 @@ public final class WalCopy {
   }
 
   /** Copies all WAL that is now on the server's disk. */
-  public void throughNow() throws SQLException, IOException {
-    through(Lsn.parse(session.text(REACHED)));
+  public void copyAvailable() throws SQLException, IOException {
+    copyThrough(Lsn.parse(session.text(REACHED)));
   }
 
   /** Copies new complete segments, but not more than once a second. */
@@ -94,7 +94,7 @@ public final class WalCopy {
   }
 
   /** Copies the rest, up to the segment with this position. */
-  public void through(Lsn end) throws SQLException, IOException {
+  public void copyThrough(Lsn end) throws SQLException, IOException {
     WalSegment last = WalSegment.at(next.timeline(), new Lsn(end.value() - 1), next.size());
     while (next.number() <= last.number()) {
       copyNext();

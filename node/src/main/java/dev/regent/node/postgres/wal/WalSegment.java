@@ -8,7 +8,7 @@ import dev.regent.protocol.values.Lsn;
  * @param size in bytes, the same for all files of a cluster
  */
 public record WalSegment(int timeline, long number, int size) {
-  private static final long NUMBERED_TOGETHER = 1L << 32;
+  private static final long BYTES_PER_LOG_ID = 1L << 32;
 
   /** The segment that contains this position. */
   static WalSegment at(int timeline, Lsn lsn, int size) {
@@ -20,11 +20,11 @@ public record WalSegment(int timeline, long number, int size) {
     long high = Long.parseLong(name, 8, 16, 16);
     long low = Long.parseLong(name, 16, 24, 16);
     int timeline = Integer.parseUnsignedInt(name, 0, 8, 16);
-    return new WalSegment(timeline, high * (NUMBERED_TOGETHER / size) + low, size);
+    return new WalSegment(timeline, high * (BYTES_PER_LOG_ID / size) + low, size);
   }
 
   String name() {
-    long perNumber = NUMBERED_TOGETHER / size;
+    long perNumber = BYTES_PER_LOG_ID / size;
     return "%08X%08X%08X".formatted(timeline, number / perNumber, number % perNumber);
   }
 

@@ -188,14 +188,14 @@ class ClusterFolderTest {
             Resource.FILES, new Use(1260, 100_000));
     assertThat(Load.excess(uses)).isEmpty();
     // 30 clusters use 8 thousandths each, and may use 600.
-    assertThat(Resource.room(uses, 30)).isEqualTo(new Resource.Room(44, Resource.TIME));
+    assertThat(Resource.capacity(uses, 30)).isEqualTo(new Resource.Capacity(44, Resource.TIME));
     Map<Resource, Double> limits = new EnumMap<>(Resource.class);
     uses.forEach((resource, use) -> limits.put(resource, use.all()));
-    assertThat(Resource.atMost(limits)).isEqualTo(new Resource.Room(1111, Resource.HEAP));
+    assertThat(Resource.atMost(limits)).isEqualTo(new Resource.Capacity(1111, Resource.HEAP));
 
     for (Resource each : Resource.values()) {
       assertThat(Load.excess(Map.of(each, new Use(91, 100))))
-          .hasValueSatisfying(it -> assertThat(it).contains(each.words()));
+          .hasValueSatisfying(it -> assertThat(it).contains(each.label()));
     }
   }
 }

@@ -25,7 +25,7 @@ class FleetTableTest {
             1,
             Tone.GOOD,
             Optional.empty());
-    Optional<FleetStatus.Room> room = Optional.of(new FleetStatus.Room(300, "open files"));
+    Optional<FleetStatus.Capacity> room = Optional.of(new FleetStatus.Capacity(300, "open files"));
     return new FleetTable(CommandSpec.create(), false, false)
         .render(new FleetStatus(Collections.nCopies(clusters, line), Optional.empty(), room));
   }

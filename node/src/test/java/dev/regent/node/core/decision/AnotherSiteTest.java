@@ -24,7 +24,7 @@ import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.Standbys;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Member;
@@ -106,7 +106,7 @@ class AnotherSiteTest {
     TestNode node =
         TestNode.primary(rules(MASTER), STATE)
             .knows(new Event.WitnessesHeard(Set.of(MASTER, SLAVE), Set.of()));
-    node.on(new Event.Ordered(new Order.Remove(THIRD), 7));
+    node.on(new Event.CommandReceived(new OperatorCommand.Remove(THIRD), 7));
     assertThat(recordsAnything(node)).isTrue();
   }
 
@@ -125,7 +125,8 @@ class AnotherSiteTest {
                 EVERYBODY_ANSWERS,
                 primarySees(
                     "0/6000000", streaming(SLAVES, "0/6000000"), streaming(THIRDS, "0/6000000")),
-                new Event.Ordered(new Order.SwitchOver(Optional.of(THIRD), Optional.empty()), 7));
+                new Event.CommandReceived(
+                    new OperatorCommand.SwitchOver(Optional.of(THIRD), Optional.empty()), 7));
     assertThat(node.effects(Effect.Checkpoint.class))
         .extracting(Effect.Checkpoint::successor)
         .containsExactly(Optional.of(THIRD));
@@ -139,7 +140,9 @@ class AnotherSiteTest {
     ReplicationView.Standby late =
         new ReplicationView.Standby(
             THIRDS.applicationName(), "streaming", lsn("0/1000"), lsn("0/6000000"), lsn("0/1000"));
-    Event order = new Event.Ordered(new Order.SwitchOver(Optional.of(THIRD), Optional.empty()), 7);
+    Event order =
+        new Event.CommandReceived(
+            new OperatorCommand.SwitchOver(Optional.of(THIRD), Optional.empty()), 7);
     TestNode node =
         TestNode.primary(rules(MASTER), STATE)
             .on(
@@ -179,7 +182,8 @@ class AnotherSiteTest {
                 EVERYBODY_ANSWERS,
                 primarySees(
                     "0/6000000", streaming(SLAVES, "0/6000000"), streaming(THIRDS, "0/6000000")),
-                new Event.Ordered(new Order.SwitchOver(Optional.of(THIRD), Optional.empty()), 7));
+                new Event.CommandReceived(
+                    new OperatorCommand.SwitchOver(Optional.of(THIRD), Optional.empty()), 7));
     assertThat(node.effects())
         .contains(
             new Effect.Reply(
@@ -258,7 +262,7 @@ class AnotherSiteTest {
   /** An operator who only ends a maintenance pause has not checked the other site. */
   @Test
   void s16AnOrdinaryResumeDoesNotEndTheWait() {
-    Event resume = new Event.Ordered(new Order.Resume(false), 7);
+    Event resume = new Event.CommandReceived(new OperatorCommand.Resume(false), 7);
     TestNode node = restartedPrimary().on(resume).on(resume);
     assertThat(node.effects()).singleElement().asString().contains("--ignore-other-site");
     assertThat(asksForVotes(node)).isFalse();
@@ -266,7 +270,7 @@ class AnotherSiteTest {
 
   @Test
   void s16AForcedResumeEndsTheWaitForTheOtherSite() {
-    Event resume = new Event.Ordered(new Order.Resume(true), 7);
+    Event resume = new Event.CommandReceived(new OperatorCommand.Resume(true), 7);
     TestNode node = restartedPrimary().on(resume).on(resume);
     assertThat(node.effects())
         .containsExactly(new Effect.Reply(7, new Answer.Accepted("not paused")));

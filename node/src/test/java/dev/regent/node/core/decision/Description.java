@@ -84,8 +84,8 @@ record Description(String kind, Map<String, String> details) {
                 it.rewinds() > 0 ? "rewind tried, " : "",
                 it.clones(),
                 it.failedStarts(),
-                it.again().map(then -> ", next in " + span(then - now)).orElse(""),
-                it.givenUp() > 0 ? ", gave up " + it.givenUp() + " bytes" : "");
+                it.retryAt().map(then -> ", next in " + span(then - now)).orElse(""),
+                it.discardedBytes() > 0 ? ", gave up " + it.discardedBytes() + " bytes" : "");
   }
 
   private static Map<String, String> phase(Phase phase, long now) {
@@ -99,7 +99,7 @@ record Description(String kind, Map<String, String> details) {
           inTurn(
               "epoch", p.epoch(),
               "own WAL ends at", p.own().map(Object::toString).orElse("?"),
-              "told", names(p.told().keySet()));
+              "told", names(p.detachedStandbys().keySet()));
       case Phase.Detaching p ->
           inTurn(
               "epoch", p.epoch(),
@@ -119,7 +119,7 @@ record Description(String kind, Map<String, String> details) {
                 "step", p.step(),
                 "expecting", p.server(),
                 "to", p.target().map(Object::toString).orElse("nobody"),
-                "told", names(p.told()),
+                "told", names(p.notified()),
                 "asks poolers to pause", mark(p.asksPoolersToPause()));
         if (p.step() == Phase.HandoverStep.CHECKPOINTING) {
           details.putAll(primary(p.before(), now));
@@ -179,7 +179,7 @@ record Description(String kind, Map<String, String> details) {
         "setting", replication.pending().map(Object::toString).orElse(""),
         "again in", replication.again().map(then -> span(then - now)).orElse(""),
         "may show its data", mark(p.access().shown()),
-        "client access for", span(p.access().ordered() - now));
+        "client access for", span(p.access().admittedUntil() - now));
   }
 
   /** Names and values in turn. */
@@ -199,7 +199,7 @@ record Description(String kind, Map<String, String> details) {
               "OpenClientAccess[for %s]".formatted(span(open.until() - now));
           case Effect.Log log ->
               "%s \"%s\"".formatted(log.warning() ? "Warn" : "Log", sorted(log.sentence()));
-          case Effect.ToActuator order -> order.toString();
+          case Effect.ToActuator instruction -> instruction.toString();
         };
     String before;
     do {

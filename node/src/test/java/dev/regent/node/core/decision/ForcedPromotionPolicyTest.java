@@ -15,7 +15,7 @@ import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
@@ -36,7 +36,7 @@ class ForcedPromotionPolicyTest {
   private static final ClusterState ALONE = clusterState(1, 4, MASTER, NOBODY);
 
   private static Event order(MemberId... off) {
-    return new Event.Ordered(new Order.ForcePromotion(SLAVE, Set.of(off), 7), 77);
+    return new Event.CommandReceived(new OperatorCommand.ForcePromotion(SLAVE, Set.of(off), 7), 77);
   }
 
   private static Answer answer(TestNode node) {
@@ -130,14 +130,17 @@ class ForcedPromotionPolicyTest {
   void thePrimarysOwnCopyLacksWhatWasNotOnItsDisk() {
     TestNode node =
         TestNode.restarted(Fixtures.asynchronousPair(MASTER), PAIR).later(Duration.ofSeconds(3));
-    node.on(new Event.Ordered(new Order.ForcePromotion(MASTER, Set.of(SLAVE, ARBITER), 7), 77));
+    node.on(
+        new Event.CommandReceived(
+            new OperatorCommand.ForcePromotion(MASTER, Set.of(SLAVE, ARBITER), 7), 77));
     assertThat(((Answer.Accepted) answer(node)).sentence())
         .endsWith(
             "and is the primary's own: commits that were not on its disk when it crashed are lost");
   }
 
   private static Event ofThePrimary(MemberId... off) {
-    return new Event.Ordered(new Order.ForcePromotion(MASTER, Set.of(off), 7), 77);
+    return new Event.CommandReceived(
+        new OperatorCommand.ForcePromotion(MASTER, Set.of(off), 7), 77);
   }
 
   /** {primary, its lease over} | {standby, arbiter gone} => its own copy goes on. */

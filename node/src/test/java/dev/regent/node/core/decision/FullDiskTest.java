@@ -24,7 +24,7 @@ import dev.regent.node.core.values.Health;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
@@ -210,7 +210,9 @@ class FullDiskTest {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PrimaryFixtures.REDUNDANT).on(NO_ROOM);
     node.on(new Event.LeaveRequested(SLAVE));
     assertThat(node.phase(Phase.Primary.class).update()).isPresent();
-    Event order = new Event.Ordered(new Order.SwitchOver(Optional.empty(), Optional.empty()), 7);
+    Event order =
+        new Event.CommandReceived(
+            new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()), 7);
     assertThat(node.on(order).effects(Effect.Reply.class))
         .extracting(Effect.Reply::answer)
         .containsExactly(new Answer.Declined("the cluster state is being changed", true));

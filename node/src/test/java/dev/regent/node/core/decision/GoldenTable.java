@@ -83,7 +83,7 @@ final class GoldenTable {
       String text = Description.effect(effect, node.now()).replace(known, "the cluster state");
       outcome.add(
           event instanceof Event.Failed(Event.Operation operation, String why)
-              ? text.replace(operation.inWords() + " failed", "it failed")
+              ? text.replace(operation.description() + " failed", "it failed")
               : text);
     }
     return outcome;

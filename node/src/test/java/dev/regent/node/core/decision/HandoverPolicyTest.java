@@ -27,7 +27,7 @@ import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -412,7 +412,9 @@ class HandoverPolicyTest {
 
   private static TestNode switching(Rules rules) {
     return TestNode.primary(rules, PAIR)
-        .on(new Event.Ordered(new Order.SwitchOver(Optional.of(SLAVE), Optional.empty()), 7));
+        .on(
+            new Event.CommandReceived(
+                new OperatorCommand.SwitchOver(Optional.of(SLAVE), Optional.empty()), 7));
   }
 
   @Test

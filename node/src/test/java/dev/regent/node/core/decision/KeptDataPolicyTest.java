@@ -16,7 +16,7 @@ import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.observation.report.StatusBuilder;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -142,7 +142,7 @@ class KeptDataPolicyTest {
   void s16ReinitDiscardsAKeptCopy() {
     ClusterState state = after(FORCED);
     TestNode node = standby(state, "0/6000000").on(heartbeat(state));
-    node.on(new Event.Ordered(new Order.Reinitialize(SLAVE, false), 7));
+    node.on(new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 7));
     node.on(new Event.Stopped(Optional.empty()));
     assertThat(node.effects(Effect.Clone.class)).containsExactly(new Effect.Clone(THIRD));
 
@@ -161,7 +161,8 @@ class KeptDataPolicyTest {
   })
   void s16AnUnrecordedPromotionServedNoClientIfAFailoverReplacedIt(String then, boolean proven) {
     assertThat(
-            KeptDataPolicy.doubtAboutOwnPromotion(epoch(2), SLAVE, after(then).history()).isEmpty())
+            KeptDataPolicy.reasonToKeepOwnPromotion(epoch(2), SLAVE, after(then).history())
+                .isEmpty())
         .isEqualTo(proven);
   }
 }

@@ -18,7 +18,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Stopping;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Member;
@@ -56,13 +56,14 @@ class MembershipPolicyTest {
     return TestNode.primary(Fixtures.pair(MASTER), ofFour()).knows(EVERYBODY_ANSWERS);
   }
 
-  private static TestNode ordered(TestNode node, Order order) {
-    return node.on(new Event.Ordered(order, REPLY_ID));
+  private static TestNode ordered(TestNode node, OperatorCommand command) {
+    return node.on(new Event.CommandReceived(command, REPLY_ID));
   }
 
-  private static void assertDeclined(TestNode node, Order order, boolean passing, String why) {
+  private static void assertDeclined(
+      TestNode node, OperatorCommand command, boolean passing, String why) {
     Phase before = node.phase();
-    ordered(node, order);
+    ordered(node, command);
     assertThat(node.effects())
         .containsExactly(new Effect.Reply(REPLY_ID, new Answer.Declined(why, passing)));
     assertThat(node.phase()).isEqualTo(before);
@@ -78,7 +79,7 @@ class MembershipPolicyTest {
 
   @Test
   void whoIsAddedIsRecordedAndCountsForNothingYet() {
-    TestNode node = ordered(pair(), new Order.Add(MemberLists.data(THIRD)));
+    TestNode node = ordered(pair(), new OperatorCommand.Add(MemberLists.data(THIRD)));
     ClusterState next = proposed(node).orElseThrow();
     assertThat(next.memberList().orElseThrow().names())
         .containsExactly(MASTER, SLAVE, ARBITER, THIRD);
@@ -97,7 +98,7 @@ class MembershipPolicyTest {
 
   @Test
   void whoIsAMemberAlreadyNeedsNoOrder() {
-    TestNode node = ordered(four(), new Order.Add(FOUR.member(THIRD).orElseThrow()));
+    TestNode node = ordered(four(), new OperatorCommand.Add(FOUR.member(THIRD).orElseThrow()));
     assertThat(node.effects(Effect.Reply.class))
         .extracting(Effect.Reply::answer)
         .hasOnlyElementsOfType(Answer.Accepted.class);
@@ -110,20 +111,21 @@ class MembershipPolicyTest {
     Member sameAddress =
         new Member(
             new MemberId("new"), Member.Role.ARBITER, "PG-slave", 1, 2, 3, 7626, 0, false, false);
-    assertDeclined(four(), new Order.Add(sameAddress), false, "pg-slave is at that address");
+    assertDeclined(
+        four(), new OperatorCommand.Add(sameAddress), false, "pg-slave is at that address");
     assertDeclined(
         four(),
-        new Order.Add(MemberLists.arbiter(SLAVE)),
+        new OperatorCommand.Add(MemberLists.arbiter(SLAVE)),
         false,
         "pg-slave is a member with another role: remove it first");
     assertDeclined(
         four(),
-        new Order.Add(at(slave, "elsewhere")),
+        new OperatorCommand.Add(at(slave, "elsewhere")),
         false,
         "pg-slave is a member at another address: remove it first");
     assertDeclined(
         four(),
-        new Order.Add(slave.in("b")),
+        new OperatorCommand.Add(slave.in("b")),
         false,
         "pg-slave is a member in another site: remove it first");
   }
@@ -139,7 +141,7 @@ class MembershipPolicyTest {
 
   @Test
   void anArbiterMovesAsLongAsTheOthersAreEnough() {
-    TestNode node = ordered(pair(), new Order.Move(ARBITER, "elsewhere"));
+    TestNode node = ordered(pair(), new OperatorCommand.Move(ARBITER, "elsewhere"));
     ClusterState next = proposed(node).orElseThrow();
     assertThat(next.memberList().orElseThrow().member(ARBITER).orElseThrow().host())
         .isEqualTo("elsewhere");
@@ -147,12 +149,12 @@ class MembershipPolicyTest {
 
     assertDeclined(
         pair().knows(new Event.WitnessesHeard(Set.of(ARBITER), Set.of())),
-        new Order.Move(ARBITER, "elsewhere"),
+        new OperatorCommand.Move(ARBITER, "elsewhere"),
         false,
         "the vote of arbiter is needed now, because [pg-slave] do not answer");
     assertDeclined(
         four(),
-        new Order.Move(SLAVE, "elsewhere"),
+        new OperatorCommand.Move(SLAVE, "elsewhere"),
         false,
         "pg-slave is not an arbiter and cannot be moved: add the new machine with regent add");
   }
@@ -162,7 +164,7 @@ class MembershipPolicyTest {
   void whoIsOnItsWayOutMayStayAfterAll() {
     TestNode leaving =
         TestNode.primary(Fixtures.pair(MASTER), ofFour().withMemberList(leaving(SLAVE)));
-    ordered(leaving, new Order.Add(FOUR.member(SLAVE).orElseThrow()));
+    ordered(leaving, new OperatorCommand.Add(FOUR.member(SLAVE).orElseThrow()));
     assertThat(proposed(leaving).orElseThrow().memberList()).contains(FOUR);
   }
 
@@ -200,29 +202,29 @@ class MembershipPolicyTest {
   void whoHasToStayStays() {
     assertDeclined(
         four(),
-        new Order.Remove(MASTER),
+        new OperatorCommand.Remove(MASTER),
         false,
         "pg-master is the primary: run regent switchover first");
     assertDeclined(
         pair(),
-        new Order.Remove(ARBITER),
+        new OperatorCommand.Remove(ARBITER),
         false,
         "without arbiter only [pg-master, pg-slave] answer, which is too few to survive a failure: add a replacement first");
     assertDeclined(
         four().knows(new Event.WitnessesHeard(Set.of(MASTER, THIRD, ARBITER), Set.of())),
-        new Order.Remove(THIRD),
+        new OperatorCommand.Remove(THIRD),
         false,
         "without pg-third only [pg-master, arbiter] answer, which is too few to survive a failure: add a replacement first");
     ClusterState onlyOne =
         clusterState(1, 2, MASTER, ONLY_SLAVE).withVoters(ALL).withMemberList(FOUR);
     assertDeclined(
         TestNode.primary(Fixtures.pair(MASTER), onlyOne).knows(EVERYBODY_ANSWERS),
-        new Order.Remove(SLAVE),
+        new OperatorCommand.Remove(SLAVE),
         false,
         "pg-slave is the only standby in sync");
     assertDeclined(
         TestNode.primary(Fixtures.pair(MASTER), ofFour().withPaused(true)).knows(EVERYBODY_ANSWERS),
-        new Order.Remove(THIRD),
+        new OperatorCommand.Remove(THIRD),
         false,
         "the cluster is paused: run regent resume first");
   }
@@ -230,7 +232,7 @@ class MembershipPolicyTest {
   /** It may have the only copy of a commit, so it stays a member until nothing depends on it. */
   @Test
   void whoIsRemovedIsMarkedThenOutOfTheSetThenOutOfTheCountThenGone() {
-    TestNode node = ordered(four(), new Order.Remove(THIRD));
+    TestNode node = ordered(four(), new OperatorCommand.Remove(THIRD));
     ClusterState marked = proposed(node).orElseThrow();
     assertThat(marked.memberList()).contains(leaving(THIRD));
     assertThat(marked.voters()).isEqualTo(ALL);

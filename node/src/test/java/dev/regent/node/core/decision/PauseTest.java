@@ -21,7 +21,7 @@ import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.core.values.Health;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -37,8 +37,9 @@ import org.junit.jupiter.api.Test;
 class PauseTest {
   private static final ClusterState RUNNING = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final ClusterState PAUSED = RUNNING.withPaused(true);
-  private static final Event PAUSE = new Event.Ordered(new Order.Pause(), 7);
-  private static final Event RESUME = new Event.Ordered(new Order.Resume(false), 7);
+  private static final Event PAUSE = new Event.CommandReceived(new OperatorCommand.Pause(), 7);
+  private static final Event RESUME =
+      new Event.CommandReceived(new OperatorCommand.Resume(false), 7);
 
   private static TestNode primary(ClusterState clusterState) {
     return TestNode.primary(Fixtures.pair(MASTER), clusterState);
@@ -134,7 +135,7 @@ class PauseTest {
         TestNode.resigned(
             PAUSED, new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty())));
     node.answered(MASTER, new Answer.ResignationRecorded(epoch(1)));
-    assertThat(node.phase(Standby.class).server()).isEqualTo(ServerState.LEFT);
+    assertThat(node.phase(Standby.class).server()).isEqualTo(ServerState.LEFT_STOPPED);
     node.passes(Duration.ofSeconds(10));
     assertThat(node.effects(Effect.Start.class)).isEmpty();
 
@@ -184,7 +185,9 @@ class PauseTest {
   @Test
   void aPlannedStopHandsOverToNobodyAndASwitchoverIsDeclined() {
     TestNode node = primary(PAUSED).on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
-    node.on(new Event.Ordered(new Order.SwitchOver(Optional.empty(), Optional.empty()), 7));
+    node.on(
+        new Event.CommandReceived(
+            new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()), 7));
     assertThat(node.effects())
         .containsExactly(
             new Effect.Reply(

@@ -13,7 +13,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.values.Health;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,8 @@ class PoolerPauseTest {
   private static final Event PAUSED = new Event.PoolerSeen("web-1", true);
   private static final Event STOP = new Event.StopRequested();
   private static final Event SWITCH_OVER =
-      new Event.Ordered(new Order.SwitchOver(Optional.of(SLAVE), Optional.empty()), 7);
+      new Event.CommandReceived(
+          new OperatorCommand.SwitchOver(Optional.of(SLAVE), Optional.empty()), 7);
   private static final Event CHECKPOINTED = new Event.Checkpointed(Optional.empty());
   private static final Effect DEMOTE = new Effect.Demote(SLAVES);
 

@@ -17,7 +17,7 @@ import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -145,7 +145,8 @@ class PrimaryCopyTest {
   // Orders
 
   private static Event forced(MemberId... off) {
-    return new Event.Ordered(new Order.ForcePromotion(MASTER, Set.of(off), 7), 77);
+    return new Event.CommandReceived(
+        new OperatorCommand.ForcePromotion(MASTER, Set.of(off), 7), 77);
   }
 
   private static Answer answer(TestNode node) {
@@ -179,7 +180,7 @@ class PrimaryCopyTest {
 
   @Test
   void aPauseIsEndedByWhoCanBeElected() {
-    Event resume = new Event.Ordered(new Order.Resume(false), 77);
+    Event resume = new Event.CommandReceived(new OperatorCommand.Resume(false), 77);
     ClusterState paused = PAIR.withPaused(true);
     assertThat(
             answer(TestNode.restarted(Fixtures.pair(MASTER), paused).later(LONG).on(resume))

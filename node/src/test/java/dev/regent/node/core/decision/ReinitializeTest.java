@@ -17,7 +17,7 @@ import dev.regent.node.core.decision.state.Phase.RejoinStep;
 import dev.regent.node.core.decision.state.Phase.Rejoining;
 import dev.regent.node.core.decision.state.RejoinAttempts;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import java.util.Optional;
@@ -28,7 +28,7 @@ class ReinitializeTest {
   private static final Effect KILL = new Effect.Kill();
 
   private static Event ordered(boolean force) {
-    return new Event.Ordered(new Order.Reinitialize(SLAVE, force), 7);
+    return new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, force), 7);
   }
 
   private static Effect declined(String reason, boolean passing) {
@@ -58,7 +58,7 @@ class ReinitializeTest {
     node.on(TestNode.witnessed(clusterState(1, 5, MASTER, NOBODY)), ordered(true));
     assertThat(node.effects())
         .contains(new Effect.Reply(7, new Answer.Accepted("pg-slave is being cloned again")), KILL);
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_AS_ORDERED);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_REINITIALIZE);
   }
 
   @Test

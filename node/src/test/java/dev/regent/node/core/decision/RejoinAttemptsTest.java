@@ -83,7 +83,7 @@ class RejoinAttemptsTest {
     node.passes(Duration.ofSeconds(10), noStream, MASTER_HEARTBEATS, said(true));
     assertThat(node.effects()).isEmpty();
     node.passes(TICK, noStream, MASTER_HEARTBEATS);
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_CLONE);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
   @Test
@@ -93,7 +93,7 @@ class RejoinAttemptsTest {
     Event removed = new Event.ProcessFailed(new ProcessFailure("a reason", true, true));
     node.passes(Duration.ofSeconds(10), noStream, MASTER_HEARTBEATS, removed);
     node.passes(TICK, noStream, MASTER_HEARTBEATS);
-    assertThat(node.phase(Standby.class).server()).isEqualTo(ServerState.ENDING);
+    assertThat(node.phase(Standby.class).server()).isEqualTo(ServerState.STOPPING);
     assertThat(node.effects(Effect.Kill.class)).hasSize(1);
 
     node.on(new Event.Stopped(Optional.empty()));
@@ -101,7 +101,7 @@ class RejoinAttemptsTest {
     assertThat(node.effects(Effect.Start.class)).hasSize(1);
     node.on(new Event.Started(at(2, "0/1900000")), new Event.Followed(MASTER));
     node.passes(Duration.ofSeconds(11), noStream, MASTER_HEARTBEATS, removed);
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_CLONE);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
   /** A password, a full list of senders: the copy is as good as before. */

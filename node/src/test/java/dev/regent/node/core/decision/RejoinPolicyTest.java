@@ -92,13 +92,13 @@ class RejoinPolicyTest {
     "2:0/5000000, 1:2, follows",
     "2:0/5000000, none, follows",
     "3:0/9000000, 1:2, follows",
-    "2:0/5000001, 1:2, ENDING_TO_REWIND",
+    "2:0/5000001, 1:2, STOPPING_TO_REWIND",
     "1:0/2000001, none, kept",
-    "4:0/5000000, 1:2, ENDING_TO_CLONE",
-    "2:0/4000000, 2:3, ENDING_TO_CLONE",
-    "2:0/5000001, 2:3, ENDING_TO_CLONE",
+    "4:0/5000000, 1:2, STOPPING_TO_CLONE",
+    "2:0/4000000, 2:3, STOPPING_TO_CLONE",
+    "2:0/5000001, 2:3, STOPPING_TO_CLONE",
     "3:0/6000000, 3:3, kept",
-    "3:0/6000000, 1:3, ENDING_TO_CLONE",
+    "3:0/6000000, 1:3, STOPPING_TO_CLONE",
   })
   void s13ACopyWithAPastThatTheHistoryLacks(String position, String promotion, String outcome) {
     TestNode node = oldMaster(position, promotion).on(SLAVE_HEARTBEATS);
@@ -151,7 +151,7 @@ class RejoinPolicyTest {
             Optional.empty());
     TestNode node =
         oldMaster("3:0/5000000", "2:3").knows(TestNode.witnessed(history)).on(SLAVE_HEARTBEATS);
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_CLONE);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
   /** Of a promotion that it went along with: a standby has no marker of its own. */
@@ -241,7 +241,7 @@ class RejoinPolicyTest {
         assertThat(node.effects()).isEmpty();
         node.passes(Duration.ofSeconds(5), SLAVE_HEARTBEATS);
         node.on(new Event.Started(at(2, "0/5000100"))).on(SLAVE_HEARTBEATS);
-        assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_REWIND);
+        assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_REWIND);
       }
     }
     assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(SLAVE));
@@ -262,7 +262,7 @@ class RejoinPolicyTest {
     TestNode node = oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS).on(STOPPED);
     node.on(new Event.DirectoryMade(directory(Fixtures.MASTERS)));
     node.on(new Event.Started(at(2, "0/5000200"))).on(SLAVE_HEARTBEATS);
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_CLONE);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
   @Test
@@ -280,7 +280,7 @@ class RejoinPolicyTest {
             .withPromotion(new PromotionRecord(epoch(4), Fixtures.THIRD, 5, lsn("0/5900000")), 200);
     node.knows(standbySees(at(3, "0/6000000"), false));
     node.on(TestNode.witnessed(next)).on(Fixtures.heartbeat(Fixtures.THIRD, epoch(4)));
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_REWIND);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_REWIND);
   }
 
   @Test
@@ -300,7 +300,7 @@ class RejoinPolicyTest {
     node.passes(Duration.ofSeconds(3), SLAVE_HEARTBEATS);
     assertThat(node.effects()).containsExactly(new Effect.Start());
     node.on(new Event.Started(at(4, "0/5000000"))).on(SLAVE_HEARTBEATS);
-    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.ENDING_TO_CLONE);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
   @Test

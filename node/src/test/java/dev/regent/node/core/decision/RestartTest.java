@@ -14,7 +14,7 @@ import dev.regent.node.core.decision.state.Phase.Candidate;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import java.time.Duration;
@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 /** An operator has a standby's PostgreSQL restarted. */
 class RestartTest {
   private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
-  private static final Event ORDER = new Event.Ordered(new Order.Restart(SLAVE), 7);
+  private static final Event ORDER =
+      new Event.CommandReceived(new OperatorCommand.Restart(SLAVE), 7);
 
   private static TestNode standby() {
     return TestNode.standby(Fixtures.pair(SLAVE), PAIR).knows(Fixtures.heartbeat(MASTER, epoch(1)));

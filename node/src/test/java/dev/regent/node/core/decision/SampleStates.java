@@ -26,7 +26,7 @@ import dev.regent.node.core.decision.state.VoteRound;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -271,7 +271,8 @@ final class SampleStates {
   }
 
   private static final Event SWITCH_OVER =
-      new Event.Ordered(new Order.SwitchOver(Optional.empty(), Optional.empty()), 77);
+      new Event.CommandReceived(
+          new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()), 77);
 
   private static final Rules.Commits NO_WAITING = new Rules.Commits(1, true, 1_000_000, false);
 
@@ -434,7 +435,7 @@ final class SampleStates {
     all.put("stopped in order", new Event.Stopped(Optional.of(END)));
     all.put("stopped somehow", new Event.Stopped(Optional.empty()));
     all.put("upgraded", new Event.Upgraded(UpgradePolicyTest.UPGRADED));
-    all.put("nobody has written since the upgrade", new Event.LookedForWrites(77, false));
+    all.put("nobody has written since the upgrade", new Event.CheckedForWrites(77, false));
     for (Operation operation : Operation.values()) {
       all.put("failed to " + operation, new Event.Failed(operation, "a reason"));
     }
@@ -487,25 +488,33 @@ final class SampleStates {
     all.put("a switchover was ordered", SWITCH_OVER);
     all.put(
         "pg-slave was ordered to be promoted by force",
-        new Event.Ordered(new Order.ForcePromotion(SLAVE, Set.of(MASTER, ARBITER), 1), 77));
-    all.put("a pause was ordered", new Event.Ordered(new Order.Pause(), 77));
-    all.put("a resumption was ordered", new Event.Ordered(new Order.Resume(false), 77));
-    all.put("a reload was ordered", new Event.Ordered(new Order.Reload(), 77));
-    all.put("a restart was ordered", new Event.Ordered(new Order.Restart(SLAVE), 77));
+        new Event.CommandReceived(
+            new OperatorCommand.ForcePromotion(SLAVE, Set.of(MASTER, ARBITER), 1), 77));
+    all.put("a pause was ordered", new Event.CommandReceived(new OperatorCommand.Pause(), 77));
+    all.put(
+        "a resumption was ordered",
+        new Event.CommandReceived(new OperatorCommand.Resume(false), 77));
+    all.put("a reload was ordered", new Event.CommandReceived(new OperatorCommand.Reload(), 77));
+    all.put(
+        "a restart was ordered", new Event.CommandReceived(new OperatorCommand.Restart(SLAVE), 77));
     all.put("commits do not wait any more", new Event.CommitsChanged(NO_WAITING));
     all.put(
         "a third member was ordered",
-        new Event.Ordered(new Order.Add(MemberLists.data(Fixtures.THIRD)), 77));
+        new Event.CommandReceived(new OperatorCommand.Add(MemberLists.data(Fixtures.THIRD)), 77));
     all.put(
         "a new clone was ordered",
-        new Event.Ordered(new Order.Reinitialize(Fixtures.SLAVE, false), 77));
+        new Event.CommandReceived(new OperatorCommand.Reinitialize(Fixtures.SLAVE, false), 77));
     all.put(
         "the check of an upgrade was ordered",
-        new Event.Ordered(new Order.CheckUpgrade(Fixtures.SLAVE, 19, true), 77));
-    all.put("to catch up was ordered", new Event.Ordered(new Order.CatchUp(Fixtures.SLAVE), 77));
+        new Event.CommandReceived(new OperatorCommand.CheckUpgrade(Fixtures.SLAVE, 19, true), 77));
+    all.put(
+        "to catch up was ordered",
+        new Event.CommandReceived(new OperatorCommand.CatchUp(Fixtures.SLAVE), 77));
     all.put(
         "an arbiter's move was ordered",
-        new Event.Ordered(new Order.Move(Fixtures.ARBITER, "elsewhere"), 77));
-    all.put("a removal was ordered", new Event.Ordered(new Order.Remove(Fixtures.SLAVE), 77));
+        new Event.CommandReceived(new OperatorCommand.Move(Fixtures.ARBITER, "elsewhere"), 77));
+    all.put(
+        "a removal was ordered",
+        new Event.CommandReceived(new OperatorCommand.Remove(Fixtures.SLAVE), 77));
   }
 }

@@ -23,7 +23,7 @@ import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.node.core.decision.state.Phase.Upgrading;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -62,7 +62,7 @@ class UpgradePolicyTest {
   }
 
   private static TestNode ordered(TestNode node) {
-    return node.on(new Event.Ordered(new Order.Upgrade(18, LIMIT.toMillis()), 7));
+    return node.on(new Event.CommandReceived(new OperatorCommand.Upgrade(18, LIMIT.toMillis()), 7));
   }
 
   /** Clients are blocked. */
@@ -107,7 +107,8 @@ class UpgradePolicyTest {
   }
 
   static TestNode goingBack() {
-    return strictlyUpgraded().on(new Event.Ordered(new Order.UndoUpgrade(true), 7));
+    return strictlyUpgraded()
+        .on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(true), 7));
   }
 
   @Test
@@ -195,7 +196,7 @@ class UpgradePolicyTest {
     slave.on(TestNode.witnessed(after()), Fixtures.heartbeat(MASTER, epoch(2)));
     slave.on(new Event.Ticked());
     assertThat(slave.phase(Phase.Rejoining.class).step())
-        .isEqualTo(Phase.RejoinStep.ENDING_TO_CLONE);
+        .isEqualTo(Phase.RejoinStep.STOPPING_TO_CLONE);
   }
 
   @Test
@@ -225,30 +226,31 @@ class UpgradePolicyTest {
   /** Clients have been let in, and an operator wants to go back. */
   private static TestNode lookingForWrites() {
     TestNode node = upgraded().on(new Event.ClientAccessChanged(true)).recordedBy(MASTER, ARBITER);
-    return node.on(new Event.Ordered(new Order.UndoUpgrade(false), 7));
+    return node.on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(false), 7));
   }
 
   /** No client has written, and PostgreSQL is being shut down. */
   static TestNode lookingBack() {
-    return lookingForWrites().on(new Event.LookedForWrites(7, false));
+    return lookingForWrites().on(new Event.CheckedForWrites(7, false));
   }
 
   @Test
   void s15WhatClientsHaveWrittenIsGivenUpByForceOnly() {
     TestNode node = lookingForWrites();
-    assertThat(node.effects()).contains(new Effect.LookForWrites(7));
-    node.on(new Event.LookedForWrites(7, true));
+    assertThat(node.effects()).contains(new Effect.CheckForWrites(7));
+    node.on(new Event.CheckedForWrites(7, true));
     assertThat(node.phase()).isInstanceOf(Primary.class);
     assertThat(node.effects(Effect.BlockClientAccess.class)).isEmpty();
-    node.on(new Event.Ordered(new Order.UndoUpgrade(true), 8));
+    node.on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(true), 8));
     assertThat(node.phase()).isInstanceOf(Upgrading.class);
   }
 
   @Test
   void s15EvenBeforeAnyClientIsAdmittedWritesAreLookedFor() {
-    TestNode node = strictlyUpgraded().on(new Event.Ordered(new Order.UndoUpgrade(false), 7));
+    TestNode node =
+        strictlyUpgraded().on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(false), 7));
     assertThat(node.phase()).as("a subscription may have written").isInstanceOf(Primary.class);
-    assertThat(node.effects()).contains(new Effect.LookForWrites(7));
+    assertThat(node.effects()).contains(new Effect.CheckForWrites(7));
   }
 
   @Test
@@ -258,15 +260,16 @@ class UpgradePolicyTest {
         .contains(new Effect.BlockClientAccess(), new Effect.Stop())
         .doesNotContain(new Effect.Kill());
     node.on(new Event.Stopped(Optional.of(END)));
-    assertThat(node.effects()).containsExactly(new Effect.LookForWrites(0));
-    node.on(new Event.LookedForWrites(0, false));
+    assertThat(node.effects()).containsExactly(new Effect.CheckForWrites(0));
+    node.on(new Event.CheckedForWrites(0, false));
     assertThat(node.phase(Upgrading.class).clusterState().systemId()).contains(Fixtures.SYSTEM);
   }
 
   @Test
   void s15TheLookOfARepeatedOrderIsNotTheLastOne() {
-    TestNode node = lookingForWrites().on(new Event.Ordered(new Order.UndoUpgrade(false), 8));
-    node.on(new Event.LookedForWrites(7, false)).on(new Event.LookedForWrites(8, false));
+    TestNode node =
+        lookingForWrites().on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(false), 8));
+    node.on(new Event.CheckedForWrites(7, false)).on(new Event.CheckedForWrites(8, false));
     assertThat(node.phase(Upgrading.class).clusterState().systemId()).contains(NEW_SYSTEM);
     assertThat(node.effects())
         .containsExactly(
@@ -274,7 +277,7 @@ class UpgradePolicyTest {
                 8,
                 new Answer.Accepted("pg-slave takes over with the data from before the upgrade")));
     node.on(new Event.Stopped(Optional.of(END)));
-    assertThat(node.effects()).containsExactly(new Effect.LookForWrites(0));
+    assertThat(node.effects()).containsExactly(new Effect.CheckForWrites(0));
   }
 
   @Test
@@ -284,7 +287,7 @@ class UpgradePolicyTest {
             .succeededBy(epoch(3), SLAVE, NOBODY)
             .withPromotion(new PromotionRecord(epoch(3), SLAVE, 4, lsn("0/B200000")), 200);
     TestNode primary = TestNode.primary(Fixtures.pair(SLAVE), now).holds(SLAVES_UPGRADED);
-    primary.on(Fixtures.primarySees("0/B200000")).on(new Event.LookedForWrites(7, true));
+    primary.on(Fixtures.primarySees("0/B200000")).on(new Event.CheckedForWrites(7, true));
     assertThat(primary.effects(Effect.Reply.class))
         .singleElement()
         .asString()
@@ -294,13 +297,13 @@ class UpgradePolicyTest {
   @Test
   void s15AWriteOfTheLastMomentStays() {
     TestNode node = lookingBack().on(new Event.Stopped(Optional.of(END)));
-    node.on(new Event.LookedForWrites(0, true));
+    node.on(new Event.CheckedForWrites(0, true));
     assertThat(node.phase(Phase.Demoting.class).clusterState().systemId()).contains(NEW_SYSTEM);
   }
 
   @Test
   void s15TheKeeperOfTheFormerSystemUsesItsOldCopy() {
-    ClusterState back = after().backInFormerSystem();
+    ClusterState back = after().rolledBack();
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), after(), Fixtures.SLAVES_CLONE);
     slave.holds(SLAVES_UPGRADED);
     slave.on(TestNode.witnessed(back)).on(new Event.Stopped(Optional.empty()));
@@ -314,7 +317,7 @@ class UpgradePolicyTest {
   void s15ThePrimaryItselfCanHaveTheFormerCopy() {
     ClusterState now = after().succeededBy(epoch(3), SLAVE, NOBODY);
     TestNode primary = TestNode.primary(Fixtures.pair(SLAVE), now).holds(SLAVES_UPGRADED);
-    primary.on(new Event.Ordered(new Order.UndoUpgrade(true), 7));
+    primary.on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(true), 7));
     ClusterState back = primary.phase(Upgrading.class).clusterState();
     assertThat(back.inSync()).isEqualTo(ONLY_SLAVE);
 
@@ -338,7 +341,7 @@ class UpgradePolicyTest {
 
   @Test
   void aClusterKnowsAllItsSystems() {
-    assertThat(List.of(after(), after().withoutFormerSystem(), after().backInFormerSystem()))
+    assertThat(List.of(after(), after().withoutFormerSystem(), after().rolledBack()))
         .noneMatch(PAIR::isForeignTo)
         .noneMatch(later -> later.isForeignTo(PAIR));
   }

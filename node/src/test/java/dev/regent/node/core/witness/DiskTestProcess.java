@@ -21,7 +21,7 @@ final class DiskTestProcess {
   private DiskTestProcess(Path folder) {
     this.folder = folder;
     this.store =
-        new RecordStore(KeptRecord.in(folder), Records.CLUSTER, Records.ARBITER, troubles::add);
+        new RecordStore(DurableRecord.in(folder), Records.CLUSTER, Records.ARBITER, troubles::add);
   }
 
   private static WitnessIdentity identity(Path folder) {
@@ -32,7 +32,7 @@ final class DiskTestProcess {
         false,
         Optional.empty(),
         Duration.ofSeconds(1),
-        KeptRecord.in(folder));
+        DurableRecord.in(folder));
   }
 
   /** The trial and its folders; ends with exit status 1 when anything is not as it should be. */

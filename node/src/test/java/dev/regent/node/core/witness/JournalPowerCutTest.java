@@ -58,7 +58,7 @@ class JournalPowerCutTest {
   /** Its records are told apart by their promises. */
   private static final class Seat {
     private final Path folder;
-    private Optional<KeptRecord> record = Optional.empty();
+    private Optional<DurableRecord> record = Optional.empty();
     private CompletableFuture<?> closed = CompletableFuture.completedFuture(true);
     private long begun;
     private long spoken;
@@ -123,7 +123,7 @@ class JournalPowerCutTest {
 
     private void start(Seat seat) {
       if (seat.closed.isDone()) {
-        KeptRecord record = new KeptRecord(disk, errands, seat.folder, journal);
+        DurableRecord record = new DurableRecord(disk, errands, seat.folder, journal);
         Optional<WitnessRecord> found = record.read();
         speak(seat, number(found));
         found.ifPresent(record::resume);
@@ -131,7 +131,7 @@ class JournalPowerCutTest {
       }
     }
 
-    private void write(Seat seat, KeptRecord record) {
+    private void write(Seat seat, DurableRecord record) {
       long number = ++seat.begun;
       var unused =
           record

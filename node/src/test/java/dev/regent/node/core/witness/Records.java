@@ -57,8 +57,8 @@ public final class Records {
             task.run();
           }
         };
-    KeptRecord record =
-        new KeptRecord(
+    DurableRecord record =
+        new DurableRecord(
             disk,
             atOnce,
             folder,

@@ -35,9 +35,9 @@ class ReleasedRecordsTest {
     assertThat(read("format-8/record.json")).isEqualTo(Records.empty());
     Files.copy(FILES.resolve("format-8/record.json"), folder.resolve("record.json"));
 
-    KeptRecord.complete(folder, FILES.resolve("journal"));
+    DurableRecord.complete(folder, FILES.resolve("journal"));
 
-    assertThat(KeptRecord.in(folder).read()).contains(Records.full());
+    assertThat(DurableRecord.in(folder).read()).contains(Records.full());
   }
 
   static WitnessRecord withSitesAndUpgrade() {

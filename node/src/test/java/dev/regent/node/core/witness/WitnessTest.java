@@ -54,7 +54,7 @@ class WitnessTest {
         false,
         Optional.empty(),
         Duration.ofSeconds(1),
-        KeptRecord.in(folder));
+        DurableRecord.in(folder));
   }
 
   private ActorRef<Witness.Command> witness() {
@@ -191,7 +191,7 @@ class WitnessTest {
             false,
             system,
             Duration.ofSeconds(1),
-            KeptRecord.in(folder));
+            DurableRecord.in(folder));
     ask(witness(me), new Request.Inquire());
     assertThat(asker.receiveMessage())
         .isEqualTo(

@@ -16,7 +16,7 @@ class OpenConnectionsTest {
   /** Who has one address of IPv6 has 2^64. */
   @Test
   void anIpv6NetworkIsOneAddress() throws UnknownHostException {
-    for (int i = 0; i < OpenConnections.MOST_OF_ONE; i++) {
+    for (int i = 0; i < OpenConnections.MAX_PER_ADDRESS; i++) {
       assertThat(admits("2001:db8::" + Integer.toHexString(i + 1))).isTrue();
     }
     assertThat(admits("2001:db8::ffff")).isFalse();

@@ -20,7 +20,7 @@ import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.core.values.Health;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -129,7 +129,9 @@ class ChangeRecorderTest {
   @Test
   void a_switchover_that_is_cancelled_says_why() {
     watch(PrimaryFixtures.redundant())
-        .on(new Event.Ordered(new Order.SwitchOver(Optional.of(SLAVE), Optional.empty()), 7))
+        .on(
+            new Event.CommandReceived(
+                new OperatorCommand.SwitchOver(Optional.of(SLAVE), Optional.empty()), 7))
         .on(new Event.Checkpointed(Optional.of("pg-slave has no copy yet of this slot: capture")));
     assertThat(the(Change.Kind.ORDER).sentence())
         .isEqualTo("switchover cancelled: pg-slave has no copy yet of this slot: capture");
@@ -138,7 +140,7 @@ class ChangeRecorderTest {
   @Test
   void a_clone_that_failed_is_no_new_copy_and_its_reason_is_told_once() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
-    Event again = new Event.Ordered(new Order.Reinitialize(SLAVE, false), 7);
+    Event again = new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 7);
     Event failed = new Event.Failed(Event.Operation.CLONE, "no connection");
     Watched watched = watch(slave);
     for (int attempt = 0; attempt < 3; attempt++) {

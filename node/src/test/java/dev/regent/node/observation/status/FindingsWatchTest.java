@@ -28,12 +28,12 @@ class FindingsWatchTest {
   @Test
   void whatLastsIsToldOnce_andItsEnd() {
     for (ClusterStatus status : List.of(WELL, ALONE, WELL, ALONE)) {
-      watch.look(status);
+      watch.update(status);
     }
     assertThat(told).as("each lasted for less than a period").isEmpty();
 
     for (ClusterStatus status : List.of(ALONE, ALONE, WELL, ALONE, WELL, WELL, WELL)) {
-      watch.look(status);
+      watch.update(status);
     }
     assertThat(told)
         .containsExactly(
@@ -47,8 +47,8 @@ class FindingsWatchTest {
   @Test
   void theFirstMemberThatAnswersTellsIt() {
     ClusterStatus other = ClusterStatusBuilder.from(ALONE).answeredBy("s").build();
-    watch.look(other);
-    watch.look(other);
+    watch.update(other);
+    watch.update(other);
 
     assertThat(told).isEmpty();
     assertThat(watch.current())

@@ -41,7 +41,7 @@ class LastAnswersTest {
   @Test
   void noAnswerFromBeforeAnOrderStandsForALaterOne() {
     after(0, PRIMARY, STANDBY, Statuses.arbiter());
-    answers.ordered();
+    answers.invalidate();
     after(0, PRIMARY, STANDBY); // These were asked for before.
     assertThat(after(1, STANDBY, Statuses.arbiter()).members()).doesNotContain(PRIMARY);
 

@@ -24,7 +24,7 @@ class DatabaseProbeTest {
   private final TestProbe<Event> coordinator = kit.createTestProbe(Event.class);
   private final BlockingQueue<CompletableFuture<ReplicationView>> questions =
       new LinkedBlockingQueue<>();
-  private final ActorRef<Repeated.Command> probe =
+  private final ActorRef<Poller.Command> probe =
       kit.spawn(
           DatabaseProbe.ofReplication(
               (Postgres)
@@ -55,16 +55,16 @@ class DatabaseProbeTest {
   @Test
   void asksBeforeItsPeriodEndsWhenSomethingMayHaveChanged() throws Exception {
     answer();
-    probe.tell(new Repeated.Within(Duration.ofMillis(10)));
+    probe.tell(new Poller.Within(Duration.ofMillis(10)));
     answer();
-    probe.tell(new Repeated.Every(Duration.ofMillis(1)));
+    probe.tell(new Poller.Every(Duration.ofMillis(1)));
     answer();
   }
 
   /** {a question is under way, a standby's session ends} => its answer may still have that one. */
   @Test
   void asksOnceMoreWhenTheAnswerMayBeOld() throws Exception {
-    probe.tell(new Repeated.Within(Duration.ofMillis(10)));
+    probe.tell(new Poller.Within(Duration.ofMillis(10)));
     answer();
     answer();
   }

@@ -32,7 +32,7 @@ class AdoptedStandbyIT {
 
   static void mark(TestMember member, boolean founder) throws Exception {
     AdoptionRequest marking = new AdoptionRequest(member.me, member.settings, founder);
-    assertThat(marking.look().obstacles()).isEmpty();
+    assertThat(marking.assess().obstacles()).isEmpty();
     marking.mark();
   }
 

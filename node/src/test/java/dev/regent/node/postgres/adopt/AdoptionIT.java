@@ -93,7 +93,7 @@ class AdoptionIT {
           .as("not marked")
           .isInstanceOfSatisfying(
               DataDirectory.Present.class, found -> assertThat(found.copy()).isEmpty());
-      AdoptionRequest.Assessment look = marking(one, true).look();
+      AdoptionRequest.Assessment look = marking(one, true).assess();
       assertThat(look.obstacles()).isEmpty();
       assertThat(look.remarks())
           .contains("Regent overrides a setting: fsync = 'on', not 'off'")

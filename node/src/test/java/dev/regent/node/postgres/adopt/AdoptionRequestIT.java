@@ -20,7 +20,7 @@ class AdoptionRequestIT {
 
   private static AdoptionRequest.Assessment look(TestMember member, boolean founder)
       throws Exception {
-    return new AdoptionRequest(member.me, member.settings, founder).look();
+    return new AdoptionRequest(member.me, member.settings, founder).assess();
   }
 
   /** S13: neither a node nor the mark stops it, until the operator asks for that. */
@@ -34,11 +34,11 @@ class AdoptionRequestIT {
       assertThat(former.text("postgres", "select 1")).isEqualTo("1");
 
       AdoptionRequest marking = new AdoptionRequest(one.me, one.settings, true);
-      assertThat(marking.look().obstacles()).isEmpty();
-      assertThat(marking.look().server()).isPresent();
+      assertThat(marking.assess().obstacles()).isEmpty();
+      assertThat(marking.assess().server()).isPresent();
       marking.stop();
-      assertThat(marking.look().server()).isEmpty();
-      assertThat(marking.look().obstacles()).isEmpty();
+      assertThat(marking.assess().server()).isEmpty();
+      assertThat(marking.assess().obstacles()).isEmpty();
       marking.mark();
       assertThat(one.ask("inspect", one.postgres.inspect()))
           .isInstanceOf(DataDirectory.Adoptable.class);
@@ -132,7 +132,7 @@ class AdoptionRequestIT {
           .noneMatch(each -> each.contains("data_directory"));
 
       AdoptionRequest founder = new AdoptionRequest(one.me, one.settings, true);
-      assertThat(founder.isToRecover()).as("its recovery was interrupted").isTrue();
+      assertThat(founder.needsRecovery()).as("its recovery was interrupted").isTrue();
       assertThatThrownBy(founder::recover)
           .as("it may take hours, and would be in vain")
           .hasMessageContaining("the tablespace at " + space);

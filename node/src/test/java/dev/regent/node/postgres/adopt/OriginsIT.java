@@ -52,7 +52,7 @@ class OriginsIT {
   }
 
   private static AdoptionRequest.Assessment look(TestMember member) throws Exception {
-    return new AdoptionRequest(member.me, member.settings, true).look();
+    return new AdoptionRequest(member.me, member.settings, true).assess();
   }
 
   /** Adopts it as the founder of a cluster does, and counts the sales as a client. */
@@ -273,8 +273,8 @@ class OriginsIT {
               .formatted(archive));
 
       AdoptionRequest request = new AdoptionRequest(one.me, one.settings, true);
-      assertThat(request.look().title()).contains("a backup, which will first be recovered");
-      assertThat(request.isToRecover()).isTrue();
+      assertThat(request.assess().title()).contains("a backup, which will first be recovered");
+      assertThat(request.needsRecovery()).isTrue();
       request.recover();
 
       serves(one, 2000);

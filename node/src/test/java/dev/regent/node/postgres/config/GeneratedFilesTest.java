@@ -177,7 +177,9 @@ class GeneratedFilesTest {
             "host all all all reject");
 
     assertThat(
-            HostAuthentication.clientsBegin(lines).lines().map(line -> line.replaceAll(" +", " ")))
+            HostAuthentication.firstClientRules(lines)
+                .lines()
+                .map(line -> line.replaceAll(" +", " ")))
         .containsSequence(
             "local all all reject",
             "hostnossl all postgres all reject",
@@ -208,7 +210,7 @@ class GeneratedFilesTest {
     return (HostAuthentication.render(
                 List.of(peer("10.0.0.2", false), peer("fd00::2", false)), true)
             + (clients
-                ? HostAuthentication.clientsBegin(List.of())
+                ? HostAuthentication.firstClientRules(List.of())
                     + HostAuthentication.clientsFrom(List.of("0.0.0.0/0", "::/0"))
                 : ""))
         .lines()

@@ -11,17 +11,17 @@ class CloneProgressTest {
 
   @Test
   void timeLeft_asFastAsSoFar() {
-    assertThat(CloneProgress.inWords(100 * MB, 500 * MB, Duration.ofSeconds(10)))
+    assertThat(CloneProgress.describe(100 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("100 of 500 MB (20 %), about 40 s left");
-    assertThat(CloneProgress.inWords(100 * MB, 1000 * MB, Duration.ofSeconds(60)))
+    assertThat(CloneProgress.describe(100 * MB, 1000 * MB, Duration.ofSeconds(60)))
         .isEqualTo("100 of 1000 MB (10 %), about 9 min left");
   }
 
   @Test
   void moreThanExpected_orNothingYet() {
-    assertThat(CloneProgress.inWords(600 * MB, 500 * MB, Duration.ofSeconds(10)))
+    assertThat(CloneProgress.describe(600 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("600 MB");
-    assertThat(CloneProgress.inWords(0, 500 * MB, Duration.ofSeconds(10))).isEqualTo("0 MB");
+    assertThat(CloneProgress.describe(0, 500 * MB, Duration.ofSeconds(10))).isEqualTo("0 MB");
   }
 
   @Test
@@ -30,7 +30,7 @@ class CloneProgressTest {
     CloneProgress progress = new CloneProgress(500 * MB, () -> 0, () -> cancelled.set(true));
     progress.measured(100 * MB, Duration.ofHours(13));
     progress.measured(100 * MB, Duration.ofHours(13).plusMinutes(59));
-    assertThat(progress.inWords()).isEqualTo("100 MB, no progress for 59 min");
+    assertThat(progress.describe()).isEqualTo("100 MB, no progress for 59 min");
     assertThat(cancelled).isFalse();
 
     progress.measured(100 * MB, Duration.ofHours(14));

@@ -117,7 +117,7 @@ class DataFolderTest {
   @Test
   void whatARewindThatBrokeOffLeftIsKeptUntilACloneIsAdopted() throws IOException {
     Files.createDirectories(folder.data);
-    folder.side.takeAwayToRewind();
+    folder.side.moveAsideForRewind();
     folder.side.restore();
     assertThat(names()).containsExactly("data.regent");
     Files.createDirectories(folder.side.clone.resolve("base"));

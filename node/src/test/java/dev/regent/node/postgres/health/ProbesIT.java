@@ -82,7 +82,7 @@ class ProbesIT {
 
       long postmaster = Processes.postmaster(one.settings.dataDirectory());
       Processes.signal("STOP", postmaster);
-      assertThat(operator.yes("select true")).as("old sessions work").isTrue();
+      assertThat(operator.isTrue("select true")).as("old sessions work").isTrue();
       assertThat(one.ask("probe", one.postgres.probe())).isInstanceOf(Health.Stopped.class);
       Processes.signal("CONT", postmaster);
       assertThat(comesTo(one.postgres, Health.Well.class)).as("it goes on").isTrue();

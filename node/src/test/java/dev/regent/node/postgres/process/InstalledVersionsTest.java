@@ -54,7 +54,7 @@ class InstalledVersionsTest {
     InstalledVersions versions =
         new InstalledVersions(parent.resolve("postgresql/97/bin"), parent.resolve("data"));
     assertThat(versions.folder(98)).isNotEqualTo(parent.resolve("postgresql/98/bin"));
-    assertThat(versions.places(98)).startsWith(parent.resolve("postgresql/98/bin"));
+    assertThat(versions.searchPath(98)).startsWith(parent.resolve("postgresql/98/bin"));
   }
 
   @ParameterizedTest

@@ -158,7 +158,7 @@ class BackupServerIT {
         "select count(*) = %d from pg_stat_replication where usename = 'barman' and %s"
             .formatted(count, condition);
     try (Session admin = one.superuser()) {
-      return Polling.until(TIMEOUT, POLL_INTERVAL, () -> admin.yes(query));
+      return Polling.until(TIMEOUT, POLL_INTERVAL, () -> admin.isTrue(query));
     }
   }
 }

@@ -41,7 +41,7 @@ class LogicalSlotsIT {
   }
 
   private static void await(String what, Session session, String condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> session.yes(condition))).as(what).isTrue();
+    assertThat(Polling.until(TIMEOUT, LOOK, () -> session.isTrue(condition))).as(what).isTrue();
   }
 
   @Test
@@ -71,7 +71,7 @@ class LogicalSlotsIT {
                 () -> {
                   first.run("select pg_log_standby_snapshot()");
                   first.run("select pg_replication_slot_advance('capture', pg_current_wal_lsn())");
-                  return second.yes(COPIED);
+                  return second.isTrue(COPIED);
                 });
         assertThat(copied).as("the standby has it, as its reader goes on").isTrue();
         one.ask("slots", one.postgres.awaitCopiedSlots(two.upstream(), SHORTLY));

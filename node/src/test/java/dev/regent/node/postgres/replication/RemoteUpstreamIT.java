@@ -95,7 +95,7 @@ class RemoteUpstreamIT {
 
   private static boolean isSentBy(TestMember sender, TestMember standby) throws Exception {
     try (Session session = sender.superuser()) {
-      return session.yes(
+      return session.isTrue(
           "select exists(select from pg_stat_replication where application_name = '%s')"
               .formatted(standby.copy().applicationName()));
     }

@@ -92,7 +92,8 @@ class ReplayDelayIT {
     one.app("insert into t values (1)");
     try (Session session = one.superuser()) {
       String end = session.text("select pg_current_wal_flush_lsn()");
-      await(() -> session.yes("select flush_lsn >= '%s' from pg_stat_replication".formatted(end)));
+      await(
+          () -> session.isTrue("select flush_lsn >= '%s' from pg_stat_replication".formatted(end)));
     }
     assertThat(look(two).receiving()).isTrue();
   }

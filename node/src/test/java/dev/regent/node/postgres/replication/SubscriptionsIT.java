@@ -145,7 +145,7 @@ class SubscriptionsIT {
       pair.source.run("insert into public.t values (2)");
       Thread.sleep(200); // Twenty times as long as it takes otherwise.
       assertThat(pair.has(1)).isTrue();
-      assertThat(pair.source.yes("select count(*) = 1 from public.t")).isTrue();
+      assertThat(pair.source.isTrue("select count(*) = 1 from public.t")).isTrue();
 
       pair.one.postgres.admitInside(true);
       await("the second row", () -> pair.has(2));
@@ -220,7 +220,7 @@ class SubscriptionsIT {
     }
 
     boolean has(int rows) throws SQLException {
-      return target.yes("select count(*) = %d from public.t".formatted(rows));
+      return target.isTrue("select count(*) = %d from public.t".formatted(rows));
     }
 
     void endSessions() {

@@ -114,7 +114,7 @@ class EncryptionIT {
       one.ask("keep", one.postgres.runMaintenance());
 
       assertThat(Polling.until(TIMEOUT, LOOK, () -> !serialNumber(one).equals(before))).isTrue();
-      assertThat(session.yes("select true")).as("the session from before").isTrue();
+      assertThat(session.isTrue("select true")).as("the session from before").isTrue();
     }
   }
 

@@ -143,7 +143,8 @@ class HbaClientAccessIT {
       one.postgres = one.with(OddBinaries.readingHosts(taken, one));
       Files.writeString(
           taken,
-          HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin(List.of()));
+          HostAuthentication.render(List.of(), true)
+              + HostAuthentication.firstClientRules(List.of()));
       assertThatThrownBy(() -> one.ask("start", one.postgres.start()))
           .hasMessageContaining("clients are still admitted");
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
@@ -151,7 +152,8 @@ class HbaClientAccessIT {
       one.ask("start", one.postgres.start());
       Files.writeString(
           taken,
-          HostAuthentication.render(List.of(), true) + HostAuthentication.clientsBegin(List.of()));
+          HostAuthentication.render(List.of(), true)
+              + HostAuthentication.firstClientRules(List.of()));
       one.ask("admit", one.postgres.admit(true));
       assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
           .hasMessageContaining("clients are still admitted");

@@ -74,9 +74,9 @@ class NoLoginIT {
       await(
           () -> {
             two.postgres.replication().toCompletableFuture().join();
-            return two.postgres.loginTrouble().isPresent();
+            return two.postgres.loginProblem().isPresent();
           });
-      assertThat(two.postgres.loginTrouble().orElseThrow().remedy()).contains("system catalog");
+      assertThat(two.postgres.loginProblem().orElseThrow().remedy()).contains("system catalog");
       assertThat(two.postgres.refusesLogins()).isTrue();
 
       Position told = two.ask("detach", two.postgres.detach());
@@ -86,7 +86,7 @@ class NoLoginIT {
       assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(5), two.me, 6, told.lsn()));
       two.app("insert into t values (1)");
       two.ask("caveats", two.postgres.caveats());
-      assertThat(two.postgres.loginTrouble()).isEmpty();
+      assertThat(two.postgres.loginProblem()).isEmpty();
       assertThat(two.postgres.refusesLogins()).isFalse();
     }
   }
@@ -161,7 +161,7 @@ class NoLoginIT {
         CompletableFuture<Void> commit =
             CompletableFuture.runAsync(
                 () -> unchecked(() -> statement.execute("insert into t values (1)")));
-        await(() -> commit.isDone() || looks.yes(WAITS));
+        await(() -> commit.isDone() || looks.isTrue(WAITS));
         assertThat(commit).as("round %d", round).isNotDone();
         one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
         commit.get(1, TimeUnit.MINUTES);

@@ -152,7 +152,7 @@ class ReconfigurationIT {
         one.postgres = one.reborn(wrong);
         one.ask("start", one.postgres.start());
 
-        assertThat(one.postgres.settingsTrouble())
+        assertThat(one.postgres.settingsProblem())
             .hasValueSatisfying(
                 trouble -> assertThat(trouble.problem()).containsAnyOf("wal_level", "pg_hba.conf"));
         try (Connection session = one.app()) {
@@ -160,7 +160,7 @@ class ReconfigurationIT {
           assertThat(shown(session, "jit")).isEqualTo("off");
         }
         one.ask("correct", one.postgres.configure(right));
-        assertThat(one.postgres.settingsTrouble()).isEmpty();
+        assertThat(one.postgres.settingsProblem()).isEmpty();
       }
     }
   }

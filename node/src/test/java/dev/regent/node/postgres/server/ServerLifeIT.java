@@ -102,7 +102,7 @@ class ServerLifeIT {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       String found = "select to_tsvector('simple', 'ÄPFEL') @@ to_tsquery('simple', 'äpfel')";
-      assertThat(session.yes(found)).isTrue();
+      assertThat(session.isTrue(found)).isTrue();
     }
   }
 

@@ -112,7 +112,7 @@ class WarmStandbyIT {
     try (Session session = primary.superuser()) {
       String reached = session.text("select pg_current_wal_insert_lsn()");
       String replayed = "select replay_lsn >= '%s' from pg_stat_replication".formatted(reached);
-      await(() -> session.yes(replayed));
+      await(() -> session.isTrue(replayed));
     }
   }
 

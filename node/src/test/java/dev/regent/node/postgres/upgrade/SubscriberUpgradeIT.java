@@ -48,7 +48,8 @@ class SubscriberUpgradeIT {
 
         target.run("alter subscription s disable");
         Upgrades.await(
-            "the worker exits", () -> target.yes("select pid is null from pg_stat_subscription"));
+            "the worker exits",
+            () -> target.isTrue("select pid is null from pg_stat_subscription"));
         position =
             target.text(
                 "select remote_lsn from pg_replication_origin_status, pg_subscription"

@@ -17,13 +17,13 @@ class PrimaryTimelinesTest {
   /** Timeline 3 began in the midst of a segment, 5 at the end of one. */
   private static final PrimaryTimelines primaryTimelines =
       new PrimaryTimelines(
-          Timelines.past(5, "1\t0/2800000\tno recovery target\n3\t0/5000000\tat a border\n"));
+          Timelines.startLsns(5, "1\t0/2800000\tno recovery target\n3\t0/5000000\tat a border\n"));
 
   @Test
   void theOldestTimelineBeganWithAllWal() {
     assertThat(primaryTimelines.began())
         .isEqualTo(Map.of(1, Lsn.ZERO, 3, Lsn.parse("0/2800000"), 5, Lsn.parse("0/5000000")));
-    assertThat(Timelines.past(1, "")).isEqualTo(Map.of(1, Lsn.ZERO));
+    assertThat(Timelines.startLsns(1, "")).isEqualTo(Map.of(1, Lsn.ZERO));
   }
 
   @ParameterizedTest(name = "at {1} on timeline {0}, which began at {2} => fits: {3}")
@@ -56,7 +56,7 @@ class PrimaryTimelinesTest {
     String[] words = from.split(" ", -1);
     Position start = new Position(Integer.parseInt(words[0]), Lsn.parse(words[1]));
     assertThat(
-            primaryTimelines.stretches(start, Lsn.parse(to), SEGMENT).stream()
+            primaryTimelines.spans(start, Lsn.parse(to), SEGMENT).stream()
                 .map(
                     each ->
                         "%d:%d-%d"

@@ -86,9 +86,9 @@ class TimelinesTest {
     Files.writeString(
         wal.resolve("00000005.history"),
         "1\t0/3000000\tno recovery target specified\n\n# a remark\n2\t0/4000028\tbefore it\n");
-    assertThat(timelines.past(5))
+    assertThat(timelines.startLsns(5))
         .isEqualTo(Map.of(2, Lsn.parse("0/3000000"), 5, Lsn.parse("0/4000028")));
-    assertThat(timelines.past(1)).isEmpty();
+    assertThat(timelines.startLsns(1)).isEmpty();
   }
 
   private List<String> histories() {

@@ -41,8 +41,8 @@ final class Databases {
     FOLDER
   }
 
-  private static Turn turn(Effect.ToServer order) {
-    return switch (order) {
+  private static Turn turn(Effect.ToServer effect) {
+    return switch (effect) {
       case Effect.Follow follow -> Turn.UPSTREAM;
       case Effect.Detach detach -> Turn.UPSTREAM;
       case Effect.SetSyncStandbys list -> Turn.LIST;
@@ -52,23 +52,23 @@ final class Databases {
     };
   }
 
-  void order(int who, Effect.ToServer order) {
-    if (order instanceof Effect.SetSyncStandbys(InSyncSet list) && isRecovering(who)) {
+  void order(int who, Effect.ToServer effect) {
+    if (effect instanceof Effect.SetSyncStandbys(InSyncSet list) && isRecovering(who)) {
       setSyncStandbys(who, list);
       return;
     }
-    boolean ends = isStop(order) || order instanceof Effect.Kill;
+    boolean ends = isStop(effect) || effect instanceof Effect.Kill;
     List<Effect.ToServer> orders = new ArrayList<>(play.host(who).up().orders());
     orders.removeIf(
         older ->
-            turn(older) == turn(order)
+            turn(older) == turn(effect)
                 || (ends && (turn(older) == Turn.PROMOTION || turn(older) == Turn.FOLDER)));
-    orders.add(order);
+    orders.add(effect);
     play.node(who, it -> it.orders(orders));
   }
 
-  private static boolean isStop(Effect.ToServer order) {
-    return order instanceof Effect.Stop || order instanceof Effect.Demote;
+  private static boolean isStop(Effect.ToServer effect) {
+    return effect instanceof Effect.Stop || effect instanceof Effect.Demote;
   }
 
   private boolean isRecovering(int who) {
@@ -76,8 +76,8 @@ final class Databases {
   }
 
   /** Whether it could come to its end now. */
-  boolean isReady(int who, Effect.ToServer order) {
-    return switch (order) {
+  boolean isReady(int who, Effect.ToServer effect) {
+    return switch (effect) {
       case Effect.Stop stop -> play.host(who).server().isEmpty() || streams.isDrained(who);
       case Effect.Demote(Copy successor) ->
           play.host(who).server().isEmpty()
@@ -93,20 +93,20 @@ final class Databases {
       case Effect.Upgrade upgrade -> true;
       case Effect.UseUpgraded use -> true;
       case Effect.UseFormer use -> true;
-      case Effect.LookForWrites look -> true;
+      case Effect.CheckForWrites look -> true;
       case Effect.DropFormer drop -> true;
       case Effect.ToReplication replication -> true;
       case Effect.Promote promote -> true;
     };
   }
 
-  void complete(int who, Effect.ToServer order) {
-    if (play.host(who).server().isEmpty() && overSession(order).isPresent()) {
-      fail(who, order);
+  void complete(int who, Effect.ToServer effect) {
+    if (play.host(who).server().isEmpty() && overSession(effect).isPresent()) {
+      fail(who, effect);
       return;
     }
-    play.node(who, it -> it.without(order));
-    switch (order) {
+    play.node(who, it -> it.without(effect));
+    switch (effect) {
       case Effect.Start start -> start(who);
       case Effect.Checkpoint checkpoint -> play.soon(who, new Event.Checkpointed(Optional.empty()));
       case Effect.Stop stop -> stop(who);
@@ -131,7 +131,7 @@ final class Databases {
       case Effect.PrepareUpgrade other -> throw new IllegalStateException("no order's: " + other);
       case Effect.Upgrade other -> throw new IllegalStateException("no order's: " + other);
       case Effect.UseUpgraded other -> throw new IllegalStateException("no order's: " + other);
-      case Effect.LookForWrites other -> throw new IllegalStateException("no order's: " + other);
+      case Effect.CheckForWrites other -> throw new IllegalStateException("no order's: " + other);
       case Effect.UseFormer other -> throw new IllegalStateException("no order's: " + other);
     }
   }
@@ -154,12 +154,12 @@ final class Databases {
   }
 
   /** A stop whose WAL does not drain in time, or a rewind or a clone that broke off. */
-  void giveUp(int who, Effect.ToServer order) {
-    play.node(who, it -> it.without(order));
-    if (isStop(order)) {
+  void giveUp(int who, Effect.ToServer effect) {
+    play.node(who, it -> it.without(effect));
+    if (isStop(effect)) {
       endUnclean(who);
     } else {
-      Operation failed = order instanceof Effect.Rewind ? Operation.REWIND : Operation.CLONE;
+      Operation failed = effect instanceof Effect.Rewind ? Operation.REWIND : Operation.CLONE;
       play.soon(who, new Event.Failed(failed, "cannot reach its source"));
     }
   }
@@ -260,21 +260,21 @@ final class Databases {
     if (play.host(who).node().isEmpty()) {
       return;
     }
-    for (Effect.ToServer order : play.host(who).up().orders()) {
-      if (overSession(order).isPresent()) {
-        fail(who, order);
+    for (Effect.ToServer effect : play.host(who).up().orders()) {
+      if (overSession(effect).isPresent()) {
+        fail(who, effect);
       }
     }
   }
 
-  private void fail(int who, Effect.ToServer order) {
-    play.node(who, it -> it.without(order));
-    play.soon(who, new Event.Failed(overSession(order).orElseThrow(), "there is no server"));
+  private void fail(int who, Effect.ToServer effect) {
+    play.node(who, it -> it.without(effect));
+    play.soon(who, new Event.Failed(overSession(effect).orElseThrow(), "there is no server"));
   }
 
   /** What needs a server that answers. */
-  private static Optional<Operation> overSession(Effect.ToServer order) {
-    return switch (order) {
+  private static Optional<Operation> overSession(Effect.ToServer effect) {
+    return switch (effect) {
       case Effect.Follow follow -> Optional.of(Operation.FOLLOW);
       case Effect.Detach detach -> Optional.of(Operation.DETACH);
       case Effect.SetSyncStandbys list -> Optional.of(Operation.SET_SYNC_STANDBYS);

@@ -62,9 +62,9 @@ record Host(
       return new Node(state, mind, question, heartbeat, List.copyOf(next));
     }
 
-    Node without(Effect.ToServer order) {
+    Node without(Effect.ToServer effect) {
       List<Effect.ToServer> left = new ArrayList<>(orders);
-      left.remove(order);
+      left.remove(effect);
       return orders(left);
     }
   }

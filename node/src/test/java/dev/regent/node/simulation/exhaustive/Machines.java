@@ -51,8 +51,8 @@ final class Machines {
     play.tell(who, new Event.Ticked());
   }
 
-  void obey(int who, Effect.ToFence order) {
-    switch (order) {
+  void obey(int who, Effect.ToFence effect) {
+    switch (effect) {
       case Effect.OpenClientAccess(long until) -> {
         play.firewall(who, it -> it.until(until > play.now() ? until : 0));
         play.soon(who, new Event.ClientAccessChanged(until > play.now()));

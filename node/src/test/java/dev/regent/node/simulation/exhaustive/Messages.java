@@ -159,7 +159,8 @@ final class Messages {
       }
       case Request.ConfirmFromMemory asked ->
           throw new IllegalStateException("no decision's: " + asked);
-      case Request.ExecuteOrder asked -> throw new IllegalStateException("no decision's: " + asked);
+      case Request.ExecuteCommand asked ->
+          throw new IllegalStateException("no decision's: " + asked);
       case Request.ReportStatus asked -> throw new IllegalStateException("no decision's: " + asked);
       case Request.ToWitness question -> vote(sender, to, question);
     };

@@ -5,7 +5,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.simulation.exhaustive.Cluster.Link;
 import dev.regent.node.simulation.exhaustive.Cluster.Message;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,8 @@ record Move(Kind kind, int who, int other) {
   }
 
   private static final Event SWITCH =
-      new Event.Ordered(new Order.SwitchOver(Optional.empty(), Optional.empty()), -1);
+      new Event.CommandReceived(
+          new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()), -1);
 
   /** Whether it is the cluster's own work, which goes on whatever happens. */
   boolean isWork() {
@@ -121,12 +122,13 @@ record Move(Kind kind, int who, int other) {
       }
     }
     for (int i = 0; i < node.orders().size(); i++) {
-      Effect.ToServer order = node.orders().get(i);
-      boolean ready = play.databases().isReady(who, order);
+      Effect.ToServer effect = node.orders().get(i);
+      boolean ready = play.databases().isReady(who, effect);
       if (ready) {
         moves.add(new Move(Kind.DONE, who, i));
       }
-      boolean telling = order instanceof Effect.Promote || order instanceof Effect.SetSyncStandbys;
+      boolean telling =
+          effect instanceof Effect.Promote || effect instanceof Effect.SetSyncStandbys;
       if (telling && play.allows(Fault.CRASH)) {
         moves.add(new Move(Kind.DONE_AND_CRASHED, who, i));
       }

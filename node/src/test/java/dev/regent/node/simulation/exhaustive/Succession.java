@@ -120,13 +120,15 @@ final class Succession {
       case Effect.SendHeartbeats heartbeat -> node(who, it -> it.heartbeat(Optional.of(heartbeat)));
       case Effect.StopHeartbeats stop -> node(who, it -> it.heartbeat(Optional.empty()));
       case Effect.Exit exit -> machines.crash(who);
-      case Effect.ToFence order -> machines.obey(who, order);
+      case Effect.ToFence instruction -> machines.obey(who, instruction);
       case Effect.Log said -> {}
-      case Effect.ToServer order -> databases.order(who, order);
+      case Effect.ToServer instruction -> databases.order(who, instruction);
       case Effect.SetMembers change -> throw new IllegalStateException("nobody joins here");
-      case Effect.ReadSettings order -> throw new IllegalStateException("nobody orders it here");
-      case Effect.CatchUp order -> throw new IllegalStateException("nobody orders it here");
-      case Effect.CheckUpgrade order -> throw new IllegalStateException("nobody orders it here");
+      case Effect.ReadSettings instruction ->
+          throw new IllegalStateException("nobody orders it here");
+      case Effect.CatchUp instruction -> throw new IllegalStateException("nobody orders it here");
+      case Effect.CheckUpgrade instruction ->
+          throw new IllegalStateException("nobody orders it here");
       case Effect.PollReplication pace ->
           throw new IllegalStateException("the coordinator's, not the decision's: " + pace);
     }

@@ -76,7 +76,7 @@ public final class Database {
       case Effect.Upgrade upgrade -> directories.upgrade();
       case Effect.UseUpgraded use -> directories.useUpgraded();
       case Effect.UseFormer use -> directories.useFormer();
-      case Effect.LookForWrites(long replyId) -> directories.lookForWrites(replyId);
+      case Effect.CheckForWrites(long replyId) -> directories.lookForWrites(replyId);
       case Effect.DropFormer drop -> server.dropFormer();
     }
   }

@@ -161,7 +161,7 @@ final class Directories {
     boolean written = !server.hasDirectory() || server.directory().isWritten();
     node.later(
         scheduler.around(100 * Scheduler.MILLI),
-        () -> node.tell(new Event.LookedForWrites(replyId, written)));
+        () -> node.tell(new Event.CheckedForWrites(replyId, written)));
   }
 
   private String system() {

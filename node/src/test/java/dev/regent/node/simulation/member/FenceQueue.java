@@ -27,9 +27,9 @@ final class FenceQueue {
     this.scheduler = node.environment().scheduler();
   }
 
-  void obey(Effect.ToFence order) {
-    waiting.removeIf(older -> replaces(order, older));
-    waiting.add(order);
+  void obey(Effect.ToFence effect) {
+    waiting.removeIf(older -> replaces(effect, older));
+    waiting.add(effect);
     next();
   }
 
@@ -37,13 +37,13 @@ final class FenceQueue {
     if (busy || waiting.isEmpty()) {
       return;
     }
-    Effect.ToFence order = waiting.removeFirst();
+    Effect.ToFence effect = waiting.removeFirst();
     busy = true;
     if (scheduler.chance(node.environment().failures())) {
-      node.later(Scheduler.MILLI, () -> broke(order));
+      node.later(Scheduler.MILLI, () -> broke(effect));
       return;
     }
-    switch (order) {
+    switch (effect) {
       case Effect.OpenClientAccess(long until) -> beginLease(until, open -> opened(until, open));
       case Effect.BlockClientAccess close ->
           apply(
@@ -98,10 +98,10 @@ final class FenceQueue {
     next();
   }
 
-  private void broke(Effect.ToFence order) {
-    boolean replaced = waiting.stream().anyMatch(later -> replaces(later, order));
-    if (!replaced && !(order instanceof Effect.OpenClientAccess)) {
-      waiting.addFirst(order);
+  private void broke(Effect.ToFence effect) {
+    boolean replaced = waiting.stream().anyMatch(later -> replaces(later, effect));
+    if (!replaced && !(effect instanceof Effect.OpenClientAccess)) {
+      waiting.addFirst(effect);
     }
     node.later(AGAIN, this::done);
   }
@@ -216,7 +216,7 @@ final class FenceQueue {
     return isLease(later) ? isLease(earlier) : later.getClass().equals(earlier.getClass());
   }
 
-  private static boolean isLease(Effect.ToFence order) {
-    return order instanceof Effect.OpenClientAccess || order instanceof Effect.BlockClientAccess;
+  private static boolean isLease(Effect.ToFence effect) {
+    return effect instanceof Effect.OpenClientAccess || effect instanceof Effect.BlockClientAccess;
   }
 }

@@ -18,7 +18,7 @@ final class Heartbeats {
 
   private final Node node;
   private final SimulatedHeartbeat heartbeat;
-  private Effect.@Nullable SendHeartbeats order;
+  private Effect.@Nullable SendHeartbeats effect;
   private long series;
 
   Heartbeats(Node node) {
@@ -29,12 +29,12 @@ final class Heartbeats {
   }
 
   void begin(Effect.SendHeartbeats next) {
-    boolean sameEpoch = order != null && order.epoch().equals(next.epoch());
-    boolean heartbeating = order != null;
+    boolean sameEpoch = effect != null && effect.epoch().equals(next.epoch());
+    boolean heartbeating = effect != null;
     if (!sameEpoch) {
       heartbeat.forget(node.now());
     }
-    order = next;
+    effect = next;
     send(next, node.currentMembers());
     if (!heartbeating) {
       again(++series);
@@ -42,7 +42,7 @@ final class Heartbeats {
   }
 
   void end() {
-    order = null;
+    effect = null;
     series++;
     heartbeat.forget(node.now());
   }
@@ -51,13 +51,13 @@ final class Heartbeats {
     node.later(
         node.member().clock().real(INTERVAL),
         () -> {
-          if (of == series && order != null) {
+          if (of == series && effect != null) {
             heartbeat.news(node.now()).ifPresent(node::tell);
           }
-          if (of == series && order != null) {
+          if (of == series && effect != null) {
             Set<MemberId> all = node.currentMembers();
-            Set<MemberId> some = heartbeat.recipients(all, node.arbiters(), order.voters());
-            send(order, some);
+            Set<MemberId> some = heartbeat.recipients(all, node.arbiters(), effect.voters());
+            send(effect, some);
             if (!some.equals(all)) {
               sendToAllIfUnanswered(of);
             }
@@ -70,8 +70,8 @@ final class Heartbeats {
     node.later(
         node.member().clock().real(INTERVAL / 2),
         () -> {
-          if (of == series && order != null && !heartbeat.isAnswered(order.voters())) {
-            send(order, node.currentMembers());
+          if (of == series && effect != null && !heartbeat.isAnswered(effect.voters())) {
+            send(effect, node.currentMembers());
           }
         });
   }
@@ -86,18 +86,18 @@ final class Heartbeats {
   }
 
   private void came(MemberId from, Answer answer) {
-    if (order == null) {
+    if (effect == null) {
       return;
     }
     switch (answer) {
-      case Answer.HeartbeatAcked acked when acked.epoch().equals(order.epoch()) -> {
-        if (acked.revision() < order.revision() && !from.equals(node.member().me())) {
+      case Answer.HeartbeatAcked acked when acked.epoch().equals(effect.epoch()) -> {
+        if (acked.revision() < effect.revision() && !from.equals(node.member().me())) {
           node.tell(new Event.WitnessBehind(from, acked.revision()));
         }
-        if (order != null) {
-          var epoch = order.epoch();
+        if (effect != null) {
+          var epoch = effect.epoch();
           heartbeat
-              .acknowledged(acked.sequence(), from, voters(from, order), node.now())
+              .acknowledged(acked.sequence(), from, voters(from, effect), node.now())
               .ifPresent(until -> node.tell(new Event.LeaseExtended(epoch, until(until))));
           heartbeat.news(node.now()).ifPresent(node::tell);
         }

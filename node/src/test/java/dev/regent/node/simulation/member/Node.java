@@ -157,12 +157,15 @@ public final class Node {
       case Effect.StopHeartbeats stop -> heartbeats.end();
       case Effect.Exit(int status, String sentence) -> environment.exited(this, status, sentence);
       case Effect.SetMembers(MemberList next) -> currentMembers = next;
-      case Effect.ToFence order -> fence.obey(order);
+      case Effect.ToFence instruction -> fence.obey(instruction);
       case Effect.Log said -> {}
-      case Effect.ToServer order -> database.obey(order);
-      case Effect.ReadSettings order -> throw new IllegalStateException("no decision's: " + order);
-      case Effect.CatchUp order -> throw new IllegalStateException("no decision's: " + order);
-      case Effect.CheckUpgrade order -> throw new IllegalStateException("no decision's: " + order);
+      case Effect.ToServer instruction -> database.obey(instruction);
+      case Effect.ReadSettings instruction ->
+          throw new IllegalStateException("no decision's: " + instruction);
+      case Effect.CatchUp instruction ->
+          throw new IllegalStateException("no decision's: " + instruction);
+      case Effect.CheckUpgrade instruction ->
+          throw new IllegalStateException("no decision's: " + instruction);
       case Effect.PollReplication pace ->
           throw new IllegalStateException("the coordinator's, not the decision's: " + pace);
     }
@@ -204,7 +207,8 @@ public final class Node {
         database.confirmFromMemory();
         reply.accept(new Answer.ConfirmsFromMemory());
       }
-      case Request.ExecuteOrder asked -> throw new IllegalStateException("no decision's: " + asked);
+      case Request.ExecuteCommand asked ->
+          throw new IllegalStateException("no decision's: " + asked);
       case Request.ReportStatus asked ->
           reply.accept(new Answer.StatusReported(StatusBuilder.of(member.rules(), state, now())));
       case Request.ToWitness question ->

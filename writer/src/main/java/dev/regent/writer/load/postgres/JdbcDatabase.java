@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.postgresql.Driver;
 
 /**
- * Opens pgjdbc sessions. Writers connect to the single host that the {@code Finder} chose. Readers
- * use the driver's own search for a standby, as an application would.
+ * Opens pgjdbc sessions. Writers connect to the single host that the {@code PrimaryFinder} chose.
+ * Readers use the driver's own search for a standby, as an application would.
  */
 public final class JdbcDatabase implements Database {
   /** The time allowed per host: two attempts, each with 1 s to connect and 1 s to respond. */

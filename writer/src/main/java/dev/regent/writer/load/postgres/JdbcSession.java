@@ -1,6 +1,6 @@
 package dev.regent.writer.load.postgres;
 
-import dev.regent.writer.ledger.Present;
+import dev.regent.writer.ledger.PresentRows;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -124,11 +124,11 @@ final class JdbcSession implements Session {
   }
 
   @Override
-  public CompletionStage<Present> read(UUID run) {
+  public CompletionStage<PresentRows> read(UUID run) {
     return Calls.start(
         () -> {
           connection.setAutoCommit(false); // pgjdbc streams rows only within a transaction.
-          Present present = new Present();
+          PresentRows present = new PresentRows();
           try (PreparedStatement ids = connection.prepareStatement(IDS)) {
             ids.setObject(1, run);
             ids.setFetchSize(FETCH_ROWS);

@@ -1,6 +1,6 @@
 package dev.regent.writer.load.postgres;
 
-import dev.regent.writer.ledger.Present;
+import dev.regent.writer.ledger.PresentRows;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
@@ -19,7 +19,7 @@ public interface Session {
   CompletionStage<Outcome> insert(Row row);
 
   /** Reads the ids of a run. A missing table counts as empty. */
-  CompletionStage<Present> read(UUID run);
+  CompletionStage<PresentRows> read(UUID run);
 
   /**
    * Runs a typical application read: the newest row up to this id, and a count over a short range

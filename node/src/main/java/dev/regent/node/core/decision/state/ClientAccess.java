@@ -7,27 +7,27 @@ package dev.regent.node.core.decision.state;
  * @param shown whether clients may see this primary's data, because no failover can lose it any
  *     more (S9)
  * @param lease the expiry time of the lease that a majority granted
- * @param ordered the time until which this member last told the fence to admit clients
+ * @param admittedUntil the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
-public record ClientAccess(boolean shown, long lease, long ordered, boolean open) {
+public record ClientAccess(boolean shown, long lease, long admittedUntil, boolean open) {
   public static ClientAccess blocked(long now) {
     return new ClientAccess(false, now, now, false);
   }
 
   public ClientAccess shownNow() {
-    return new ClientAccess(true, lease, ordered, open);
+    return new ClientAccess(true, lease, admittedUntil, open);
   }
 
   public ClientAccess lease(long until) {
-    return new ClientAccess(shown, Math.max(lease, until), ordered, open);
+    return new ClientAccess(shown, Math.max(lease, until), admittedUntil, open);
   }
 
-  public ClientAccess ordered(long until) {
+  public ClientAccess admittedUntil(long until) {
     return new ClientAccess(shown, lease, until, open);
   }
 
   public ClientAccess changed(boolean isOpen) {
-    return new ClientAccess(shown, lease, ordered, isOpen);
+    return new ClientAccess(shown, lease, admittedUntil, isOpen);
   }
 }

@@ -101,7 +101,7 @@ public final class DecisionContext {
 
   /** Stores, for the status, how many bytes of WAL are lost when the data directory is replaced. */
   public void recordDiscardedWal(long bytes) {
-    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().givingUp(bytes));
+    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().discarding(bytes));
   }
 
   /**

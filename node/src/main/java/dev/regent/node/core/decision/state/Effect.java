@@ -153,7 +153,7 @@ public sealed interface Effect {
    * runs and after a clean shutdown. Its result carries the reply id of the command that requested
    * it.
    */
-  record LookForWrites(long replyId) implements ToRejoin {}
+  record CheckForWrites(long replyId) implements ToRejoin {}
 
   /** Deletes the data directory of the version before the upgrade. */
   record DropFormer() implements ToRejoin {}

@@ -5,7 +5,7 @@ import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.Order;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -154,7 +154,7 @@ public sealed interface Event {
   record Upgraded(Directory directory) implements FromDatabase {}
 
   /** Whether clients may have written since the upgrade. */
-  record LookedForWrites(long replyId, boolean found) implements FromDatabase {}
+  record CheckedForWrites(long replyId, boolean found) implements FromDatabase {}
 
   /** An operation on PostgreSQL failed. */
   record Failed(Operation operation, String reason) implements FromDatabase {}
@@ -203,7 +203,7 @@ public sealed interface Event {
    * An operator's command, possibly forwarded by another member. {@code replyId} identifies the
    * request to answer.
    */
-  record Ordered(Order order, long replyId) implements FromOperator {}
+  record CommandReceived(OperatorCommand command, long replyId) implements FromOperator {}
 
   /** The configuration was reloaded, and the settings for synchronous commits have changed. */
   record CommitsChanged(Rules.Commits commits) implements FromOperator {}
@@ -227,14 +227,14 @@ public sealed interface Event {
     CLONE("cloning"),
     UPGRADE("upgrading PostgreSQL");
 
-    private final String inWords;
+    private final String description;
 
     Operation(String inWords) {
-      this.inWords = inWords;
+      this.description = inWords;
     }
 
-    public String inWords() {
-      return inWords;
+    public String description() {
+      return description;
     }
   }
 
@@ -244,22 +244,22 @@ public sealed interface Event {
    * @param copy the identity of the data directory; empty if there is no data directory, or it has
    *     not been adopted yet
    * @param promotion the last promotion that was begun in this directory
-   * @param alien the reason why Regent must not touch the directory; empty unless it belongs to
-   *     another cluster
-   * @param past the LSN at which each timeline of its history began
+   * @param foreignReason the reason why Regent must not touch the directory; empty unless it
+   *     belongs to another cluster
+   * @param timelineStarts the LSN at which each timeline of its history began
    */
   record Directory(
       Optional<Copy> copy,
       Optional<String> systemId,
       Optional<BegunPromotion> promotion,
-      Optional<String> alien,
-      Map<Integer, Lsn> past) {
+      Optional<String> foreignReason,
+      Map<Integer, Lsn> timelineStarts) {
     /** There is no data directory. */
     public static final Directory ABSENT =
         new Directory(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public Directory {
-      past = Map.copyOf(past);
+      timelineStarts = Map.copyOf(timelineStarts);
     }
 
     /** Describes a data directory whose timeline history is unknown. */
@@ -272,7 +272,7 @@ public sealed interface Event {
     }
 
     public Directory promoting(BegunPromotion begun) {
-      return new Directory(copy, systemId, Optional.of(begun), alien, past);
+      return new Directory(copy, systemId, Optional.of(begun), foreignReason, timelineStarts);
     }
 
     /** Whether there is a database that belongs to this cluster. */
@@ -282,7 +282,7 @@ public sealed interface Event {
 
     /** The system identifier of an existing database that is to be adopted. */
     public Optional<String> toAdopt() {
-      return copy.isEmpty() && alien.isEmpty() ? systemId : Optional.empty();
+      return copy.isEmpty() && foreignReason.isEmpty() ? systemId : Optional.empty();
     }
   }
 }

@@ -200,7 +200,7 @@ public record Facts(
           FactsBuilder.from(this).stoppingSince(stoppingSince.or(() -> Optional.of(now))).build();
       case Event.CommitsChanged e ->
           FactsBuilder.from(this).commits(Optional.of(e.commits())).build();
-      case Event.Ordered e -> this;
+      case Event.CommandReceived e -> this;
       case Event.PromotionRequested e -> this;
       case Event.Ticked e -> this;
     };
@@ -246,7 +246,7 @@ public record Facts(
     return switch (event) {
       case Event.DirectoryFound e -> with(data.of(e.directory()));
       case Event.DirectoryMade e ->
-          with(data.of(e.directory()).rejoinAttempts(data.rejoinAttempts().made(now)));
+          with(data.of(e.directory()).rejoinAttempts(data.rejoinAttempts().completed(now)));
       case Event.Started e ->
           with(data.at(e.end(), false)
                   .replayed(Lsn.ZERO, data.remote())
@@ -265,7 +265,7 @@ public record Facts(
       case Event.Killed e -> with(health.seenKilled());
       case Event.Stopped e -> with(data.syncStandbys(Optional.empty())).with(health.ended());
       case Event.ProcessFailed e ->
-          with(data.rejoinAttempts(data.rejoinAttempts().complained(e.failure())));
+          with(data.rejoinAttempts(data.rejoinAttempts().withError(e.failure())));
       case Event.DiskSpaceSeen e -> with(data.shortage(e.shortage(), now));
       case Event.Probed e -> with(health.probed(e.health(), now));
       case Event.ClientAccessChanged e ->
@@ -276,7 +276,7 @@ public record Facts(
       case Event.Checkpointed e -> this;
       case Event.ShutDown e -> this;
       case Event.Upgraded e -> this;
-      case Event.LookedForWrites e -> this;
+      case Event.CheckedForWrites e -> this;
     };
   }
 

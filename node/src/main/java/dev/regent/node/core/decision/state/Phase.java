@@ -49,7 +49,7 @@ public sealed interface Phase {
       return new Starting(Map.of(), now - 1_000_000_000_000L);
     }
 
-    public Starting heard(MemberId from, Answer.Known answer) {
+    public Starting withAnswer(MemberId from, Answer.Known answer) {
       Map<MemberId, Answer.Known> all = new HashMap<>(known);
       all.put(from, answer);
       return new Starting(all, askedAt);
@@ -76,11 +76,11 @@ public sealed interface Phase {
     /** PostgreSQL is in recovery, and has replayed its local WAL. */
     RUNNING,
     /** PostgreSQL does not answer, and is being stopped. */
-    ENDING,
+    STOPPING,
     /** PostgreSQL exited or did not start. It is started again after a delay. */
     FAILED,
     /** PostgreSQL exited during a pause, and is not restarted. */
-    LEFT
+    LEFT_STOPPED
   }
 
   /** The state of the last change of upstream. */
@@ -95,9 +95,10 @@ public sealed interface Phase {
    * A request to become a candidate.
    *
    * @param until when the request expires
-   * @param ordered true if the request came from an operator, false if it came from another member
+   * @param byOperator true if the request came from an operator, false if it came from another
+   *     member
    */
-  record CandidacyRequest(long until, boolean ordered) {}
+  record CandidacyRequest(long until, boolean byOperator) {}
 
   /**
    * A standby. It follows the primary named in the cluster state, or has no upstream.
@@ -167,7 +168,7 @@ public sealed interface Phase {
     }
 
     /** Describes the standby without an upstream. */
-    public Standby cut(long now) {
+    public Standby withoutUpstream(long now) {
       return StandbyBuilder.from(this)
           .upstream(Optional.empty())
           .upstreamChange(UpstreamChange.DONE)
@@ -211,13 +212,13 @@ public sealed interface Phase {
 
   /** The steps that repair a data directory that cannot follow the primary. */
   enum RejoinStep {
-    ENDING_TO_REWIND,
+    STOPPING_TO_REWIND,
     REWINDING,
-    ENDING_TO_CLONE,
-    ENDING_AS_ORDERED,
+    STOPPING_TO_CLONE,
+    STOPPING_TO_REINITIALIZE,
     CLONING,
-    ENDING_TO_GO_BACK,
-    GOING_BACK
+    STOPPING_TO_ROLL_BACK,
+    ROLLING_BACK
   }
 
   /**
@@ -232,31 +233,31 @@ public sealed interface Phase {
   /**
    * The member was elected, and detaches the in-sync set from the old primary (S5).
    *
-   * @param told the answers, with their WAL positions, of the in-sync standbys that have detached,
-   *     including this member
+   * @param notified the answers, with their WAL positions, of the in-sync standbys that have
+   *     detached, including this member
    */
   @RecordBuilder
   record Elected(
       Standby base,
       Epoch epoch,
-      ClusterState bound,
+      ClusterState newestClusterState,
       long round,
       Optional<Position> own,
-      Map<MemberId, Answer.Detached> told,
+      Map<MemberId, Answer.Detached> detachedStandbys,
       long until)
       implements InRecovery {
     public Elected {
-      told = Map.copyOf(told);
+      detachedStandbys = Map.copyOf(detachedStandbys);
     }
 
     public Elected detached(Position position) {
       return ElectedBuilder.from(this).own(Optional.of(position)).build();
     }
 
-    public Elected told(MemberId member, Answer.Detached answer) {
-      Map<MemberId, Answer.Detached> all = new HashMap<>(told);
+    public Elected detachedStandbys(MemberId member, Answer.Detached answer) {
+      Map<MemberId, Answer.Detached> all = new HashMap<>(detachedStandbys);
       all.put(member, answer);
-      return ElectedBuilder.from(this).told(all).build();
+      return ElectedBuilder.from(this).detachedStandbys(all).build();
     }
   }
 
@@ -401,7 +402,7 @@ public sealed interface Phase {
    *
    * @param limit how long clients may be blocked, in nanoseconds
    */
-  record UpgradeOrder(int version, long limit) {}
+  record UpgradeRequest(int version, long limit) {}
 
   enum UpgradeStep {
     /** {@code pg_upgrade} runs. */
@@ -412,9 +413,9 @@ public sealed interface Phase {
      * PostgreSQL is being shut down for a rollback, which is cancelled if a client has written
      * since the upgrade.
      */
-    LOOKING_BACK,
+    CHECKING_ROLLBACK,
     /** PostgreSQL is being killed for a forced rollback. */
-    GOING_BACK
+    ROLLING_BACK
   }
 
   /**
@@ -492,11 +493,11 @@ public sealed interface Phase {
       Primary before,
       Expected server,
       Optional<MemberId> target,
-      Set<MemberId> told,
+      Set<MemberId> notified,
       long round,
       long until,
       long poolersUntil,
-      Optional<UpgradeOrder> upgrade)
+      Optional<UpgradeRequest> upgrade)
       implements Serving {
 
     public enum Expected {
@@ -508,7 +509,7 @@ public sealed interface Phase {
     }
 
     public HandingOver {
-      told = Set.copyOf(told);
+      notified = Set.copyOf(notified);
     }
 
     public static HandingOver begin(Primary primary, Optional<MemberId> target) {
@@ -524,8 +525,8 @@ public sealed interface Phase {
           Optional.empty());
     }
 
-    public HandingOver toUpgrade(UpgradeOrder order) {
-      return HandingOverBuilder.from(this).upgrade(Optional.of(order)).build();
+    public HandingOver toUpgrade(UpgradeRequest request) {
+      return HandingOverBuilder.from(this).upgrade(Optional.of(request)).build();
     }
 
     public ClusterState clusterState() {
@@ -568,10 +569,10 @@ public sealed interface Phase {
       return HandingOverBuilder.from(this).target(next).build();
     }
 
-    public HandingOver told(MemberId member) {
-      Set<MemberId> all = new HashSet<>(told);
+    public HandingOver notified(MemberId member) {
+      Set<MemberId> all = new HashSet<>(notified);
       all.add(member);
-      return HandingOverBuilder.from(this).told(all).build();
+      return HandingOverBuilder.from(this).notified(all).build();
     }
   }
 

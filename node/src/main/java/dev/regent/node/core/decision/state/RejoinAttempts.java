@@ -15,11 +15,11 @@ import java.util.Optional;
  * @param clones how many clones were begun
  * @param ofPrimary whether one of the clones was taken from the primary itself
  * @param failedStarts how many starts of PostgreSQL failed in a row
- * @param complaint PostgreSQL's own error message about why it does not start or stream
+ * @param lastError PostgreSQL's own error message about why it does not start or stream
  * @param failure why the last rewind, clone or {@code initdb} failed
- * @param again the earliest time of the next rewind or clone
- * @param givenUp how many bytes of WAL existed only on this member and were discarded by a rewind
- *     or clone. {@code reset} keeps this value
+ * @param retryAt the earliest time of the next rewind or clone
+ * @param discardedBytes how many bytes of WAL existed only on this member and were discarded by a
+ *     rewind or clone. {@code reset} keeps this value
  * @param kept why the data directory is not replaced although it cannot follow the primary (S16)
  */
 @RecordBuilder
@@ -29,10 +29,10 @@ public record RejoinAttempts(
     int clones,
     boolean ofPrimary,
     int failedStarts,
-    Optional<ProcessFailure> complaint,
+    Optional<ProcessFailure> lastError,
     Optional<String> failure,
-    Optional<Long> again,
-    long givenUp,
+    Optional<Long> retryAt,
+    long discardedBytes,
     Optional<String> kept) {
   public static final RejoinAttempts NONE =
       new RejoinAttempts(
@@ -53,15 +53,15 @@ public record RejoinAttempts(
    * The longest delay between two attempts. Each clone forces a checkpoint on the primary, and by
    * default the primary runs a checkpoint about this often anyway.
    */
-  private static final long LONGEST_BACKOFF_NANOS = 300_000_000_000L;
+  private static final long MAX_BACKOFF_NANOS = 300_000_000_000L;
 
-  private static final long LONGEST_START_DELAY_NANOS = 10_000_000_000L;
+  private static final long MAX_START_DELAY_NANOS = 10_000_000_000L;
 
   /** After this many failed starts, a problem with the data is considered permanent. */
   private static final int FAILED_STARTS_BEFORE_CLONE = 3;
 
   /** How often a rewind is attempted if it fails without changing the data directory. */
-  private static final int MOST_REWINDS = 3;
+  private static final int MAX_REWINDS = 3;
 
   public RejoinAttempts rewinding() {
     return RejoinAttemptsBuilder.from(this).rewinds(rewinds + 1).build();
@@ -69,7 +69,7 @@ public record RejoinAttempts(
 
   /** Whether all attempts to rewind are used up. */
   public boolean areRewindsUsedUp() {
-    return rewinds >= MOST_REWINDS;
+    return rewinds >= MAX_REWINDS;
   }
 
   public RejoinAttempts restarting() {
@@ -87,39 +87,39 @@ public record RejoinAttempts(
    * Notes that a rewind or clone has completed. If the member still cannot follow after a rewind,
    * it is cloned at once. If it still cannot follow after a clone, the next clone is delayed.
    */
-  public RejoinAttempts made(long now) {
+  public RejoinAttempts completed(long now) {
     return RejoinAttemptsBuilder.from(this)
-        .rewinds(rewinds == 0 ? 0 : MOST_REWINDS)
+        .rewinds(rewinds == 0 ? 0 : MAX_REWINDS)
         .failedStarts(0)
-        .complaint(Optional.empty())
+        .lastError(Optional.empty())
         .failure(Optional.empty())
         .kept(Optional.empty())
-        .again(backoff(clones, now))
+        .retryAt(backoff(clones, now))
         .build();
   }
 
   public RejoinAttempts failed(String reason, long now) {
     return RejoinAttemptsBuilder.from(this)
         .failure(Optional.of(reason))
-        .again(backoff(Math.max(clones, rewinds), now))
+        .retryAt(backoff(Math.max(clones, rewinds), now))
         .build();
   }
 
   public RejoinAttempts failedToStart(String reason) {
-    Optional<ProcessFailure> why = complaint.filter(ProcessFailure::ofData).or(() -> of(reason));
-    return RejoinAttemptsBuilder.from(this).failedStarts(failedStarts + 1).complaint(why).build();
+    Optional<ProcessFailure> why = lastError.filter(ProcessFailure::ofData).or(() -> of(reason));
+    return RejoinAttemptsBuilder.from(this).failedStarts(failedStarts + 1).lastError(why).build();
   }
 
   private static Optional<ProcessFailure> of(String reason) {
     return Optional.of(new ProcessFailure(reason, false, false));
   }
 
-  public RejoinAttempts complained(ProcessFailure newest) {
-    return RejoinAttemptsBuilder.from(this).complaint(Optional.of(newest)).build();
+  public RejoinAttempts withError(ProcessFailure newest) {
+    return RejoinAttemptsBuilder.from(this).lastError(Optional.of(newest)).build();
   }
 
   public RejoinAttempts started() {
-    return RejoinAttemptsBuilder.from(this).failedStarts(0).complaint(Optional.empty()).build();
+    return RejoinAttemptsBuilder.from(this).failedStarts(0).lastError(Optional.empty()).build();
   }
 
   /**
@@ -136,12 +136,12 @@ public record RejoinAttempts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        givenUp,
+        discardedBytes,
         Optional.empty());
   }
 
-  public RejoinAttempts givingUp(long bytes) {
-    return RejoinAttemptsBuilder.from(this).givenUp(bytes).build();
+  public RejoinAttempts discarding(long bytes) {
+    return RejoinAttemptsBuilder.from(this).discardedBytes(bytes).build();
   }
 
   public RejoinAttempts keeping(Optional<String> reason) {
@@ -149,7 +149,7 @@ public record RejoinAttempts(
   }
 
   public boolean isDue(long now) {
-    return again.filter(then -> now - then < 0).isEmpty();
+    return retryAt.filter(then -> now - then < 0).isEmpty();
   }
 
   /**
@@ -162,19 +162,19 @@ public record RejoinAttempts(
 
   /** Whether PostgreSQL's last error blames the data directory. */
   public boolean isCopyAtFault() {
-    return complaint.filter(ProcessFailure::ofData).isPresent();
+    return lastError.filter(ProcessFailure::ofData).isPresent();
   }
 
   /** Whether a restart may help; it is tried once before a clone. */
   public boolean mayRestartHelp() {
-    return !restarted && complaint.filter(ProcessFailure::restartMayHelp).isPresent();
+    return !restarted && lastError.filter(ProcessFailure::restartMayHelp).isPresent();
   }
 
   /** How long to wait before the next start. */
-  public long rest() {
+  public long startDelay() {
     long doubled =
         FIRST_BACKOFF_NANOS << Math.clamp(failedStarts - (long) FAILED_STARTS_BEFORE_CLONE, 0, 10);
-    return Math.min(LONGEST_START_DELAY_NANOS, doubled);
+    return Math.min(MAX_START_DELAY_NANOS, doubled);
   }
 
   /**
@@ -189,6 +189,6 @@ public record RejoinAttempts(
     long doubled = FIRST_BACKOFF_NANOS << Math.clamp(attempts - 1L, 0, 10);
     return attempts == 0
         ? Optional.empty()
-        : Optional.of(now + Math.min(LONGEST_BACKOFF_NANOS, doubled));
+        : Optional.of(now + Math.min(MAX_BACKOFF_NANOS, doubled));
   }
 }

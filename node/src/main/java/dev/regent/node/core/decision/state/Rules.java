@@ -23,7 +23,7 @@ public final class Rules {
    * How many promotions the history in the cluster state holds. They take about 20 kB and are sent
    * with every vote. A standby that has missed more promotions than this must be cloned.
    */
-  private static final int PROMOTIONS = 200;
+  private static final int MAX_RECORDED_PROMOTIONS = 200;
 
   private final MemberId me;
   private final MemberList memberList;
@@ -36,7 +36,7 @@ public final class Rules {
   private final int promotions;
 
   public Rules(MemberId me, MemberList memberList, Commits commits, Timing timing) {
-    this(me, memberList, firstSite(memberList), commits, timing, PROMOTIONS);
+    this(me, memberList, firstSite(memberList), commits, timing, MAX_RECORDED_PROMOTIONS);
   }
 
   private Rules(
@@ -64,7 +64,7 @@ public final class Rules {
   }
 
   /** Returns these rules with another limit for the promotions that the cluster state records. */
-  public Rules keeping(int most) {
+  public Rules withPromotionLimit(int most) {
     return new Rules(me, memberList, site, commits, timing, most);
   }
 

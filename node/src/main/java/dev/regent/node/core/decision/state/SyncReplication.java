@@ -40,7 +40,7 @@ public record SyncReplication(
         list, Optional.empty(), Optional.of(after), Optional.empty(), standbys);
   }
 
-  public SyncReplication againAt(long then) {
+  public SyncReplication withRetryAt(long then) {
     return new SyncReplication(syncStandbys, pending, effectiveAfter, Optional.of(then), standbys);
   }
 

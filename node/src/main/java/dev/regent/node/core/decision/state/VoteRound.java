@@ -137,7 +137,13 @@ public record VoteRound(
 
   private static VoteRound stage(Stage stage, Epoch epoch, long round, DecisionContext context) {
     return new VoteRound(
-        stage, epoch, round, Map.of(), Map.of(), context.now(), context.now() + patience(context));
+        stage,
+        epoch,
+        round,
+        Map.of(),
+        Map.of(),
+        context.now(),
+        context.now() + stageTimeout(context));
   }
 
   /**
@@ -145,7 +151,7 @@ public record VoteRound(
    * over at once, answers may be slower than any fixed timeout, and each new round would add to the
    * load.
    */
-  private static long patience(DecisionContext context) {
+  private static long stageTimeout(DecisionContext context) {
     long vacant = context.now() - context.facts().witnesses().leaseEnd(context.rules().lease());
     return Math.clamp(vacant / 2, STAGE_NANOS, LONGEST_STAGE_NANOS);
   }
@@ -241,7 +247,7 @@ public record VoteRound(
    * beyond the normal timeout. It does not wait longer after a refusal, a promise to a rival
    * candidate, or a heartbeat from the primary.
    */
-  public boolean isGivenUp(DecisionContext context) {
+  public boolean isAbandoned(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
     boolean unopposed =
         refusals.isEmpty() && !own.promise().isAfter(epoch) && own.heardAt() - askedAt <= 0;

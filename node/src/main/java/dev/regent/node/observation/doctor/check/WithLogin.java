@@ -20,7 +20,7 @@ public record WithLogin(Supplier<Optional<Finding>> trouble, Check check) implem
   }
 
   @Override
-  public String concern() {
-    return check.concern();
+  public String name() {
+    return check.name();
   }
 }

@@ -22,7 +22,7 @@ public final class DifferentSettings implements Comparison {
         .sorted()
         .collect(
             Collectors.groupingBy(
-                key -> alike(key, reports), LinkedHashMap::new, Collectors.toList()))
+                key -> groupByValue(key, reports), LinkedHashMap::new, Collectors.toList()))
         .entrySet()
         .stream()
         .filter(each -> each.getKey().size() > 1)
@@ -35,7 +35,7 @@ public final class DifferentSettings implements Comparison {
    * because arbiters have no PostgreSQL settings. Data members that lack the key use the default,
    * and form their own group.
    */
-  private static List<List<String>> alike(String key, List<Report> reports) {
+  private static List<List<String>> groupByValue(String key, List<Report> reports) {
     Map<String, List<String>> members =
         reports.stream()
             .filter(each -> each.settings().containsKey(key) || !each.postgres().isEmpty())

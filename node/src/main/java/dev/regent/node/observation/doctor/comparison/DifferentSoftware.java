@@ -24,7 +24,7 @@ public final class DifferentSoftware implements Comparison {
             .distinct()
             .sorted()
             .filter(name -> versions(name, reports) > 1)
-            .map(name -> "%s (%s)".formatted(name, whoHasWhich(name, reports)))
+            .map(name -> "%s (%s)".formatted(name, describeVersions(name, reports)))
             .collect(Collectors.joining("; "));
     return different.isEmpty()
         ? List.of()
@@ -48,7 +48,7 @@ public final class DifferentSoftware implements Comparison {
         .count();
   }
 
-  private static String whoHasWhich(String name, List<Report> reports) {
+  private static String describeVersions(String name, List<Report> reports) {
     return reports.stream()
         .filter(report -> report.installed().containsKey(name))
         .map(

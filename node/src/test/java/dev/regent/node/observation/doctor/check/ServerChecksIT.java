@@ -26,9 +26,11 @@ class ServerChecksIT {
   void clientsThatTakeWhatIsForMembersAreNoticedBeforeTheLastOne() throws Exception {
     Map<String, String> few = Map.of("max_replication_slots", "0");
     try (TestMember one = TestMember.member("one", folder, few).asFirstPrimary()) {
-      TakenByClients check = new TakenByClients(one.postgres::ask);
+      ReplicationLimits check = new ReplicationLimits(one.postgres::ask);
       assertThat(check.findings()).isEmpty();
-      assertThat(new CloneRoom(one.postgres::ask, folder).findings()).as("a primary").isEmpty();
+      assertThat(new CloneDiskSpace(one.postgres::ask, folder).findings())
+          .as("a primary")
+          .isEmpty();
       try (Session session = one.superuser()) {
         session.run(
             "select pg_create_physical_replication_slot('client_' || n) from generate_series(1, 10)"
@@ -46,7 +48,7 @@ class ServerChecksIT {
   void databasesWhoseTextIsSortedByOtherRulesNowAreNamed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
-      SortingRules check = new SortingRules(one.postgres::ask);
+      CollationVersions check = new CollationVersions(one.postgres::ask);
       session.run("create database words template template0 locale_provider icu icu_locale 'en'");
       assertThat(check.findings()).isEmpty();
       session.run("update pg_database set datcollversion = '1' where datname = 'words'");

@@ -1,0 +1,50 @@
+package dev.regent.node.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.cli.view.HistoryClient;
+import dev.regent.node.settings.NodeSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Searches the members' history for the reason why an accepted command was cancelled. A command can
+ * be cancelled after it was accepted, because some risks of data loss become visible only while it
+ * runs.
+ */
+final class Cancellation {
+  private static final int ATTEMPTS = 4;
+
+  /** The delay between attempts. A member writes its history shortly after its status changes. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(600);
+
+  /**
+   * The allowance for clock skew. It is short, so that an earlier cancellation is not mistaken for
+   * this one.
+   */
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(2);
+
+  private final NodeSettings settings;
+  private final Instant since = Instant.now().minus(CLOCK_SKEW);
+
+  /** Create the instance just before sending the command, because older entries are ignored. */
+  Cancellation(NodeSettings settings) {
+    this.settings = settings;
+  }
+
+  /** Returns the newest history entry about a cancellation. Blocks for a few seconds at most. */
+  Optional<String> reason() throws InterruptedException {
+    HistoryClient history = new HistoryClient(settings);
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      for (JsonNode entry : history.read().entries().reversed()) {
+        String sentence = entry.path("sentence").asText();
+        if (entry.path("facts").has("cancelled")
+            && Instant.parse(entry.path("at").asText()).isAfter(since)) {
+          return Optional.of(sentence);
+        }
+      }
+      Thread.sleep(RETRY_DELAY);
+    }
+    return Optional.empty();
+  }
+}

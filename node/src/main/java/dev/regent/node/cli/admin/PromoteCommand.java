@@ -1,0 +1,232 @@
+package dev.regent.node.cli.admin;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.typesafe.config.Config;
+import dev.regent.node.cli.command.Confirmation;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.ResultCommand;
+import dev.regent.node.cli.command.Usage;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Forces a promotion when no majority is available. The operator must confirm that the unreachable
+ * members are powered off.
+ */
+@Command(
+    name = "promote",
+    description = {
+      "Forces the promotion of a standby when a majority of the voting members"
+          + " is permanently lost.",
+      "Commits that the lost members acknowledged and this standby has not received are lost."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "If a whole site is lost, run regent promote --site NAME. It estimates the"
+          + " data loss and asks for confirmation.",
+      "Make sure that the members you name with --off are powered off. A member"
+          + " that is still running could keep accepting writes alongside the new"
+          + " primary (split brain).",
+      "Members that come back later become standbys of the new primary.",
+      "Run this command on a surviving member.",
+      "With replication.strict the new primary blocks clients until a standby is in sync.",
+      "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time, 2 not "
+          + "confirmed."
+    })
+public final class PromoteCommand extends ResultCommand {
+  /**
+   * A forced promotion requests a generation (the high part of the new epoch) equal to the number
+   * of minutes since this instant. A later forced promotion therefore gets a higher generation, no
+   * matter which member receives the command.
+   */
+  private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(5);
+
+  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The standby to promote.")
+  private String name = "";
+
+  @Option(
+      names = "--site",
+      paramLabel = "SITE",
+      description = "Instead of NAME: promote the standby in this site that has the most WAL.")
+  private @Nullable String site;
+
+  @Option(
+      names = "--accept-data-loss",
+      description =
+          "Accept that acknowledged commits may be lost without clients being told."
+              + " Required, unless you use --site and confirm at the prompt.")
+  private boolean acceptDataLoss;
+
+  @Option(
+      names = "--off",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "A comma-separated list of all members that do not answer. By listing them, you"
+              + " confirm that they are powered off. Without this option you are prompted.")
+  private @Nullable List<String> off;
+
+  public PromoteCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (name.isEmpty() == (site == null)) {
+      throw new ParameterException(
+          spec.commandLine(), "specify either the standby to promote or --site");
+    }
+    if (!acceptDataLoss && (site == null || off != null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--accept-data-loss is required: this promotion may lose commits");
+    }
+    NodeSettings settings = settingsIgnoringErrors();
+    LocalNodeClient node = new LocalNodeClient(settings);
+    Optional<ClusterStatus> before = node.status();
+    if (before.isEmpty()) {
+      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+    }
+    if (site != null) {
+      Site chosen = new Site(site);
+      Optional<String> standby = chosen.standby(before.get());
+      if (standby.isEmpty()) {
+        return notDone(chosen.objection(before.get()));
+      }
+      name = standby.get();
+    }
+    Set<String> silent = silent(before.get());
+    Optional<Set<String>> confirmed =
+        confirmed(silent, before.get().member(name).flatMap(MemberRow::loss).orElse(""));
+    if (confirmed.isEmpty()) {
+      return ExitStatus.USAGE;
+    }
+    if (!confirmed.get().equals(silent)) {
+      // A member that has just failed still counts as reachable until it has missed a few requests.
+      silent =
+          node.await(UNREACHABLE_TIMEOUT, told -> silent(told).equals(confirmed.get()))
+              .or(node::status)
+              .map(PromoteCommand::silent)
+              .orElse(silent);
+    }
+    if (!confirmed.get().equals(silent)) {
+      return notDone(
+          ("confirmed as off: %s; not answering: %s. Nothing was changed: --off must name exactly "
+                  + "the members that do not answer")
+              .formatted(names(confirmed.get()), names(silent)));
+    }
+    CommandClient.Outcome outcome =
+        new CommandClient(settings).sendWithRetries(promotionCommand(confirmed.get()), TIMEOUT);
+    return switch (outcome) {
+      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
+      case CommandClient.Outcome.Accepted(String sentence, var document) -> {
+        say(sentence);
+        yield await(node, settings.replication().strict());
+      }
+    };
+  }
+
+  private OperatorCommand promotionCommand(Set<String> confirmed) {
+    return new OperatorCommand.ForcePromotion(
+        Usage.member(spec, name),
+        confirmed.stream().map(each -> Usage.member(spec, each)).collect(Collectors.toSet()),
+        Duration.between(GENERATION_ORIGIN, Instant.now()).toMinutes());
+  }
+
+  /**
+   * Returns the members that the operator confirms as powered off, by {@code --off} or at a prompt.
+   * Regent cannot tell by itself whether an unreachable member is powered off.
+   */
+  private Optional<Set<String>> confirmed(Set<String> silent, String loss) {
+    if (off != null) {
+      return Optional.of(
+          off.stream()
+              .map(String::strip)
+              .filter(each -> !each.isEmpty())
+              .collect(Collectors.toCollection(TreeSet::new)));
+    }
+    String typed = asked(silent, loss);
+    if (typed.isEmpty()) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println(
+          ("regent: not confirmed, nothing was changed. Make sure that these members are off: %s. "
+                  + "Then confirm it with --off %s")
+              .formatted(names(silent), String.join(",", silent)));
+      err.flush();
+      return Optional.empty();
+    }
+    return Optional.of(new TreeSet<>(Arrays.asList(typed.split("[\\s,]+"))));
+  }
+
+  private String asked(Set<String> silent, String loss) {
+    return Confirmation.ask(
+        spec,
+        (loss.isEmpty() ? "" : "%s: %s.%n".formatted(name, loss))
+            + ("These members do not answer: %s.%nA member that is still running could"
+                    + " keep accepting writes alongside %s (split brain), and those writes would"
+                    + " be lost.%nMake sure that they are powered off, then type their names to"
+                    + " confirm:")
+                .formatted(names(silent), name));
+  }
+
+  private int await(LocalNodeClient node, boolean strict) throws InterruptedException {
+    Optional<ClusterStatus> done =
+        node.await(
+            TIMEOUT, told -> isPrimary(told) && (strict || told.servingPrimary().isPresent()));
+    if (done.isEmpty()) {
+      return notDone(
+          ("accepted, but %s does not accept clients after %d s: check regent status"
+                  + " and the log of its node")
+              .formatted(name, TIMEOUT.toSeconds()));
+    }
+    boolean serves = done.filter(told -> told.servingPrimary().isPresent()).isPresent();
+    if (json) {
+      print(
+          JsonNodeFactory.instance.objectNode().put("primary", name).put("acceptsClients", serves));
+    }
+    say(
+        serves
+            ? "%s is now primary and accepts clients".formatted(name)
+            : ("%s is now primary, but blocks clients until a standby is in sync"
+                    + " (replication.strict): start another member, or add one with regent add")
+                .formatted(name));
+    return ExitStatus.OK;
+  }
+
+  private boolean isPrimary(ClusterStatus status) {
+    return status.recordedPrimary().equals(name)
+        && status.member(name).filter(MemberRow::isPrimary).isPresent();
+  }
+
+  private static Set<String> silent(ClusterStatus status) {
+    return status.members().stream()
+        .filter(row -> !row.reachable())
+        .map(MemberRow::member)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static String names(Set<String> members) {
+    return members.isEmpty() ? "none" : String.join(", ", members);
+  }
+}

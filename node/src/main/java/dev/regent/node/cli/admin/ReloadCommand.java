@@ -1,0 +1,87 @@
+package dev.regent.node.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.ResultCommand;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.OperatorCommand;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import picocli.CommandLine.Command;
+
+/** Makes every member reload its configuration, and prints the result for each changed setting. */
+@Command(
+    name = "reload",
+    description =
+        "Makes every member reload its configuration file, and reports whether"
+            + " each changed setting is in effect.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Run this command on any member.",
+      "Exit status: 0 every member reloaded its file, 1 a member failed to"
+          + " reload or refused a setting."
+    })
+public final class ReloadCommand extends ResultCommand {
+  public ReloadCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    NodeSettings settings = settings();
+    return switch (new CommandClient(settings)
+        .sendWithRetries(new OperatorCommand.Reload(), Duration.ZERO)) {
+      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
+      case CommandClient.Outcome.Accepted(String sentence, JsonNode document) ->
+          printChanges(document.path("changes"));
+    };
+  }
+
+  private int printChanges(JsonNode changes) {
+    if (json) {
+      print(changes.toPrettyString());
+    } else if (changes.isEmpty()) {
+      print("nothing has changed");
+    } else {
+      // Group the members that report the same result.
+      Map<String, String> members = new LinkedHashMap<>();
+      changes.forEach(
+          change ->
+              members.merge(
+                  sentence(change),
+                  change.path("member").asText(),
+                  (before, member) -> before + ", " + member));
+      members.forEach((sentence, who) -> print(who + ": " + sentence));
+    }
+    return StreamSupport.stream(changes.spliterator(), false)
+            .anyMatch(change -> change.path("result").asText().equals("refused"))
+        ? ExitStatus.NOT_DONE
+        : ExitStatus.OK;
+  }
+
+  private static String sentence(JsonNode change) {
+    String setting = change.path("setting").asText();
+    String value = change.path("value").asText();
+    String reason = change.path("reason").asText();
+    if (setting.isEmpty()) {
+      return reason;
+    }
+    String written = value.isEmpty() ? setting + " (not set)" : setting + " = " + value;
+    return written
+        + switch (change.path("result").asText()) {
+          case "in-force" -> " is in force";
+          case "waits" -> " waits until " + reason;
+          case "needs-postgres-restart" -> " needs a restart of PostgreSQL; now " + reason;
+          case "needs-node-restart" -> " needs a restart of the node";
+          case "refused" -> " is refused: " + reason;
+          case "overridden" -> " is set by " + reason + ", which overrides the file";
+          case "differs" -> " differs between members";
+          default -> ": " + change.path("result").asText();
+        };
+  }
+}

@@ -1,0 +1,175 @@
+package dev.regent.node.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.ResultCommand;
+import dev.regent.node.cli.command.Usage;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Performs a rolling restart of PostgreSQL. The primary is restarted by a switchover. */
+@Command(
+    name = "restart",
+    description =
+        "Performs a rolling restart of PostgreSQL: the standbys first, then the"
+            + " primary, which switches over before it restarts.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Run this command on any member.",
+      "Exit status: 0 done, 1 refused or not done in time (the remaining members"
+          + " were not restarted)."
+    })
+public final class RestartCommand extends ResultCommand {
+  /** How long a temporary rejection is retried. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "The member on which to restart PostgreSQL. Default: all data members.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--pending",
+      description =
+          "Reload the configuration as regent reload does, and restart only the"
+              + " members on which a changed setting requires it.")
+  private boolean pending;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "300",
+      description = "How long to wait for each member. Default: ${DEFAULT-VALUE}")
+  private int timeout;
+
+  public RestartCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Usage.checkSeconds(spec, "--timeout", timeout);
+    NodeSettings settings = settingsIgnoringErrors();
+    LocalNodeClient node = new LocalNodeClient(settings);
+    CommandClient commandClient = new CommandClient(settings);
+    Optional<ClusterStatus> told = node.status();
+    if (told.isEmpty()) {
+      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+    }
+    List<MemberRow> due = new ArrayList<>(withDatabase(told.get()));
+    if (name != null) {
+      MemberId wanted = Usage.member(spec, name);
+      due.removeIf(row -> !row.member().equals(wanted.name()));
+      if (due.isEmpty()) {
+        return notDone(name + " is not a data member");
+      }
+    }
+    if (pending) {
+      Set<String> waiting = new TreeSet<>();
+      switch (commandClient.sendWithRetries(new OperatorCommand.Reload(), RETRY_TIMEOUT)) {
+        case CommandClient.Outcome.Declined declined -> {
+          return notDone(declined.reason());
+        }
+        case CommandClient.Outcome.Accepted(String sentence, JsonNode document) -> {
+          for (JsonNode change : document.path("changes")) {
+            String member = change.path("member").asText();
+            if (change.path("setting").asText().isEmpty()) {
+              return notDone(member + ": " + change.path("reason").asText());
+            }
+            if (change.path("result").asText().equals("needs-postgres-restart")) {
+              waiting.add(member);
+            }
+          }
+        }
+      }
+      due.removeIf(row -> !waiting.contains(row.member()));
+    }
+    if (due.isEmpty() && !json) {
+      print("no setting requires a restart");
+    }
+    due.sort(Comparator.comparing(MemberRow::isPrimary)); // This sorts the primary last.
+    for (MemberRow row : due) {
+      Optional<String> failure = restart(row.member(), node, commandClient);
+      if (failure.isPresent()) {
+        return notDone(failure.get());
+      }
+    }
+    if (json) {
+      ObjectNode result = JsonNodeFactory.instance.objectNode();
+      ArrayNode restarted = result.putArray("restarted");
+      due.forEach(row -> restarted.add(row.member()));
+      print(result.toPrettyString());
+    }
+    return ExitStatus.OK;
+  }
+
+  private static List<MemberRow> withDatabase(ClusterStatus status) {
+    return status.members().stream().filter(row -> row.postgresAddress().isPresent()).toList();
+  }
+
+  /** Restarts PostgreSQL on one member. Returns the error, or empty on success. */
+  private Optional<String> restart(String member, LocalNodeClient node, CommandClient commandClient)
+      throws InterruptedException {
+    Optional<ClusterStatus> before =
+        node.await(
+            RETRY_TIMEOUT, told -> told.member(member).filter(MemberRow::reachable).isPresent());
+    if (before.isEmpty()) {
+      return Optional.of(member + " does not answer");
+    }
+    MemberRow row = before.get().member(member).orElseThrow();
+    Optional<Long> starts = row.starts();
+    OperatorCommand command =
+        row.isPrimary()
+            ? new OperatorCommand.SwitchOver(
+                Optional.empty(), Optional.of(new Epoch(before.get().recordedEpoch())))
+            : new OperatorCommand.Restart(new MemberId(member));
+    if (commandClient.sendWithRetries(command, RETRY_TIMEOUT)
+        instanceof CommandClient.Outcome.Declined declined) {
+      return Optional.of(declined.reason());
+    }
+    boolean counted = row.isPrimary() || row.inSync();
+    Optional<ClusterStatus> after =
+        node.await(
+            Duration.ofSeconds(timeout),
+            told ->
+                told.member(member)
+                    .filter(now -> !now.starts().equals(starts))
+                    .filter(now -> counted ? now.ready() : now.isStandby())
+                    .isPresent());
+    if (after.isEmpty()) {
+      return Optional.of(
+          "%s is not back after %d s: run regent status to see why".formatted(member, timeout));
+    }
+    String primary = after.get().recordedPrimary();
+    if (!json) {
+      print(
+          row.isPrimary()
+              ? "%s: PostgreSQL restarted; %s is now primary".formatted(member, primary)
+              : "%s: PostgreSQL restarted".formatted(member));
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.regent.node.cli.admin;
+
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.values.Lsn;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** The site that {@code --site} names. One of its standbys is to become the primary. */
+record Site(String name) {
+
+  /** Returns the reachable, promotable standby in this site that has the most WAL. */
+  Optional<String> standby(ClusterStatus status) {
+    return status.members().stream()
+        .filter(member -> member.site().equals(name))
+        .filter(member -> member.isStandby() && !member.nosync() && member.lsn().isPresent())
+        .max(
+            Comparator.comparing((MemberRow member) -> member.timeline().orElse(0))
+                .thenComparing(member -> member.lsn().map(Lsn::parse).orElse(Lsn.ZERO)))
+        .map(MemberRow::member);
+  }
+
+  /** Returns the error message for a site that has no such standby. */
+  String objection(ClusterStatus status) {
+    return status.members().stream().anyMatch(member -> member.site().equals(name))
+        ? ("site %s has no reachable standby that can be promoted: run regent status"
+                + " to see why")
+            .formatted(name)
+        : "no member is in site %s: regent status shows the sites".formatted(name);
+  }
+}

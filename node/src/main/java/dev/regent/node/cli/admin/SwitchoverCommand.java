@@ -1,0 +1,258 @@
+package dev.regent.node.cli.admin;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.ResultCommand;
+import dev.regent.node.cli.command.StartTime;
+import dev.regent.node.cli.command.Usage;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.MemberRow.Fence;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Requests a switchover, waits until the new primary accepts clients, and prints the downtime. */
+@Command(
+    name = "switchover",
+    description =
+        "Promotes a standby in place of the primary, without losing a commit. The old primary "
+            + "becomes its standby.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Run this command on any member.",
+      "With --at, the command itself waits and then requests the switchover. If"
+          + " you interrupt it before then, nothing changes.",
+      "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time."
+    })
+public final class SwitchoverCommand extends ResultCommand {
+  /**
+   * How long a temporary rejection is retried. Gossip needs a few seconds to find a member that has
+   * just started.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * The retry time for a delayed standby, which must first replay its backlog. The primary keeps
+   * accepting clients in the meantime.
+   */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
+
+  /**
+   * Polling starts after about the duration of a switchover, so that it does not compete with the
+   * switchover for CPU.
+   */
+  private static final Duration FIRST_POLL_DELAY = Duration.ofMillis(600);
+
+  @Option(
+      names = "--to",
+      paramLabel = "NAME",
+      description = "The standby to promote. Default: the one with the most WAL.")
+  private @Nullable String to;
+
+  @Option(
+      names = "--site",
+      paramLabel = "SITE",
+      description =
+          "Promote the standby in this site that has the most WAL. The members in"
+              + " that site become the voters.")
+  private @Nullable String site;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description =
+          "Start at this time, such as 03:00 (its next occurrence) or"
+              + " 2026-12-24T03:00. The local time zone applies unless you add an offset,"
+              + " as in 2026-12-24T03:00Z.")
+  private @Nullable String at;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description = "How long to wait for the new primary. Default: ${DEFAULT-VALUE}")
+  private int timeout;
+
+  /** The primary and its epoch. */
+  private record PrimaryTerm(String primary, long epoch) {}
+
+  public SwitchoverCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Usage.checkSeconds(spec, "--timeout", timeout);
+    if (to != null && site != null) {
+      throw new ParameterException(spec.commandLine(), "--to and --site are mutually exclusive");
+    }
+    NodeSettings settings = settingsIgnoringErrors();
+    if (at != null) {
+      Instant begin = Usage.time(spec, "--at", at);
+      say("waiting until %s; Ctrl-C cancels it".formatted(begin));
+      StartTime.await(begin);
+    }
+    LocalNodeClient node = new LocalNodeClient(settings);
+    Optional<ClusterStatus> status = node.status();
+    Optional<PrimaryTerm> before = status.map(SwitchoverCommand::promotion);
+    if (before.isEmpty()) {
+      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+    }
+    if (site != null) {
+      Site chosen = new Site(site);
+      to = chosen.standby(status.get()).orElse(null);
+      if (to == null) {
+        return notDone(chosen.objection(status.get()));
+      }
+    }
+    CommandClient client = new CommandClient(settings);
+    Optional<MemberRow> delayed =
+        Optional.ofNullable(to)
+            .flatMap(status.get()::member)
+            .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent());
+    CommandClient.Outcome outcome =
+        delayed.isPresent()
+            ? requestWithCatchUp(client, before.get(), delayed.get().member())
+            : requestSwitchover(client, before.get(), TIMEOUT);
+    return switch (outcome) {
+      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
+      case CommandClient.Outcome.Accepted(String sentence, var document) -> {
+        say(sentence);
+        yield await(node, before.get(), settings);
+      }
+    };
+  }
+
+  /**
+   * Switches over to a standby that first has to replay its backlog of WAL.
+   *
+   * <p>The switchover is requested from the primary before the standby is told to catch up. If the
+   * primary rejects the switchover permanently, the standby therefore keeps its apply delay.
+   */
+  private CommandClient.Outcome requestWithCatchUp(
+      CommandClient client, PrimaryTerm before, String standby) throws InterruptedException {
+    CommandClient.Outcome first = requestSwitchover(client, before, Duration.ZERO);
+    if (first instanceof CommandClient.Outcome.Declined declined && !declined.passing()) {
+      return first;
+    }
+    CommandClient.Outcome catchUp =
+        client.sendWithRetries(new OperatorCommand.CatchUp(Usage.member(spec, standby)), TIMEOUT);
+    say("waiting for %s to receive and replay all WAL".formatted(standby));
+    if (first instanceof CommandClient.Outcome.Accepted) {
+      return first;
+    }
+    return catchUp instanceof CommandClient.Outcome.Declined
+        ? catchUp
+        : requestSwitchover(client, before, CATCH_UP_TIMEOUT);
+  }
+
+  private CommandClient.Outcome requestSwitchover(
+      CommandClient client, PrimaryTerm before, Duration retryFor) throws InterruptedException {
+    Optional<MemberId> successor = Optional.ofNullable(to).map(name -> Usage.member(spec, name));
+    Optional<Epoch> during = Optional.of(new Epoch(before.epoch()));
+    return client.sendWithRetries(new OperatorCommand.SwitchOver(successor, during), retryFor);
+  }
+
+  private int await(LocalNodeClient node, PrimaryTerm before, NodeSettings settings)
+      throws InterruptedException {
+    Cancellation cancellation = new Cancellation(settings);
+    Thread.sleep(FIRST_POLL_DELAY);
+    Optional<ClusterStatus> told =
+        node.await(
+            Duration.ofSeconds(timeout),
+            status -> status.servingPrimary().isPresent() && !isHandingOver(status, before));
+    if (told.isEmpty()) {
+      return notDone(
+          ("accepted, but no new primary accepts clients after %d s: run regent"
+                  + " status to see why")
+              .formatted(timeout));
+    }
+    return promotion(told.get()).epoch() > before.epoch()
+        ? printResult(told.get(), before)
+        : notDone(
+            cancellation
+                .reason()
+                .orElse(
+                    "the switchover was cancelled: see the log of %s for the reason"
+                        .formatted(before.primary())));
+  }
+
+  private static boolean isHandingOver(ClusterStatus status, PrimaryTerm before) {
+    return promotion(status).epoch() == before.epoch()
+        && status
+            .member(before.primary())
+            .filter(row -> row.phaseCode() == PhaseCode.HANDING_OVER)
+            .isPresent();
+  }
+
+  private int printResult(ClusterStatus status, PrimaryTerm before) {
+    PrimaryTerm after = promotion(status);
+    Optional<Long> outage = outage(status, before.primary(), after.primary());
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      ObjectNode told =
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("from", before.primary())
+              .put("to", after.primary())
+              .put("epoch", after.epoch())
+              .put("outageMillis", outage.orElse(null));
+      out.println(told);
+    } else {
+      out.println(
+          "%s is now primary (epoch %d); clients were blocked for %s"
+              .formatted(
+                  after.primary(),
+                  after.epoch(),
+                  outage
+                      .map(millis -> String.format(Locale.ROOT, "%.2f s", millis / 1000.0))
+                      .orElse("an unknown time")));
+    }
+    out.flush();
+    if (after.primary().equals(before.primary())) {
+      return notDone(
+          ("no standby took over, and %s is primary again: see the members' logs for"
+                  + " the reason")
+              .formatted(after.primary()));
+    }
+    boolean asRequested = to == null || to.equals(after.primary());
+    return asRequested ? ExitStatus.OK : notDone("a member other than %s took over".formatted(to));
+  }
+
+  /**
+   * Returns the time from when the old primary blocked clients until the new primary admitted them.
+   * Each member reports how long ago its event happened, so their clocks need not agree.
+   */
+  private static Optional<Long> outage(ClusterStatus status, String from, String to) {
+    Optional<Fence> blocked = fence(status, from).filter(fence -> !fence.open());
+    return fence(status, to)
+        .filter(Fence::open)
+        .flatMap(opened -> blocked.map(it -> it.movedMillisAgo() - opened.movedMillisAgo()))
+        .map(millis -> Math.max(0, millis));
+  }
+
+  private static Optional<Fence> fence(ClusterStatus status, String member) {
+    return status.member(member).flatMap(MemberRow::fence);
+  }
+
+  private static PrimaryTerm promotion(ClusterStatus status) {
+    return new PrimaryTerm(status.recordedPrimary(), status.recordedEpoch());
+  }
+}

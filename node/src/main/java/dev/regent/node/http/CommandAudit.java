@@ -1,0 +1,79 @@
+package dev.regent.node.http;
+
+import dev.regent.node.observation.report.Change;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Writes each command to the history before it runs, with the sender's address and the kind of
+ * credentials used. The CLI retries a command until it is accepted, so a repeated command gets no
+ * further entry.
+ */
+public final class CommandAudit {
+  private static final long REPEAT_WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private final Consumer<Change> history;
+  private String last = "";
+  private long at;
+
+  public CommandAudit(Consumer<Change> history) {
+    this.history = history;
+  }
+
+  void add(OperatorCommand command, Operator operator) {
+    String sentence = "order: %s (%s)".formatted(describe(command), operator);
+    if (!isRepeated(sentence, System.nanoTime())) {
+      history.accept(
+          new Change(
+              Change.Kind.ORDER,
+              sentence,
+              Map.of(
+                  "order", describe(command),
+                  "by", operator.proof(),
+                  "from", operator.from().getHostAddress())));
+    }
+  }
+
+  private synchronized boolean isRepeated(String sentence, long now) {
+    boolean repeated = sentence.equals(last) && now - at < REPEAT_WINDOW_NANOS;
+    last = sentence;
+    at = now;
+    return repeated;
+  }
+
+  private static String describe(OperatorCommand command) {
+    return switch (command) {
+      case OperatorCommand.SwitchOver(var to, var during) ->
+          "switch over" + to.map(member -> " to " + member.name()).orElse("");
+      case OperatorCommand.Pause pause -> "pause";
+      case OperatorCommand.Resume resume -> "resume";
+      case OperatorCommand.Reload reload -> "reload";
+      case OperatorCommand.Restart(MemberId member) -> "restart PostgreSQL of " + member.name();
+      case OperatorCommand.Add(var member) ->
+          "add %s at %s:%d".formatted(member.name().name(), member.hostInAddress(), member.port());
+      case OperatorCommand.Remove(MemberId member) -> "remove " + member.name();
+      case OperatorCommand.Move(MemberId member, String host) ->
+          "move %s to %s".formatted(member.name(), host);
+      case OperatorCommand.Reinitialize(MemberId member, boolean force) ->
+          "clone %s anew%s".formatted(member.name(), force ? ", by force" : "");
+      case OperatorCommand.CatchUp(MemberId member) ->
+          "have %s replay at once".formatted(member.name());
+      case OperatorCommand.CheckUpgrade(MemberId member, int version, boolean rehearse) ->
+          "check an upgrade to PostgreSQL %d on %s".formatted(version, member.name());
+      case OperatorCommand.Upgrade(int version, long limitMillis) ->
+          "upgrade to PostgreSQL %d".formatted(version);
+      case OperatorCommand.UndoUpgrade(boolean force) ->
+          "go back to the version before the upgrade" + (force ? ", by force" : "");
+      case OperatorCommand.FinishUpgrade finish -> "delete the data from before the upgrade";
+      case OperatorCommand.ForcePromotion(MemberId member, var off, long generation) ->
+          "promote %s by force; said to be off: %s"
+              .formatted(
+                  member.name(),
+                  off.stream().sorted().map(MemberId::name).collect(Collectors.joining(", ")));
+    };
+  }
+}

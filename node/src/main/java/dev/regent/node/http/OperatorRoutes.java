@@ -1,0 +1,94 @@
+package dev.regent.node.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.entity;
+import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.post;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.text.PlainJson;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code POST /regent/orders}: takes an {@link CommandDocument} from an {@link Operator}. Responds
+ * with 200 if it is accepted, 409 if it is rejected, and 400 if it is invalid.
+ */
+public final class OperatorRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(OperatorRoutes.class);
+
+  private final CommandRouter router;
+  private final CommandAudit orders;
+
+  public OperatorRoutes(CommandRouter router, CommandAudit orders) {
+    this.router = router;
+    this.orders = orders;
+  }
+
+  /** Returns the route, which must be placed behind the {@link Authorization}. */
+  public Route routes() {
+    return path(
+        segment("regent").slash("orders"),
+        () ->
+            post(
+                () ->
+                    extractRequest(
+                        request ->
+                            entity(
+                                Unmarshaller.entityToString(),
+                                text -> submit(text, Operator.of(request))))));
+  }
+
+  private Route submit(String text, Operator operator) {
+    OperatorCommand command;
+    try {
+      command = CommandDocument.read(text);
+    } catch (IllegalArgumentException e) {
+      return JsonResponse.declined(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()), false);
+    }
+    orders.add(command, operator);
+    return onComplete(
+        router.submit(command),
+        answer ->
+            switch (answer.isSuccess() ? answer.get() : unknown(answer.failed().get())) {
+              case Answer.Accepted(String sentence) ->
+                  JsonResponse.of(
+                      StatusCodes.OK,
+                      PlainJson.NODES.objectNode().put("accepted", true).put("sentence", sentence));
+              case Answer.Declined(String reason, boolean passing) ->
+                  JsonResponse.declined(StatusCodes.CONFLICT, reason, passing);
+              case Answer.SettingsRead read -> {
+                ObjectNode document =
+                    PlainJson.NODES
+                        .objectNode()
+                        .put("accepted", true)
+                        .put("sentence", "the members have read their configuration");
+                document.set("changes", ReloadSummary.written(read));
+                yield JsonResponse.of(StatusCodes.OK, document);
+              }
+              case Answer.StatusReported other -> unexpectedAnswer();
+              case Answer.WithRecord other -> unexpectedAnswer();
+              case Answer.Confirmation other -> unexpectedAnswer();
+            });
+  }
+
+  private static Route unexpectedAnswer() {
+    return JsonResponse.declined(
+        StatusCodes.CONFLICT,
+        "a member gave an unexpected answer: check that all members run the same version of Regent",
+        false);
+  }
+
+  private static Answer unknown(Throwable failure) {
+    LOG.warn("the command failed: {}", Failures.describe(failure));
+    return new Answer.Declined("the command failed: see this member's log", true);
+  }
+}

@@ -1,0 +1,51 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Finds databases that were created with another collation version than this system has. Their text
+ * indexes may miss rows.
+ */
+public record CollationVersions(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  private static final String MISMATCH_QUERY =
+      """
+      select datname, exists(select from pg_db_role_setting, unnest(setconfig) each
+          where starts_with(each, 'regent.text_indexes='))
+        from pg_database
+        where datallowconn and datcollversion is distinct from pg_database_collation_actual_version(oid)
+        order by datname\
+      """;
+
+  @Override
+  public String name() {
+    return "sorting rules";
+  }
+
+  @Override
+  public List<Finding> findings() {
+    List<List<String>> databases = postgres.apply(MISMATCH_QUERY).toCompletableFuture().join();
+    if (databases.isEmpty()) {
+      return List.of();
+    }
+    boolean underWay = databases.getFirst().get(1).equals("t");
+    return List.of(
+        Finding.warning(
+            ProblemCode.COLLATION_MISMATCH,
+            "the collation version differs from the one that these databases were created"
+                + " with, so text indexes may miss rows: "
+                + Names.of(databases.stream().map(List::getFirst).toList()),
+            underWay
+                ? "the primary is rebuilding the indexes online: check its log for completion,"
+                    + " and for indexes that you must fix yourself"
+                : "install the same operating system release on all members, then run in each"
+                    + " database on the primary: REINDEX DATABASE name; ALTER DATABASE name"
+                    + " REFRESH COLLATION VERSION"));
+  }
+}

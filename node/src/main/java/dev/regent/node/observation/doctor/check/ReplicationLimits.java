@@ -1,0 +1,50 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Warns before clients use up a primary's replication slots or WAL senders, which PostgreSQL cannot
+ * reserve for the members.
+ */
+public record ReplicationLimits(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  /**
+   * Selects the limits that leave too little capacity for a member. A member needs one extra slot
+   * for a rewind, and three WAL senders for a clone.
+   */
+  private static final String NEAR_LIMIT_QUERY =
+      """
+      select setting, taken, whole from (values
+          ('max_replication_slots', (select count(*) from pg_replication_slots), 1),
+          ('max_wal_senders', (select count(*) from pg_stat_replication), 3)) used(setting, taken, needed),
+        cast(current_setting(setting) as int) whole
+        where not pg_is_in_recovery() and taken + needed > whole\
+      """;
+
+  @Override
+  public String name() {
+    return "taken by clients";
+  }
+
+  @Override
+  public List<Finding> findings() {
+    return postgres.apply(NEAR_LIMIT_QUERY).toCompletableFuture().join().stream()
+        .map(row -> finding(row.get(0), row.get(1), row.get(2)))
+        .toList();
+  }
+
+  private static Finding finding(String setting, String taken, String whole) {
+    return Finding.warning(
+        ProblemCode.REPLICATION_LIMIT_REACHED,
+        "%s of %s = %s are in use: a returning standby may find none free"
+            .formatted(taken, setting, whole),
+        ("stop replication clients that you no longer need, or raise postgres.settings.%s in"
+                + " application.conf")
+            .formatted(setting));
+  }
+}

@@ -1,0 +1,46 @@
+package dev.regent.node.observation.status;
+
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Tells whether members have been unreachable long enough for an operator to act. */
+final class UnreachableTime {
+  /** A member that is merely restarting is back within this time. */
+  private static final Duration ADVISE_START_AFTER = Duration.ofSeconds(10);
+
+  /** No remedy that may lose data is suggested before this time has passed. */
+  private static final Duration ADVISE_PROMOTION_AFTER = Duration.ofMinutes(1);
+
+  private UnreachableTime() {}
+
+  static boolean isLong(MemberRow member) {
+    return lasts(member, ADVISE_START_AFTER);
+  }
+
+  static boolean isGone(MemberRow member) {
+    return lasts(member, ADVISE_PROMOTION_AFTER);
+  }
+
+  private static boolean lasts(MemberRow member, Duration time) {
+    return !member.reachable() && member.silentMillis().orElse(0L) >= time.toMillis();
+  }
+
+  static List<MemberRow> of(ClusterStatus status) {
+    return status.members().stream().filter(member -> !member.reachable()).toList();
+  }
+
+  /**
+   * Returns advice to start the members that have long been unreachable; empty if there are none.
+   */
+  static String start(ClusterStatus status) {
+    String names =
+        of(status).stream()
+            .filter(UnreachableTime::isLong)
+            .map(MemberRow::member)
+            .collect(Collectors.joining(", "));
+    return names.isEmpty() ? "" : "start " + names;
+  }
+}

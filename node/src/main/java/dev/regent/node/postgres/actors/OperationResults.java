@@ -1,0 +1,45 @@
+package dev.regent.node.postgres.actors;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.api.SupersededException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Turns the result of an operation into an event for the coordinator. */
+public final class OperationResults {
+  private OperationResults() {}
+
+  /**
+   * Reports the result of an operation, or why it failed. Reports nothing if a later operation has
+   * superseded it, because the later operation reports its own result.
+   */
+  public static <T> void to(
+      ActorRef<Event> coordinator,
+      Event.Operation operation,
+      CompletionStage<T> stage,
+      Function<T, Event> event) {
+    stage.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            coordinator.tell(event.apply(value));
+          } else if (!(cause(failure) instanceof SupersededException)) {
+            coordinator.tell(new Event.Failed(operation, reason(failure)));
+          }
+        });
+  }
+
+  private static Throwable cause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
+  /** The reason of a failure, as operators should read it. */
+  public static String reason(Throwable failure) {
+    Throwable cause = cause(failure);
+    String message = cause.getMessage();
+    return cause instanceof PostgresException && message != null ? message : cause.toString();
+  }
+}

@@ -1,0 +1,86 @@
+package dev.regent.node.postgres.actors;
+
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Upstream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains the replication slots of the local PostgreSQL periodically. If the list of the other
+ * data members has changed, each run first passes the new list to {@link Postgres#peers}, until
+ * that call succeeds.
+ */
+public final class PeriodicMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodicMaintenance.class);
+
+  private final Function<List<Upstream>, CompletionStage<Void>> peers;
+  private final Supplier<CompletionStage<Void>> maintenance;
+
+  /** The other data members, if they still have to be passed to PostgreSQL. */
+  private final AtomicReference<@Nullable List<Upstream>> changedPeers = new AtomicReference<>();
+
+  /** The last logged error from passing the data members to PostgreSQL. */
+  private volatile String lastError = "";
+
+  /**
+   * Creates the slot maintenance for one PostgreSQL server.
+   *
+   * @param peers sets the other data members, normally {@link Postgres#peers}
+   * @param maintenance updates the slots, normally {@link Postgres#runMaintenance}
+   */
+  public PeriodicMaintenance(
+      Function<List<Upstream>, CompletionStage<Void>> peers,
+      Supplier<CompletionStage<Void>> slots) {
+    this.peers = peers;
+    this.maintenance = slots;
+  }
+
+  /** Creates an actor that updates the slots once a period. */
+  public Behavior<Poller.Command> every(Duration period) {
+    return Poller.create(Duration.ZERO, period, this::runOnce, (done, failure) -> {});
+  }
+
+  /**
+   * Sets the other data members. They are passed to PostgreSQL before the next update of the slots.
+   */
+  public void setPeers(List<Upstream> others) {
+    changedPeers.set(others);
+  }
+
+  private CompletionStage<Void> runOnce() {
+    List<Upstream> others = changedPeers.get();
+    CompletionStage<Void> peersSet =
+        others == null
+            ? CompletableFuture.completedStage(null)
+            : peers.apply(others).handle((done, failure) -> onPeersSet(others, failure));
+    // The slots are updated even if a member's name cannot be resolved.
+    return peersSet
+        .thenCompose(any -> maintenance.get())
+        .exceptionally(PeriodicMaintenance::failed);
+  }
+
+  private @Nullable Void onPeersSet(List<Upstream> others, @Nullable Throwable failure) {
+    String reason = failure == null ? "" : OperationResults.reason(failure);
+    if (failure == null) {
+      changedPeers.compareAndSet(others, null);
+    } else if (!reason.equals(lastError)) {
+      LOG.warn("{}; trying again", reason);
+    }
+    lastError = reason;
+    return null;
+  }
+
+  private static @Nullable Void failed(Throwable failure) {
+    LOG.debug(OperationResults.reason(failure));
+    return null;
+  }
+}

@@ -1,0 +1,287 @@
+package dev.regent.node.postgres.actors;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the decision's instructions on the local PostgreSQL and reports their results. Also
+ * reports when PostgreSQL exits by itself.
+ */
+public final class ServerActuator {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerActuator.class);
+
+  /** Messages to this actor. */
+  public sealed interface Command {}
+
+  public record Execute(Effect.ToServer effect) implements Command {}
+
+  private record Exited() implements Command {}
+
+  /** A requested stop is complete. */
+  private record Ended() implements Command {}
+
+  public static Behavior<Command> create(
+      Postgres postgres, Function<MemberId, Upstream> upstreams, ActorRef<Event> coordinator) {
+    return Behaviors.setup(
+        context -> {
+          ActorRef<Command> self = context.getSelf();
+          postgres.onExit(() -> self.tell(new Exited()));
+          postgres.onComplaint(said -> coordinator.tell(new Event.ProcessFailed(said)));
+          return new ServerActuator(postgres, upstreams, coordinator, self)
+              .in(new Stage(0, false, false));
+        });
+  }
+
+  private final Postgres postgres;
+  private final Function<MemberId, Upstream> upstreams;
+  private final ActorRef<Event> coordinator;
+  private final ActorRef<Command> self;
+
+  private ServerActuator(
+      Postgres postgres,
+      Function<MemberId, Upstream> upstreams,
+      ActorRef<Event> coordinator,
+      ActorRef<Command> self) {
+    this.postgres = postgres;
+    this.upstreams = upstreams;
+    this.coordinator = coordinator;
+    this.self = self;
+  }
+
+  /**
+   * The progress of the instructions to stop and start PostgreSQL.
+   *
+   * @param ends how many requested stops are not complete yet
+   * @param asked whether the next exit of PostgreSQL was requested, so that it is not reported as a
+   *     crash
+   * @param starts whether a start is waiting for the stops to complete. It must wait, because a
+   *     pending stop would stop the new server
+   */
+  private record Stage(int ends, boolean asked, boolean starts) {
+    Stage ending() {
+      return new Stage(ends + 1, true, false);
+    }
+
+    Stage ended() {
+      return new Stage(ends - 1, asked, starts);
+    }
+  }
+
+  private Behavior<Command> in(Stage stage) {
+    return Behaviors.receiveMessage(
+        command ->
+            switch (command) {
+              case Execute(Effect.Start start) ->
+                  startWhenEnded(new Stage(stage.ends(), stage.asked(), true));
+              case Ended ended -> startWhenEnded(stage.ended());
+              case Execute(Effect.Checkpoint(Optional<MemberId> successor, long patience)) -> {
+                successor
+                    .map(to -> awaitSlots(upstreams.apply(to), Duration.ofNanos(patience)))
+                    .orElse(CompletableFuture.completedStage(Optional.empty()))
+                    .thenCompose(this::checkpoint)
+                    .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
+                yield Behaviors.same();
+              }
+              case Execute(Effect.PrepareUpgrade(int version, MemberId to, long patience)) -> {
+                postgres
+                    .prepareUpgrade(version)
+                    .handle((done, failure) -> hindrance(failure))
+                    .thenCompose(
+                        before ->
+                            before.isPresent()
+                                ? CompletableFuture.completedStage(before)
+                                : awaitSlots(upstreams.apply(to), Duration.ofNanos(patience)))
+                    .thenCompose(this::checkpoint)
+                    .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
+                yield Behaviors.same();
+              }
+              case Execute(Effect.Stop stop) -> {
+                await(postgres.stop());
+                yield in(stage.ending());
+              }
+              case Execute(Effect.Demote(Copy successor)) -> {
+                await(postgres.demote(successor, end -> coordinator.tell(new Event.ShutDown(end))));
+                yield in(stage.ending());
+              }
+              case Execute(Effect.Kill kill) -> {
+                kill();
+                yield in(stage.ending());
+              }
+              case Execute(Effect.Promote(Epoch epoch)) -> {
+                report(Operation.PROMOTE, postgres.promote(epoch), Event.Promoted::new);
+                yield Behaviors.same();
+              }
+              case Execute(Effect.ToReplication effect) -> {
+                replicate(effect);
+                yield Behaviors.same();
+              }
+              case Execute(Effect.ToRejoin effect) -> {
+                rejoin(effect);
+                yield Behaviors.same();
+              }
+              case Exited exited -> {
+                if (!stage.asked()) {
+                  coordinator.tell(new Event.Exited());
+                }
+                yield Behaviors.same();
+              }
+            });
+  }
+
+  private CompletionStage<Optional<String>> awaitSlots(Upstream successor, Duration patience) {
+    return postgres
+        .awaitCopiedSlots(successor, patience)
+        .handle((done, failure) -> hindrance(failure));
+  }
+
+  private CompletionStage<Optional<String>> checkpoint(Optional<String> before) {
+    return postgres.checkpoint().handle((done, failure) -> before.or(() -> hindrance(failure)));
+  }
+
+  private static Optional<String> hindrance(@Nullable Throwable failure) {
+    return Optional.ofNullable(failure).map(OperationResults::reason);
+  }
+
+  private Behavior<Command> startWhenEnded(Stage stage) {
+    if (stage.ends() > 0 || !stage.starts()) {
+      return in(stage);
+    }
+    report(Operation.START, postgres.start(), Event.Started::new);
+    return in(new Stage(0, false, false));
+  }
+
+  private <T> void report(Operation operation, CompletionStage<T> stage, Function<T, Event> event) {
+    OperationResults.to(coordinator, operation, stage, event);
+  }
+
+  private void replicate(Effect.ToReplication effect) {
+    switch (effect) {
+      case Effect.Follow(MemberId upstream) ->
+          report(
+              Operation.FOLLOW,
+              postgres.follow(upstreams.apply(upstream)),
+              done -> new Event.Followed(upstream));
+      case Effect.Detach(Epoch epoch) ->
+          report(
+              Operation.DETACH, postgres.detach(), position -> new Event.Detached(epoch, position));
+      case Effect.SetSyncStandbys(InSyncSet list) ->
+          report(
+              Operation.SET_SYNC_STANDBYS,
+              postgres.setSyncStandbys(list),
+              after -> new Event.SyncStandbysSet(list, after));
+    }
+  }
+
+  private void rejoin(Effect.ToRejoin effect) {
+    switch (effect) {
+      case Effect.Initialize initialize -> reportMade(Operation.INITIALIZE, postgres.initialize());
+      case Effect.Rewind(MemberId primary) ->
+          reportMade(
+              Operation.REWIND,
+              postgres.rewindTo(upstreams.apply(primary)).exceptionallyCompose(this::rewindFailed));
+      case Effect.Clone(MemberId source) ->
+          reportMade(Operation.CLONE, postgres.cloneFrom(upstreams.apply(source)));
+      case Effect.Upgrade(int version) ->
+          report(
+              Operation.UPGRADE,
+              postgres.upgrade(version),
+              made -> new Event.Upgraded(FoundDirectory.of(made)));
+      case Effect.UseUpgraded use -> reportMade(Operation.UPGRADE, postgres.useUpgraded());
+      case Effect.UseFormer use -> reportMade(Operation.CLONE, postgres.useFormer());
+      case Effect.CheckForWrites(long replyId) ->
+          postgres
+              .isUnwritten()
+              .whenComplete(
+                  (unwritten, failure) ->
+                      coordinator.tell(
+                          new Event.CheckedForWrites(replyId, failure != null || !unwritten)));
+      case Effect.DropFormer drop ->
+          postgres
+              .dropFormer()
+              .exceptionally(
+                  failure -> {
+                    LOG.warn(
+                        "the data from before the upgrade cannot be deleted: {}",
+                        OperationResults.reason(failure));
+                    return null;
+                  });
+    }
+  }
+
+  private void reportMade(Operation operation, CompletionStage<DataDirectory.Present> made) {
+    report(operation, made, found -> new Event.DirectoryMade(FoundDirectory.of(found)));
+  }
+
+  /**
+   * Handles a failed rewind. If the rewind left the data directory unchanged, this method reports
+   * the directory as usable before it passes on the failure.
+   */
+  private CompletionStage<DataDirectory.Present> rewindFailed(Throwable failure) {
+    return postgres
+        .inspect()
+        .handle(
+            (found, another) -> {
+              if (found instanceof DataDirectory.Present present && present.copy().isPresent()) {
+                coordinator.tell(new Event.DirectoryFound(FoundDirectory.of(present)));
+              }
+              return CompletableFuture.<DataDirectory.Present>failedStage(failure);
+            })
+        .thenCompose(Function.identity());
+  }
+
+  private void await(CompletionStage<Optional<Position>> stop) {
+    stop.whenComplete(
+        (end, failure) -> {
+          if (failure == null) {
+            ended(end);
+          } else {
+            kill();
+          }
+        });
+  }
+
+  /**
+   * Kills PostgreSQL, and retries until that succeeds, because no other step can begin until all
+   * processes have exited.
+   */
+  private void kill() {
+    postgres
+        .kill()
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                ended(Optional.empty());
+              } else {
+                coordinator.tell(
+                    new Event.Failed(Operation.STOP, OperationResults.reason(failure)));
+                kill();
+              }
+            });
+  }
+
+  private void ended(Optional<Position> end) {
+    // Report the stop before a waiting start can begin, so that the events arrive in order.
+    coordinator.tell(new Event.Stopped(end));
+    self.tell(new Ended());
+  }
+}

@@ -1,0 +1,169 @@
+package dev.regent.node.postgres.process;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Suspends the server processes that could write data while clients are blocked (S10). These are
+ * subscription workers, schedulers and other background workers, and backends that still run a
+ * statement for a disconnected client. A firewall cannot block them. They are resumed when clients
+ * are admitted again.
+ */
+public final class InternalWriters {
+  private static final Logger LOG = LoggerFactory.getLogger(InternalWriters.class);
+
+  /** How often to look for new processes, because PostgreSQL restarts subscriptions at any time. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final Supplier<Stream<ProcessHandle>> children;
+  private final Predicate<ProcessHandle> own;
+  private final LongPredicate isStopped;
+
+  /** The processes that were sent SIGSTOP and no SIGCONT since. */
+  private final Set<ProcessHandle> signalled = ConcurrentHashMap.newKeySet();
+
+  private boolean watched;
+  private volatile boolean suspended;
+
+  /** The time at which processes start to be suspended, as a value of {@link System#nanoTime}. */
+  private volatile long begin;
+
+  /**
+   * Creates an instance that watches the server's child processes.
+   *
+   * @param own tests whether a local session may belong to this node. The role name alone does not
+   *     show that, because the node sometimes has to log in with an administrator's role
+   */
+  public InternalWriters(Supplier<Stream<ProcessHandle>> children, Predicate<ProcessHandle> own) {
+    this(children, own, Processes::isStopped);
+  }
+
+  InternalWriters(
+      Supplier<Stream<ProcessHandle>> children,
+      Predicate<ProcessHandle> own,
+      LongPredicate isStopped) {
+    this.isStopped = isStopped;
+    this.children = children;
+    this.own = own;
+  }
+
+  /**
+   * Suspends all processes that may write, including those that start later, until {@link #resume}
+   * is called. Does not block.
+   *
+   * @param delay how long to wait before the first process is suspended
+   */
+  public synchronized void suspend(Duration delay) {
+    long latest = System.nanoTime() + delay.toNanos();
+    begin = suspended && begin - latest < 0 ? begin : latest;
+    suspended = true;
+    if (!watched) {
+      watched = true;
+      Thread.ofVirtual().name("clients inside of PostgreSQL").start(this::work);
+    }
+  }
+
+  /** Resumes the processes. Does not block. */
+  public void resume() {
+    suspended = false;
+  }
+
+  private void work() {
+    try {
+      while (suspended && !hasBegun()) {
+        Thread.sleep(POLL_INTERVAL);
+      }
+      watch();
+    } catch (IOException e) {
+      LOG.error("background workers of PostgreSQL cannot be suspended or resumed", e);
+      end();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void watch() throws IOException, InterruptedException {
+    if (isOver()) {
+      return;
+    }
+    try (SignalShell signals = SignalShell.start()) {
+      do {
+        while (suspended) {
+          if (hasBegun()) {
+            stopWriters(signals);
+          }
+          Thread.sleep(POLL_INTERVAL);
+        }
+        resumeWriters(signals);
+      } while (!isOver());
+    }
+  }
+
+  private boolean hasBegun() {
+    return System.nanoTime() - begin >= 0;
+  }
+
+  private synchronized void end() {
+    watched = false;
+  }
+
+  private synchronized boolean isOver() {
+    watched = suspended;
+    return !watched;
+  }
+
+  /** Sends SIGSTOP to the processes that may write and are not suspended yet. */
+  private void stopWriters(SignalShell signals) throws IOException, InterruptedException {
+    Map<ProcessHandle, String> titles =
+        children
+            .get()
+            .collect(Collectors.toMap(child -> child, child -> Processes.title(child).orElse("")));
+    ProcessTitles classifier = new ProcessTitles(List.copyOf(titles.values()));
+    for (Map.Entry<ProcessHandle, String> entry : titles.entrySet()) {
+      ProcessHandle child = entry.getKey();
+      if (!isStopped.test(child.pid()) && mayWrite(child, classifier.kindOf(entry.getValue()))) {
+        signalled.add(child);
+        send(signals, "STOP", child);
+      }
+    }
+  }
+
+  /**
+   * Sends SIGCONT to every process that was sent SIGSTOP, whatever its state. A process that waits
+   * for disk I/O stops only when the I/O completes, and SIGCONT discards that pending SIGSTOP.
+   */
+  private void resumeWriters(SignalShell signals) throws IOException, InterruptedException {
+    for (ProcessHandle child : List.copyOf(signalled)) {
+      if (child.isAlive()) {
+        send(signals, "CONT", child);
+      }
+      signalled.remove(child);
+    }
+  }
+
+  private boolean mayWrite(ProcessHandle child, ProcessTitles.Kind kind) {
+    return switch (kind) {
+      case WORKER, CLIENT -> true;
+      case LOCAL_SESSION -> !own.test(child);
+      case UNTITLED, BUILT_IN, NODE, MEMBER, CLIENT_WAL_SENDER -> false;
+    };
+  }
+
+  private static void send(SignalShell signals, String signal, ProcessHandle child)
+      throws IOException, InterruptedException {
+    if (!signals.sends(signal, child.pid())) {
+      Processes.signal(signal, child.pid());
+    }
+  }
+}

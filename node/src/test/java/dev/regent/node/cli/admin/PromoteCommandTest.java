@@ -1,0 +1,74 @@
+package dev.regent.node.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.cli.FakeMember;
+import dev.regent.node.cli.TypedCommand;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The member p is left; s and a do not answer. */
+class PromoteCommandTest {
+  private final List<String> orders = new ArrayList<>();
+
+  @TempDir Path folder;
+
+  /** Promotes p, whose settings and state are then reported like this. */
+  private TypedCommand promoting(String settings, String state, String... off) throws Exception {
+    try (FakeMember member = FakeMember.start()) {
+      member.answers(
+          "/regent/orders",
+          200,
+          order -> {
+            orders.add(order);
+            return "{\"accepted\": true, \"sentence\": \"p is promoted for epoch 7:1\"}";
+          });
+      member.answers(
+          "/regent/status",
+          200,
+          question ->
+              """
+              {"clusterState": {"primary": "p"}, "members": [
+                {"member": "p", "reachable": true, "role": %s},
+                {"member": "s", "reachable": false}, {"member": "a", "reachable": false}]}
+              """
+                  .formatted(orders.isEmpty() ? "\"standby\"" : state));
+      List<String> words = new ArrayList<>(List.of("promote", "--accept-data-loss", "p"));
+      words.addAll(List.of(off));
+      return member.types(
+          folder, ConfigFactory.parseString(settings), words.toArray(String[]::new));
+    }
+  }
+
+  @Test
+  void itIsDoneWhenClientsPass() throws Exception {
+    TypedCommand run = promoting("", "\"primary\", \"ready\": true", "--off", "s,a");
+    assertThat(run)
+        .isEqualTo(
+            new TypedCommand(
+                0, "p is promoted for epoch 7:1\np is now primary and accepts clients\n", ""));
+    assertThat(orders.getFirst()).contains("force-promotion", "\"s\"", "\"a\"");
+  }
+
+  @Test
+  void strict_itIsDoneWithClientsBlocked_andSaysSo() throws Exception {
+    TypedCommand run =
+        promoting(
+            "regent.replication.strict = true", "\"primary\", \"ready\": false", "--off", "s,a");
+    assertThat(run.status()).isZero();
+    assertThat(run.out())
+        .contains("p is now primary, but blocks clients until a standby is in sync");
+  }
+
+  @Test
+  void whoIsSaidToBeOffMustBeWhoeverDoesNotAnswer() throws Exception {
+    TypedCommand run = promoting("", "\"primary\"", "--off", "s");
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.err()).contains("confirmed as off: s; not answering: a, s");
+    assertThat(orders).isEmpty();
+  }
+}

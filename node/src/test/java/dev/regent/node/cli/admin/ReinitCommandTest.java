@@ -1,0 +1,107 @@
+package dev.regent.node.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.cli.OrderedMember;
+import dev.regent.node.cli.TypedCommand;
+import dev.regent.node.http.ApiDocument;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code regent reinit}, sent to a {@link OrderedMember}. */
+class ReinitCommandTest {
+  private static final String OLD = row("standby", "following p", "s_1");
+
+  @TempDir Path folder;
+
+  private OrderedMember member;
+
+  @BeforeEach
+  void start() throws IOException {
+    member = new OrderedMember();
+    member.before = OLD;
+  }
+
+  @AfterEach
+  void stop() {
+    member.close();
+  }
+
+  @Test
+  void showsEachStep_untilTheNewCopyFollows() {
+    member.after =
+        List.of(
+            row("none", "cloning", "s_1"),
+            row("none", "cloning: 120 of 500 MB (24 %), about 9 s left", "s_1"),
+            row("none", "cloning: 450 of 500 MB (90 %), about 1 s left", "s_1"),
+            row("none", "PostgreSQL starts", "s_2"),
+            row("standby", "following p", "s_2"));
+    assertThat(member.types(folder, "reinit", "s", "--yes"))
+        .isEqualTo(
+            new TypedCommand(
+                0,
+                """
+                it is done
+                s: cloning
+                s: PostgreSQL starts
+                s has a new copy, and follows the primary
+                """,
+                ""));
+    assertThat(member.orders)
+        .containsExactly("{\"order\":\"reinitialize\",\"member\":\"s\",\"force\":false}");
+  }
+
+  @Test
+  void forPrograms() throws IOException {
+    member.after = List.of(row("standby", "following p", "s_2"));
+    TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
+    ApiDocument.read().describes(new ObjectMapper().readTree(run.out()), "regent-reinit");
+  }
+
+  @Test
+  void aCloneThatFailed_isNoSuccess() {
+    member.after = List.of(row("none", "cloning", "s_1"), OLD);
+    TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
+    assertThat(run)
+        .isEqualTo(
+            new TypedCommand(
+                1,
+                "",
+                "regent: s has kept its old copy: see the log of its node for the reason\n"));
+  }
+
+  @Test
+  void whatIsDeclined_andWhoIsNoMember() {
+    member.answer = "{\"accepted\": false, \"reason\": \"nobody but s could take over from p\"}";
+    assertThat(member.types(folder, "reinit", "s", "--yes"))
+        .isEqualTo(new TypedCommand(1, "", "regent: nobody but s could take over from p\n"));
+    assertThat(member.types(folder, "reinit", "x", "--yes").err()).contains("x is not a member");
+    assertThat(member.orders).hasSize(1);
+  }
+
+  @Test
+  void nobodyCanConfirmIt_nothingIsOrdered() {
+    InputStream terminal = System.in;
+    System.setIn(InputStream.nullInputStream());
+    try {
+      TypedCommand run = member.types(folder, "reinit", "s");
+      assertThat(run.status()).isEqualTo(2);
+      assertThat(run.out()).contains("Type its name to confirm");
+    } finally {
+      System.setIn(terminal);
+    }
+    assertThat(member.orders).isEmpty();
+  }
+
+  private static String row(String role, String phase, String copy) {
+    return "{\"member\": \"s\", \"role\": \"%s\", \"phase\": \"%s\", \"copy\": \"%s\"}"
+        .formatted(role, phase, copy);
+  }
+}

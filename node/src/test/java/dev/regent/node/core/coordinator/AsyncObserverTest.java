@@ -1,0 +1,77 @@
+package dev.regent.node.core.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.State;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class AsyncObserverTest {
+  private static final State STATE = State.initial(0);
+
+  private final List<Long> seen = new ArrayList<>();
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> lateTasks = new ArrayDeque<>();
+  private final AsyncObserver observer =
+      new AsyncObserver((before, event, after, now) -> seen.add(now), tasks::add, lateTasks::add);
+
+  @Test
+  void decisions_are_told_later_and_in_order() {
+    decide(1, 2, 3);
+    assertThat(seen).isEmpty();
+    assertThat(tasks).hasSize(1);
+
+    tasks.remove().run();
+    assertThat(seen).containsExactly(1L, 2L, 3L);
+
+    decide(4);
+    tasks.remove().run();
+    assertThat(seen).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void what_was_told_already_is_not_told_again() {
+    decide(1, 2);
+    observer.tell();
+    tasks.remove().run();
+
+    assertThat(seen).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void what_changes_nothing_can_wait() {
+    observer.decided(STATE, new Event.Ticked(), STATE, 1);
+    observer.decided(STATE, new Event.Ticked(), STATE, 2);
+    assertThat(tasks).isEmpty();
+    assertThat(lateTasks).hasSize(1);
+
+    decide(3);
+    tasks.remove().run();
+    assertThat(seen).containsExactly(1L, 2L, 3L);
+
+    lateTasks.remove().run();
+    observer.decided(STATE, new Event.Ticked(), STATE, 4);
+    lateTasks.remove().run();
+    assertThat(seen).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void an_observer_that_hangs_costs_little_memory() {
+    for (long now = 0; now < 20_000; now++) {
+      decide(now);
+    }
+    tasks.remove().run();
+
+    assertThat(seen).hasSize(10_000).startsWith(0L, 1L);
+  }
+
+  private void decide(long... times) {
+    for (long now : times) {
+      observer.decided(STATE, new Event.Exited(), STATE, now);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package dev.regent.node.postgres.actors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** In which order calls reach PostgreSQL; the {@code IT}s show that a real server obeys them. */
+class ServerActuatorTest {
+  private static final Position END = new Position(2, Lsn.parse("0/6000000"));
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final TestProbe<Event> coordinator = kit.createTestProbe(Event.class);
+  private final CompletableFuture<Optional<Position>> stop = new CompletableFuture<>();
+  private final CompletableFuture<Consumer<Position>> shutDown = new CompletableFuture<>();
+  private final CompletableFuture<Void> kill = new CompletableFuture<>();
+  private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+  private final ActorRef<ServerActuator.Command> orders =
+      kit.spawn(
+          ServerActuator.create(
+              slowly(), member -> new Upstream(member, "127.0.0.1", 5432), coordinator.ref()));
+
+  @AfterEach
+  void shutDown() {
+    kit.shutdownTestKit();
+  }
+
+  /** A PostgreSQL whose stops and kills end when the test says so. */
+  @SuppressWarnings("unchecked")
+  private Postgres slowly() {
+    return (Postgres)
+        Proxy.newProxyInstance(
+            Postgres.class.getClassLoader(),
+            new Class<?>[] {Postgres.class},
+            (self, method, arguments) -> {
+              calls.add(method.getName());
+              return switch (method.getName()) {
+                case "stop" -> stop;
+                case "demote" -> {
+                  shutDown.complete((Consumer<Position>) arguments[1]);
+                  yield stop;
+                }
+                case "kill" -> kill;
+                case "start" -> CompletableFuture.completedFuture(END);
+                case "checkpoint" -> CompletableFuture.completedFuture(null);
+                default -> null;
+              };
+            });
+  }
+
+  private void order(Effect.ToLifecycle effect) {
+    orders.tell(new ServerActuator.Execute(effect));
+  }
+
+  private void called(String method) throws InterruptedException {
+    assertThat(calls.poll(1, TimeUnit.MINUTES)).isEqualTo(method);
+  }
+
+  /** {a stop and a kill are under way} => a late kill would end the server that is started next. */
+  @Test
+  void startsWhenEveryEndThatWasOrderedHasCome() throws Exception {
+    called("onExit");
+    called("onComplaint");
+    order(new Effect.Stop());
+    called("stop");
+    order(new Effect.Kill());
+    called("kill");
+    stop.complete(Optional.of(END));
+    coordinator.expectMessage(new Event.Stopped(Optional.of(END)));
+    order(new Effect.Start());
+    order(new Effect.Checkpoint(Optional.empty(), 0));
+    called("checkpoint");
+    coordinator.expectMessage(new Event.Checkpointed(Optional.empty()));
+    kill.complete(null);
+    coordinator.expectMessage(new Event.Stopped(Optional.empty()));
+    coordinator.expectMessage(new Event.Started(END));
+    called("start");
+  }
+
+  /** {shut down, an archive_command still runs} => the successor need not wait, a start must. */
+  @Test
+  void tellsOfTheShutDownBeforeTheLastProcessHasEnded() throws Exception {
+    called("onExit");
+    called("onComplaint");
+    order(new Effect.Demote(new Copy(new MemberId("pg-slave"), "0123456789abcdef")));
+    called("demote");
+    shutDown.get(10, TimeUnit.SECONDS).accept(END);
+    coordinator.expectMessage(new Event.ShutDown(END));
+    order(new Effect.Start());
+    order(new Effect.Checkpoint(Optional.empty(), 0));
+    called("checkpoint");
+    coordinator.expectMessage(new Event.Checkpointed(Optional.empty()));
+    stop.complete(Optional.of(END));
+    coordinator.expectMessage(new Event.Stopped(Optional.of(END)));
+    coordinator.expectMessage(new Event.Started(END));
+    called("start");
+  }
+
+  @Test
+  void whatIsToEndIsNotStartedThoughAStartWaits() throws Exception {
+    called("onExit");
+    called("onComplaint");
+    order(new Effect.Kill());
+    called("kill");
+    order(new Effect.Start());
+    order(new Effect.Stop());
+    called("stop");
+    kill.complete(null);
+    stop.complete(Optional.empty());
+    coordinator.expectMessage(new Event.Stopped(Optional.empty()));
+    coordinator.expectMessage(new Event.Stopped(Optional.empty()));
+    order(new Effect.Checkpoint(Optional.empty(), 0));
+    called("checkpoint");
+  }
+}

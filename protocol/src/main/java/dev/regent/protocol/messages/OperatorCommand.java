@@ -1,0 +1,127 @@
+package dev.regent.protocol.messages;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import java.util.Optional;
+import java.util.Set;
+
+/** An operator's command. The failover policy accepts it, or rejects it with a reason. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "order")
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = OperatorCommand.SwitchOver.class, name = "switch-over"),
+  @JsonSubTypes.Type(value = OperatorCommand.Pause.class, name = "pause"),
+  @JsonSubTypes.Type(value = OperatorCommand.Resume.class, name = "resume"),
+  @JsonSubTypes.Type(value = OperatorCommand.ForcePromotion.class, name = "force-promotion"),
+  @JsonSubTypes.Type(value = OperatorCommand.Reload.class, name = "reload"),
+  @JsonSubTypes.Type(value = OperatorCommand.Restart.class, name = "restart"),
+  @JsonSubTypes.Type(value = OperatorCommand.Add.class, name = "add"),
+  @JsonSubTypes.Type(value = OperatorCommand.Remove.class, name = "remove"),
+  @JsonSubTypes.Type(value = OperatorCommand.Move.class, name = "move"),
+  @JsonSubTypes.Type(value = OperatorCommand.Reinitialize.class, name = "reinitialize"),
+  @JsonSubTypes.Type(value = OperatorCommand.CatchUp.class, name = "catch-up"),
+  @JsonSubTypes.Type(value = OperatorCommand.CheckUpgrade.class, name = "check-upgrade"),
+  @JsonSubTypes.Type(value = OperatorCommand.Upgrade.class, name = "upgrade"),
+  @JsonSubTypes.Type(value = OperatorCommand.UndoUpgrade.class, name = "undo-upgrade"),
+  @JsonSubTypes.Type(value = OperatorCommand.FinishUpgrade.class, name = "finish-upgrade")
+})
+public sealed interface OperatorCommand {
+
+  /**
+   * Makes the primary hand over to this member or, if none is named, to the standby with the most
+   * WAL (S14).
+   *
+   * @param during the epoch that the operator saw, so that a repeated command does not cause a
+   *     second switchover
+   */
+  record SwitchOver(Optional<MemberId> to, Optional<Epoch> during) implements OperatorCommand {}
+
+  /**
+   * Suspends all failover decisions until {@link Resume}. PostgreSQL is left as it is on every
+   * member.
+   */
+  record Pause() implements OperatorCommand {}
+
+  /**
+   * Promotes a member without an election, because a majority of the voters is permanently lost.
+   * The epoch jumps to a new generation (see {@link Epoch}).
+   *
+   * @param off the members that the operator has confirmed to be powered off; this matters because
+   *     an old primary that is still running would keep serving clients
+   * @param generation the lowest generation to use; it grows with time, so that forced promotions
+   *     on two isolated members do not start the same generation
+   */
+  record ForcePromotion(MemberId member, Set<MemberId> off, long generation)
+      implements OperatorCommand {
+    public ForcePromotion {
+      off = Set.copyOf(off);
+    }
+  }
+
+  /**
+   * Makes every member reload its configuration and apply the settings that can change at run time.
+   */
+  record Reload() implements OperatorCommand {}
+
+  /** Restarts PostgreSQL on a standby. A primary is restarted through a switchover instead. */
+  record Restart(MemberId member) implements OperatorCommand {}
+
+  /** Adds a member, or changes the address and settings of an existing one. */
+  record Add(Member member) implements OperatorCommand {}
+
+  /** Removes a member. The member first loses its vote, and commits stop waiting for it. */
+  record Remove(MemberId member) implements OperatorCommand {}
+
+  /**
+   * Records the new host of an arbiter. The sender must move the witness record to that host and
+   * stop the old arbiter, because two nodes with the same name would both vote (S1).
+   */
+  record Move(MemberId member, String host) implements OperatorCommand {}
+
+  /**
+   * Replaces a standby's data directory with a new clone.
+   *
+   * @param force whether to proceed even if no other member could take over during the clone
+   */
+  record Reinitialize(MemberId member, boolean force) implements OperatorCommand {}
+
+  /** Makes a delayed standby replay all pending WAL now, so that it can become the primary. */
+  record CatchUp(MemberId member) implements OperatorCommand {}
+
+  /**
+   * Makes a member check for obstacles to an upgrade to this PostgreSQL major version.
+   *
+   * @param rehearse whether to also run a trial upgrade of the complete schema
+   */
+  record CheckUpgrade(MemberId member, int version, boolean rehearse) implements OperatorCommand {}
+
+  /**
+   * Upgrades the cluster to this PostgreSQL major version.
+   *
+   * @param limitMillis how long clients may be blocked; after that a standby takes over with the
+   *     current version
+   */
+  record Upgrade(int version, long limitMillis) implements OperatorCommand {}
+
+  /**
+   * Rolls back a major version upgrade.
+   *
+   * @param force whether to proceed even though clients have written since the upgrade; their
+   *     commits are lost
+   */
+  record UndoUpgrade(boolean force) implements OperatorCommand {}
+
+  /**
+   * Deletes the data directories of the old major version, after which a rollback is impossible.
+   */
+  record FinishUpgrade() implements OperatorCommand {}
+
+  /**
+   * Ends a pause. If there is no primary, a standby then becomes a candidate.
+   *
+   * @param force whether to allow an election although another site has not answered (S16)
+   */
+  record Resume(boolean force) implements OperatorCommand {}
+}
