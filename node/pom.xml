@@ -168,7 +168,7 @@
               <arguments>
                 <argument>-classpath</argument>
                 <classpath/>
-                <argument>dev.regent.node.cli.WrittenHelp</argument>
+                <argument>dev.regent.node.WrittenHelp</argument>
                 <argument>${project.build.directory}</argument>
                 <argument>${project.version}</argument>
               </arguments>

@@ -1,6 +1,9 @@
 package dev.regent.node;
 
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.ClusterFolder;
+import dev.regent.node.addon.pooler.PoolerAddOn;
+import dev.regent.node.addon.upgrade.UpgradeAddOn;
 import dev.regent.node.cli.NodeEntry;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.runtime.LogQueue;
@@ -13,6 +16,7 @@ import dev.regent.node.wiring.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The program's entry point. {@code regent node} and {@code regent arbiter} run servers; the other
@@ -24,7 +28,14 @@ public final class Main {
   /** Runs the command and exits with its status. */
   public static void main(String... arguments) {
     String first = arguments.length == 0 ? "" : arguments[0];
-    System.exit(Regent.commandLine(first, new Nodes(), SettingsReader::loadOwn).execute(arguments));
+    System.exit(
+        Regent.commandLine(first, new Nodes(), addOns(), SettingsReader::loadOwn)
+            .execute(arguments));
+  }
+
+  /** Returns the optional features. No other class names them. */
+  public static List<AddOn> addOns() {
+    return List.of(new UpgradeAddOn(), new PoolerAddOn());
   }
 
   /**
@@ -35,7 +46,7 @@ public final class Main {
     @Override
     public int run(NodeSettings settings, WrittenSettings written) {
       try {
-        return Node.run(settings, written);
+        return Node.run(settings, written, addOns());
       } finally {
         LogQueue.drain();
       }
@@ -45,7 +56,7 @@ public final class Main {
     public int runArbiter(Path clusters, InetSocketAddress page)
         throws IOException, InterruptedException {
       WithoutManifests.install();
-      return Fleet.run(new ClusterFolder(clusters), page);
+      return Fleet.run(new ClusterFolder(clusters), page, addOns());
     }
   }
 }

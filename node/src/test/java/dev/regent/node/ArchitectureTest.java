@@ -24,8 +24,6 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.SignalShell;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.server.TriggerFile;
-import dev.regent.node.postgres.upgrade.FormerCopy;
-import dev.regent.node.postgres.upgrade.UpgradeCheck;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -68,8 +66,6 @@ class ArchitectureTest {
           JdbcPostgres.class, // Made once, by the wiring.
           AdoptionRequest.class, // A command's, while no node runs.
           Passwords.class, // A command's.
-          UpgradeCheck.class, // What would stop an upgrade, when an operator asks.
-          FormerCopy.class, // Checks a rollback when an operator requests one.
           Extensions.class, // What the databases have, for the doctor.
           TriggerFile.class, // Where an operator requests what a promotion writes itself.
           SignalShell.class, // The guard's, to suspend PostgreSQL.
@@ -79,6 +75,9 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> POSTGRES_IMPLEMENTATION =
       JavaClass.Predicates.resideInAPackage("..node.postgres..")
           .and(not(JavaClass.Predicates.resideInAPackage("..node.postgres.actors..")));
+
+  private static final DescribedPredicate<JavaClass> ADD_ONS =
+      JavaClass.Predicates.resideInAPackage("..node.addon..");
 
   private static final DescribedPredicate<JavaClass> PURE =
       OF_THE_VOTER.or(
@@ -182,7 +181,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule onlyPostgresKnowsJdbc =
       noClasses()
-          .that(are(not(POSTGRES_IMPLEMENTATION)))
+          .that(are(not(POSTGRES_IMPLEMENTATION.or(ADD_ONS))))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..")
@@ -191,7 +190,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule othersSeeTheInterfaceOfPostgres =
       noClasses()
-          .that(are(not(POSTGRES_IMPLEMENTATION)))
+          .that(are(not(POSTGRES_IMPLEMENTATION.or(ADD_ONS))))
           .should()
           .dependOnClassesThat(
               POSTGRES_IMPLEMENTATION
@@ -223,7 +222,7 @@ class ArchitectureTest {
               "..node.postgres..",
               "..node.fencing..",
               "..node.observation.hooks..",
-              "..node.addon.pooler..")
+              "..node.addon..")
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(ProcessBuilder.class)

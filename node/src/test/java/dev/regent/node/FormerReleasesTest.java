@@ -94,7 +94,8 @@ class FormerReleasesTest {
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
             .resolve();
 
-    assertThat(Node.run(SettingsReader.read(config), WrittenSettings.of(config))).isEqualTo(71);
+    assertThat(Node.run(SettingsReader.read(config), WrittenSettings.of(config), Main.addOns()))
+        .isEqualTo(71);
     assertThat(later).hasContent(content);
   }
 }

@@ -88,7 +88,7 @@ final class Offered {
   }
 
   private void commands() {
-    CommandLine regent = Regent.commandLine((settings, written) -> 0, ConfigFactory::empty);
+    CommandLine regent = Regent.forHelp(Main.addOns());
     add("regent", regent.getSubcommands().keySet());
     add("commands of the image", "writer");
     add("commands of the image", regent.getSubcommands().keySet());

@@ -1,6 +1,5 @@
 package dev.regent.node.cli;
 
-import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +19,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  *
  * @see <a href="https://man7.org/linux/man-pages/man7/groff_man.7.html">groff_man(7)</a>
  */
-final class ManualPage {
+public final class ManualPage {
   /** Footer lines that start with one of these prefixes become their own section. */
   private static final Map<String, String> SECTIONS =
       Map.of("Environment: ", "ENVIRONMENT", "Exit status: ", "EXIT STATUS");
@@ -30,8 +29,7 @@ final class ManualPage {
   private ManualPage() {}
 
   /** Returns all man pages, by file name. */
-  static Map<String, String> all() {
-    CommandLine regent = Regent.commandLine((settings, written) -> 0, ConfigFactory::empty);
+  public static Map<String, String> all(CommandLine regent) {
     Map<String, String> pages = new LinkedHashMap<>();
     Stream.concat(Stream.of(regent), regent.getSubcommands().values().stream())
         .map(CommandLine::getCommandSpec)

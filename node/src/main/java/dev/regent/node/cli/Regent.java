@@ -2,6 +2,7 @@ package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.cli.admin.AddCommand;
 import dev.regent.node.cli.admin.PauseCommand;
 import dev.regent.node.cli.admin.PromoteCommand;
@@ -10,7 +11,6 @@ import dev.regent.node.cli.admin.ReloadCommand;
 import dev.regent.node.cli.admin.RemoveCommand;
 import dev.regent.node.cli.admin.RestartCommand;
 import dev.regent.node.cli.admin.SwitchoverCommand;
-import dev.regent.node.cli.admin.UpgradeCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.explain.ExplainCommand;
 import dev.regent.node.cli.view.DoctorCommand;
@@ -24,6 +24,7 @@ import dev.regent.node.settings.SettingsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -54,9 +55,9 @@ public final class Regent {
   private Regent() {}
 
   private static Map<String, Supplier<Object>> commands(
-      NodeEntry node, Supplier<Config> configuration) {
+      NodeEntry node, List<AddOn> addOns, Supplier<Config> configuration) {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-    commands.put("node", () -> new NodeCommand(node, configuration));
+    commands.put("node", () -> new NodeCommand(node, AddOn.configured(addOns, configuration)));
     commands.put("arbiter", () -> new ArbiterCommand(node));
     commands.put("status", () -> new StatusCommand(configuration));
     commands.put("watch", () -> new WatchCommand(configuration));
@@ -74,19 +75,23 @@ public final class Regent {
     commands.put("add", () -> new AddCommand(configuration));
     commands.put("remove", () -> new RemoveCommand(configuration));
     commands.put("reinit", () -> new ReinitCommand(configuration));
-    commands.put("upgrade", () -> new UpgradeCommand(configuration));
+    for (AddOn addOn : addOns) {
+      for (Map.Entry<String, Supplier<Object>> command : addOn.commands(configuration)) {
+        commands.put(command.getKey(), command.getValue());
+      }
+    }
     commands.put("adopt", () -> new AdoptCommand(configuration));
     commands.put("passwords", () -> new PasswordsCommand(configuration));
     commands.put("certificates", CertificatesCommand::new);
-    commands.put("proxy", ProxyCommand::new);
-    commands.put("pooler", PoolerCommand::new);
+
     commands.put("setup", SetupCommand::specification);
     return commands;
   }
 
   /** Builds the command line with all subcommands. The configuration is read only when needed. */
-  public static CommandLine commandLine(NodeEntry node, Supplier<Config> configuration) {
-    return commandLine("", node, configuration);
+  public static CommandLine commandLine(
+      NodeEntry node, List<AddOn> addOns, Supplier<Config> configuration) {
+    return commandLine("", node, addOns, configuration);
   }
 
   /**
@@ -94,8 +99,8 @@ public final class Regent {
    * that one is added, because picocli is slow to inspect all of them.
    */
   public static CommandLine commandLine(
-      String first, NodeEntry node, Supplier<Config> configuration) {
-    Map<String, Supplier<Object>> commands = commands(node, configuration);
+      String first, NodeEntry node, List<AddOn> addOns, Supplier<Config> configuration) {
+    Map<String, Supplier<Object>> commands = commands(node, addOns, configuration);
     CommandLine line =
         commands.containsKey(first)
             ? new CommandLine(CommandSpec.create().name("regent"))
@@ -121,8 +126,8 @@ public final class Regent {
   }
 
   /** Whether the word names a subcommand. */
-  static boolean isCommand(String word) {
-    return commands((settings, written) -> ExitStatus.USAGE, ConfigFactory::empty)
+  static boolean isCommand(String word, List<AddOn> addOns) {
+    return commands((settings, written) -> ExitStatus.USAGE, addOns, ConfigFactory::empty)
         .containsKey(word);
   }
 
@@ -132,14 +137,20 @@ public final class Regent {
         .orElse("(not packaged)");
   }
 
+  /** Builds a command line that is only used to describe the commands. It cannot start a node. */
+  public static CommandLine forHelp(List<AddOn> addOns) {
+    return commandLine((settings, written) -> ExitStatus.USAGE, addOns, ConfigFactory::empty);
+  }
+
+  /** Returns the output of {@code --version}. */
+  public static String versionLine(String version) {
+    return "regent " + version;
+  }
+
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      return new String[] {line(version())};
-    }
-
-    static String line(String version) {
-      return "regent " + version;
+      return new String[] {versionLine(version())};
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.http.CommandRoutes;
 import java.io.PrintWriter;
@@ -42,6 +43,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
 
   private static final int MAX_CONCURRENT = 2;
 
+  private final List<AddOn> addOns;
   private final Supplier<Config> configuration;
 
   /** Limits the number of concurrent commands. A permit is released before the response is sent. */
@@ -51,7 +53,8 @@ public final class ShortCommands implements CommandRoutes.Commands {
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("command").factory());
 
   /** Creates the runner. The configuration is read again for each command. */
-  public ShortCommands(Supplier<Config> configuration) {
+  public ShortCommands(List<AddOn> addOns, Supplier<Config> configuration) {
+    this.addOns = addOns;
     this.configuration = configuration;
   }
 
@@ -61,7 +64,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
     boolean here =
         !words.isEmpty()
             && ((order ? WRITING : READING).contains(words.getFirst())
-                || (!order && !Regent.isCommand(words.getFirst())))
+                || (!order && !Regent.isCommand(words.getFirst(), addOns)))
             && words.stream().noneMatch(word -> ENDLESS.contains(word.replaceFirst("=.*", "")));
     return here && free.tryAcquire()
         ? CompletableFuture.supplyAsync(
@@ -83,6 +86,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
         Regent.commandLine(
                 words.getFirst(),
                 (settings, written) -> ExitStatus.USAGE, // A node cannot be started from here.
+                addOns,
                 configuration)
             // An @file argument would let local users read the node's files.
             .setExpandAtFiles(false)
@@ -106,11 +110,11 @@ public final class ShortCommands implements CommandRoutes.Commands {
    * to the caller's terminal, or a short {@code --timeout}. If the command is unknown, only its
    * name is kept, because the error message needs nothing else.
    */
-  private static List<String> complete(List<String> words, boolean terminal) {
+  private List<String> complete(List<String> words, boolean terminal) {
     return switch (words.getFirst()) {
       case "status" -> with(words, "--colours", terminal ? "always" : "never");
       case "pause", "resume" -> with(words, "--timeout", "2");
-      default -> Regent.isCommand(words.getFirst()) ? words : words.subList(0, 1);
+      default -> Regent.isCommand(words.getFirst(), addOns) ? words : words.subList(0, 1);
     };
   }
 

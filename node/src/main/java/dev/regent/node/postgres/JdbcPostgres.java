@@ -1,5 +1,7 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
@@ -13,7 +15,6 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Shutdown;
 import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.node.postgres.wal.WalBeginning;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
@@ -71,7 +72,8 @@ public final class JdbcPostgres implements Postgres {
 
   private final PostgresSettings settings;
   private final PostgresComponents components;
-  private final Maintenance maintenance;
+  private final Replacements replacements;
+  private volatile Maintenance maintenance;
 
   /**
    * Increases with each start and stop, so that a request for one run of the server is not applied
@@ -119,9 +121,30 @@ public final class JdbcPostgres implements Postgres {
   public JdbcPostgres(MemberId me, PostgresSettings settings, List<Upstream> peers) {
     this.settings = settings;
     components = new PostgresComponents(me, settings, peers);
+    replacements = new Replacements(components);
     maintenance = MaintenanceJobs.create(components, () -> upstream);
     components.postmaster.onComplaint(this::reportFailure);
     components.streamCheck.onRefusal(this::reportFailure);
+  }
+
+  /** Returns the parts of this server that add-ons may use. */
+  public ServerContext context() {
+    return new ServerContext(
+        this,
+        components.folder,
+        components.versions,
+        components.configuration,
+        components.postmaster,
+        components.sessions,
+        components.questions,
+        components.maintenanceSession,
+        components.ownTransactions);
+  }
+
+  /** Adds an add-on's part. Call this before the server is started. */
+  public void extend(ServerExtension extension) {
+    components.extensions.add(extension);
+    maintenance = MaintenanceJobs.create(components, () -> upstream);
   }
 
   @Override
@@ -201,15 +224,13 @@ public final class JdbcPostgres implements Postgres {
     return Calls.run(
         "preparing the upgrade to PostgreSQL " + version,
         INITIALIZE,
-        () -> components.majorUpgrade.prepare(version));
+        () -> replacements.prepare(version));
   }
 
   @Override
   public CompletionStage<DataDirectory.Present> upgrade(int version) {
     return Calls.call(
-        "upgrading to PostgreSQL " + version,
-        LONG_TIMEOUT,
-        () -> components.majorUpgrade.run(version));
+        "upgrading to PostgreSQL " + version, LONG_TIMEOUT, () -> replacements.complete(version));
   }
 
   @Override
@@ -230,7 +251,7 @@ public final class JdbcPostgres implements Postgres {
         INITIALIZE,
         () -> {
           components.startupCleanup.runWithoutServer();
-          new FormerCopy(settings).dropLogicalSlots();
+          replacements.prepareFormer();
           components.folder.side.adoptFormer();
           return components.inspection.present();
         });
@@ -239,12 +260,7 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<Boolean> isUnwritten() {
     return Calls.call(
-        "looking for writes since the upgrade",
-        SHORT_TIMEOUT,
-        () ->
-            components.postmaster.runs()
-                ? components.firstWrite.hasNotHappenedAfterFlush()
-                : components.firstWrite.hasNotHappened());
+        "looking for writes since the upgrade", SHORT_TIMEOUT, replacements::isUnwritten);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,30 +26,37 @@ final class MaintenanceJobs {
     Job session =
         Job.of("connecting to PostgreSQL", () -> components.maintenanceSession.run("select 1"));
     List<Job> jobs =
-        List.of(
-            Job.of("reloading the TLS certificate", components.certificate::keep),
-            session,
-            // The role is repaired early, because later jobs open new sessions with it.
-            Job.of("checking the role regent", components.supervisor::keep, session),
-            Job.of("checking the replication roles", components.memberRoles::keep, session),
-            Job.of(
-                "updating replication slots", () -> components.slots.keep(upstream.get()), session),
-            Job.of(
-                "dropping logical slots that block slot synchronization",
-                () -> upstream.get().ifPresent(components.slotCopies::dropObstructing),
-                session),
-            Job.of("recording the last backup", components.lastBackup::keep, session),
-            Job.of("checking subscriptions", components.subscriptions::keep, session),
-            Job.of(
-                "setting wal_retrieve_retry_interval", () -> usePrimaryRetryInterval(components)),
-            Job.of("monitoring the checkpointer", components.checkpointer::prepare, session),
-            Job.of("checking collation versions", components.textIndexes::keep, session),
-            Job.of("completing the major upgrade", components.afterUpgrade::keep, session),
-            // The old data is deleted only after the server has proved that the new data works.
-            Job.of(
-                "deleting the data that an upgrade replaced",
-                () -> deleteReplacedInBackground(components.folder.side),
-                session));
+        new ArrayList<>(
+            List.of(
+                Job.of("reloading the TLS certificate", components.certificate::keep),
+                session,
+                // The role is repaired early, because later jobs open new sessions with it.
+                Job.of("checking the role regent", components.supervisor::keep, session),
+                Job.of("checking the replication roles", components.memberRoles::keep, session),
+                Job.of(
+                    "updating replication slots",
+                    () -> components.slots.keep(upstream.get()),
+                    session),
+                Job.of(
+                    "dropping logical slots that block slot synchronization",
+                    () -> upstream.get().ifPresent(components.slotCopies::dropObstructing),
+                    session),
+                Job.of("recording the last backup", components.lastBackup::keep, session),
+                Job.of("checking subscriptions", components.subscriptions::keep, session),
+                Job.of(
+                    "setting wal_retrieve_retry_interval",
+                    () -> usePrimaryRetryInterval(components)),
+                Job.of("monitoring the checkpointer", components.checkpointer::prepare, session),
+                Job.of("checking collation versions", components.textIndexes::keep, session)));
+    components.extensions.stream()
+        .flatMap(extension -> extension.maintenanceJobs().stream())
+        .forEach(job -> jobs.add(Job.of(job.name(), job.action()::run, session)));
+    // The old data is deleted only after the server has proved that the new data works.
+    jobs.add(
+        Job.of(
+            "deleting the data that an upgrade replaced",
+            () -> deleteReplacedInBackground(components.folder.side),
+            session));
     return new Maintenance(jobs, JOB_DEADLINE, components.postmaster::runs, LOG::warn);
   }
 

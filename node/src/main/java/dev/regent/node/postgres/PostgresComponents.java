@@ -1,5 +1,6 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.postgres.adopt.Adoption;
 import dev.regent.node.postgres.adopt.InheritedSettings;
 import dev.regent.node.postgres.adopt.NewStandby;
@@ -62,11 +63,9 @@ import dev.regent.node.postgres.server.TriggerFile;
 import dev.regent.node.postgres.server.Walsenders;
 import dev.regent.node.postgres.sorting.TextIndexes;
 import dev.regent.node.postgres.sql.Checkpoints;
+import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.postgres.upgrade.AfterUpgrade;
-import dev.regent.node.postgres.upgrade.FirstWrite;
-import dev.regent.node.postgres.upgrade.MajorUpgrade;
 import dev.regent.node.postgres.wal.ArchiveTail;
 import dev.regent.node.postgres.wal.ArchivedWal;
 import dev.regent.node.postgres.wal.Replay;
@@ -75,6 +74,7 @@ import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Creates and connects the components to which {@link JdbcPostgres} delegates its work. */
 final class PostgresComponents {
@@ -121,9 +121,9 @@ final class PostgresComponents {
   final Shutdown shutdown;
   final Probes probes;
   final WalUsageQuery walUsage;
-  final MajorUpgrade majorUpgrade;
-  final AfterUpgrade afterUpgrade;
-  final FirstWrite firstWrite;
+  final InstalledVersions versions;
+  final OwnTransactions ownTransactions = new OwnTransactions();
+  final List<ServerExtension> extensions = new CopyOnWriteArrayList<>();
   final LastBackup lastBackup;
   final Subscriptions subscriptions;
   final TextIndexes textIndexes;
@@ -139,7 +139,7 @@ final class PostgresComponents {
     configuration = new Configuration(me, settings, peers);
     Secrets secrets = new Secrets(settings.secrets(), data);
     Conninfo conninfo = new Conninfo(secrets, settings.tls());
-    InstalledVersions versions = new InstalledVersions(settings.binaries(), data);
+    versions = new InstalledVersions(settings.binaries(), data);
     commands = versions.commands();
     folder = new DataFolder(me, data, versions);
     inspection = new Inspection(folder);
@@ -156,9 +156,9 @@ final class PostgresComponents {
     slots = new Slots(me, peers.stream().map(Upstream::member).toList(), sessions);
     slotCopies = new SlotCopies(sessions);
     RolesAndDatabases rolesAndDatabases = new RolesAndDatabases(secrets, new SingleUser(commands));
-    firstWrite = new FirstWrite(data, questions);
+
     memberRoles =
-        new MemberRoles(secrets, rolesAndDatabases, maintenanceSession, sessions, firstWrite);
+        new MemberRoles(secrets, rolesAndDatabases, maintenanceSession, sessions, ownTransactions);
     lastBackup = new LastBackup(maintenanceSession);
     subscriptions = new Subscriptions(maintenanceSession, this::synchronousCommit);
     textIndexes =
@@ -225,8 +225,7 @@ final class PostgresComponents {
     archiveCheck = new ArchiveCheck(questions, configuration::archiveCommand);
     missingLocales = new MissingLocales(sessions, questions);
     caveats = new Caveats(data, this::synchronousCommit, questions);
-    majorUpgrade = new MajorUpgrade(me, folder, versions, configuration, questions);
-    afterUpgrade = new AfterUpgrade(data, sessions, maintenanceSession, firstWrite);
+
     ownSessions =
         new OwnSessions(
             sessions,
@@ -266,6 +265,8 @@ final class PostgresComponents {
     commands.cancel();
     rewinding.cancel();
     newStandby.cancel();
-    majorUpgrade.cancel();
+    for (ServerExtension extension : extensions) {
+      extension.cancel();
+    }
   }
 }

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * collection, so that the operator sees them together. The returned values are meaningful only if
  * no error was collected.
  */
-final class Section {
+public final class Section {
   /** Quotes that HOCON treats as part of the text. */
   private static final Pattern QUOTED =
       Pattern.compile("(?s)(?:'(?<single>.*)'|[“”„‟«»‘’‚‛](?<typographic>.*)[“”„‟«»‘’‚‛])");
@@ -55,22 +55,22 @@ final class Section {
     return new Section(config, "", problems);
   }
 
-  boolean has(String key) {
+  public boolean has(String key) {
     knownKeys.add(key);
     return config.hasPath(key);
   }
 
   /** Whether the key has its default value. */
-  boolean isDefault(String key) {
+  public boolean isDefault(String key) {
     return config.hasPath(key) && FormerNames.isDefault(config.getValue(key));
   }
 
-  String text(String key) {
+  public String text(String key) {
     return read(key, "", "a string is expected", config::getString);
   }
 
   /** Reads a string that must match the pattern. */
-  String text(String key, String pattern, String expected) {
+  public String text(String key, String pattern, String expected) {
     String text = read(key, "", expected, config::getString);
     if (config.hasPath(key) && !text.matches(pattern)) {
       reportError(key, expected);
@@ -79,13 +79,13 @@ final class Section {
   }
 
   /** Reads one of the allowed words, in any case, and returns it in lower case. */
-  String choice(String key, List<String> allowed) {
+  public String choice(String key, List<String> allowed) {
     String expected = "one of " + String.join(", ", allowed) + " is expected";
     return text(key, "(?i)" + String.join("|", allowed), expected).toLowerCase(Locale.ROOT);
   }
 
   /** Reads an enum constant by its name. Returns the first constant if the value is invalid. */
-  <E extends Enum<E>> E choice(String key, E[] allowed) {
+  public <E extends Enum<E>> E choice(String key, E[] allowed) {
     Map<String, E> byName = new LinkedHashMap<>();
     for (E each : allowed) {
       byName.put(each.name().toLowerCase(Locale.ROOT), each);
@@ -93,11 +93,11 @@ final class Section {
     return byName.getOrDefault(choice(key, List.copyOf(byName.keySet())), allowed[0]);
   }
 
-  Path path(String key) {
+  public Path path(String key) {
     return read(key, Path.of(""), "a path is expected", Section.this::absolutePath);
   }
 
-  int integer(String key, int min, int max) {
+  public int integer(String key, int min, int max) {
     String expected = "a whole number from %d to %d is expected".formatted(min, max);
     Integer number = read(key, min, expected, config::getInt);
     if (number < min || number > max) {
@@ -108,15 +108,15 @@ final class Section {
     return number;
   }
 
-  int port(String key, int defaultPort) {
+  public int port(String key, int defaultPort) {
     return has(key) ? integer(key, 1, 65_535) : defaultPort;
   }
 
-  boolean flag(String key) {
+  public boolean flag(String key) {
     return read(key, false, "true or false is expected", this::booleanValue);
   }
 
-  long bytes(String key) {
+  public long bytes(String key) {
     String expected = "a size of at least 1B is expected, such as 500kB or 1MB";
     Long bytes = read(key, 1L, expected, it -> Units.bytes(config, it));
     if (bytes < 1) {
@@ -125,7 +125,7 @@ final class Section {
     return bytes;
   }
 
-  Duration duration(String key) {
+  public Duration duration(String key) {
     String expected = "a duration of at least 1ms is expected, such as 300ms, 1s or 2m";
     Duration duration = read(key, Duration.ofMillis(1), expected, it -> Units.duration(config, it));
     if (duration.toMillis() < 1) {
@@ -141,7 +141,7 @@ final class Section {
   }
 
   /** Reads a list of strings, which may be empty. The predicate must accept every element. */
-  List<String> texts(String key, Predicate<String> accepted, String expected) {
+  public List<String> texts(String key, Predicate<String> accepted, String expected) {
     List<String> texts = read(key, List.of(), expected, config::getStringList);
     if (!texts.stream().allMatch(accepted)) {
       reportError(key, expected);
@@ -150,7 +150,7 @@ final class Section {
   }
 
   /** Reads all keys of a block with their values as written. Names may contain dots. */
-  Map<String, String> texts(String key) {
+  public Map<String, String> texts(String key) {
     Map<String, String> texts = new LinkedHashMap<>();
     Config block = read(key, ConfigFactory.empty(), "a block {…} is expected", config::getConfig);
     for (Map.Entry<String, ConfigValue> entry : block.entrySet()) {
@@ -173,14 +173,14 @@ final class Section {
   }
 
   /** Reads a block that maps names to durations. */
-  Map<String, Duration> durations(String key) {
+  public Map<String, Duration> durations(String key) {
     Map<String, Duration> durations = new LinkedHashMap<>();
     Section block = section(key);
     texts(key).keySet().forEach(name -> durations.put(name, block.duration(name)));
     return durations;
   }
 
-  Section section(String key) {
+  public Section section(String key) {
     int before = problems.errors().size();
     Config block = read(key, ConfigFactory.empty(), "a block {…} is expected", config::getConfig);
     boolean broken = problems.errors().size() > before;
@@ -188,7 +188,7 @@ final class Section {
     return new Section(block, qualified(key), broken ? new Problems() : problems);
   }
 
-  List<Section> sections(String key) {
+  public List<Section> sections(String key) {
     List<? extends Config> blocks =
         read(key, List.of(), "a list [{…}, {…}] is expected", config::getConfigList);
     return IntStream.range(0, blocks.size())
@@ -197,7 +197,7 @@ final class Section {
   }
 
   /** Reports every key that has not been read as unknown. Call this after reading the block. */
-  void rejectUnknownKeys() {
+  public void rejectUnknownKeys() {
     config.root().entrySet().stream()
         .filter(entry -> !knownKeys.contains(entry.getKey()))
         .sorted(Map.Entry.comparingByKey())
@@ -216,12 +216,12 @@ final class Section {
   }
 
   /** Reports an invalid value. */
-  void reportError(String key, String why) {
+  public void reportError(String key, String why) {
     problem(key, config.getValue(key), why);
   }
 
   /** Reports an error that concerns the block as a whole. */
-  void reportError(String why) {
+  public void reportError(String why) {
     problems.errors().add(path + ": " + why);
   }
 

@@ -96,6 +96,7 @@ final class SettingsDraft {
                 delays.getOrDefault(me.name().name(), PostgresSettings.Remote.NONE.delay()),
                 upstreams.getOrDefault(me.name().name(), PostgresSettings.Remote.NONE.upstream())),
             tls);
+    Defaults.keys().forEach(regent::has); // Each add-on validates its own block.
     regent.rejectUnknownKeys();
     settings =
         new NodeSettings(

@@ -10,9 +10,6 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
-import java.net.MalformedURLException;
-import java.net.URI;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,10 +113,7 @@ public final class SettingsReader {
    * @throws ConfigException if the configuration cannot be resolved
    */
   public static Config ofArbiter(Config written) {
-    Config whole =
-        written
-            .withFallback(ConfigFactory.parseURL(ownDefaults()))
-            .resolve(ConfigResolveOptions.noSystem());
+    Config whole = written.withFallback(Defaults.FILE).resolve(ConfigResolveOptions.noSystem());
     Config part = ConfigFactory.empty().withValue(CLUSTER, whole.getValue(CLUSTER));
     for (Map.Entry<String, ConfigValue> setting : whole.getConfig("regent").entrySet()) {
       String path = "regent." + setting.getKey();
@@ -159,8 +153,7 @@ public final class SettingsReader {
       throw new SettingsException(mistake.get(), readLeniently(text));
     }
     try {
-      return readOver(
-          extraDefaults.withFallback(ConfigFactory.parseURL(ownDefaults())), file, overrides);
+      return readOver(extraDefaults.withFallback(Defaults.FILE), file, overrides);
     } catch (ConfigException.UnresolvedSubstitution e) {
       return loadAll(file, overrides, extraDefaults); // The file refers to a default of a library.
     } catch (ConfigException e) {
@@ -202,8 +195,7 @@ public final class SettingsReader {
   }
 
   private static Config readLeniently(Optional<ConfigurationText> text) {
-    Config defaults =
-        ConfigFactory.defaultOverrides().withFallback(ConfigFactory.parseURL(ownDefaults()));
+    Config defaults = ConfigFactory.defaultOverrides().withFallback(Defaults.FILE);
     try {
       return resolve(
           ConfigFactory.defaultOverrides()
@@ -253,20 +245,6 @@ public final class SettingsReader {
     return unmentioned && Files.exists(folder.getParent()) && !Files.exists(folder)
         ? config.withValue(TLS, ConfigValueFactory.fromAnyRef(false, "no folder " + folder))
         : config;
-  }
-
-  /**
-   * Locates Regent's own reference.conf in the JAR or directory that contains this class. A class
-   * path search would be slower, because many libraries also have a reference.conf.
-   */
-  private static URL ownDefaults() {
-    URL code = SettingsReader.class.getProtectionDomain().getCodeSource().getLocation();
-    String folder = code.getPath().endsWith("/") ? code.toString() : "jar:" + code + "!/";
-    try {
-      return URI.create(folder + "reference.conf").toURL();
-    } catch (MalformedURLException e) {
-      throw new IllegalStateException(folder, e);
-    }
   }
 
   /**

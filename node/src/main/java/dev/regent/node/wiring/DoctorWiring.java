@@ -1,5 +1,6 @@
 package dev.regent.node.wiring;
 
+import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.http.DoctorRoutes;
 import dev.regent.node.network.gossip.CurrentMembers;
@@ -47,7 +48,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** The checks that this member runs for {@code regent doctor}. */
-record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Observation> member) {
+record DoctorWiring(
+    NodeContext node,
+    Optional<LocalDatabase> data,
+    Supplier<Observation> member,
+    MemberAddOns addOns) {
 
   Route routes() {
     Optional<InstalledSoftware> installed =
@@ -120,6 +125,7 @@ record DoctorWiring(NodeContext node, Optional<LocalDatabase> data, Supplier<Obs
               .map(check -> new WithLogin(postgres::loginProblem, check))
               .forEach(checks::add);
         });
+    checks.addAll(addOns.collect(MemberExtension::checks));
     return checks;
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.node.wiring;
 
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.addon.fleet.FleetServer;
@@ -68,6 +69,7 @@ public final class Fleet {
   private final ClusterFolder folder;
 
   private final Journal journal;
+  private final List<AddOn> addOns;
   private final FleetOverview overview;
   private final ElectionWarmUp practice = new ElectionWarmUp(Path.of("/dev/shm"));
   private final Load load = new Load(EventLoop::processorNanos);
@@ -79,7 +81,8 @@ public final class Fleet {
   private Map<String, Map<String, Object>> seen = new HashMap<>();
   private boolean closed;
 
-  private Fleet(ClusterFolder folder) {
+  private Fleet(ClusterFolder folder, List<AddOn> addOns) {
+    this.addOns = addOns;
     this.folder = folder;
     this.journal = Journal.in(folder.journal());
     this.overview = new FleetOverview(folder, load, this::all, this::refusals);
@@ -91,7 +94,7 @@ public final class Fleet {
    * @param page the listen address of the web UI
    * @return the exit status
    */
-  public static int run(ClusterFolder folder, InetSocketAddress page)
+  public static int run(ClusterFolder folder, InetSocketAddress page, List<AddOn> addOns)
       throws IOException, InterruptedException {
     Thread.ofPlatform().daemon().start(LastCrash::report);
     LOG.info(
@@ -106,7 +109,7 @@ public final class Fleet {
                     new IOException(
                         "another arbiter process is already running for the clusters in "
                             + folder.path()));
-    Fleet fleet = new Fleet(folder);
+    Fleet fleet = new Fleet(folder, addOns);
     Systemd systemd = Systemd.ofProcess();
     try (lock;
         WatchService changes = folder.path().getFileSystem().newWatchService();
@@ -242,7 +245,7 @@ public final class Fleet {
     synchronized (seats) {
       refused.remove(name);
       if (!closed) {
-        seats.put(name, Seat.open(file, starts, journal));
+        seats.put(name, Seat.open(file, starts, journal, addOns));
       }
     }
   }

@@ -26,7 +26,6 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
@@ -69,6 +68,7 @@ final class Guardian {
   private final CurrentMembers currentMembers;
   private final Optional<LocalDatabase> data;
   private final DecisionObservers observers;
+  private final MemberAddOns addOns;
   private final CompletableFuture<Handles> started;
   private final CompletableFuture<Effect.Exit> exit;
   // The witness's write error is cached here, so that a status request never waits for a hung disk.
@@ -79,8 +79,10 @@ final class Guardian {
       NodeContext node,
       Optional<LocalDatabase> data,
       DecisionObservers observers,
+      MemberAddOns addOns,
       CompletableFuture<Handles> started,
       CompletableFuture<Effect.Exit> exit) {
+    this.addOns = addOns;
     this.node = node;
     this.settings = node.settings();
     this.currentMembers = node.currentMembers();
@@ -89,16 +91,6 @@ final class Guardian {
     this.started = started;
     this.exit = exit;
   }
-
-  /**
-   * The parts of the running actor system that the rest of the node uses.
-   *
-   * @param status requests the cluster's status as this member sees it
-   */
-  record Handles(
-      ActorRef<Event> coordinator,
-      ActorRef<Membership.Command> membership,
-      Supplier<CompletionStage<ClusterStatus>> status) {}
 
   /**
    * Creates the root actor of the control system, the actor system that runs everything except
@@ -111,11 +103,12 @@ final class Guardian {
       NodeContext node,
       Optional<LocalDatabase> data,
       DecisionObservers observers,
+      MemberAddOns addOns,
       CompletableFuture<Handles> started,
       CompletableFuture<Effect.Exit> exit) {
     return Behaviors.setup(
         context -> {
-          Guardian guardian = new Guardian(node, data, observers, started, exit);
+          Guardian guardian = new Guardian(node, data, observers, addOns, started, exit);
           ActorRef<Coordinator.Command> coordinator =
               context.spawn(
                   Coordinator.create(rules(node.settings()), observers, guardian::startActors),
@@ -184,6 +177,7 @@ final class Guardian {
             SettingsReload.create(
                 node,
                 data.map(LocalDatabase::postgres),
+                addOns::isReloadable,
                 events,
                 scatterGather,
                 status,
@@ -196,11 +190,7 @@ final class Guardian {
         new RingWiring(currentMembers, scatterGather, witness, events, status, pages, liveness);
     HttpWiring http =
         new HttpWiring(
-            node,
-            data,
-            observers,
-            new StatusRoutes(settings, currentMembers, ring),
-            (pooler, paused) -> events.tell(new Event.PoolerSeen(pooler, paused)));
+            node, data, observers, new StatusRoutes(settings, currentMembers, ring), addOns);
     http.open(context.getSystem(), ring, pages);
     context.spawn(
         RequestRouter.create(
@@ -241,8 +231,8 @@ final class Guardian {
         case Effect.ReadSettings(long replyId) ->
             settingsReload.tell(new SettingsReload.Read(replyId));
         case Effect.CatchUp catchUp -> data.ifPresent(side -> side.postgres().catchUp());
-        case Effect.CheckUpgrade(long replyId, int version, boolean rehearse) ->
-            pendingReplies.answer(replyId, data.orElseThrow().upgrade().begin(version, rehearse));
+        case Effect.ToAddOn request ->
+            pendingReplies.answer(request.replyId(), addOns.answer(request));
         case Effect.SetMembers(MemberList memberList) -> {
           setMembers(memberList);
           database.ifPresent(LocalDatabase.Actuators::membersChanged);
@@ -283,7 +273,7 @@ final class Guardian {
   /** Completes the status with details that the coordinator does not know. */
   private MemberStatus complete(MemberStatus status) {
     MemberStatus known = status.withFindings(witnessFindings).withFindings(certificate);
-    return data.map(side -> side.describe(known)).orElse(known);
+    return addOns.describe(data.map(side -> side.describe(known)).orElse(known));
   }
 
   static Rules rules(NodeSettings settings) {

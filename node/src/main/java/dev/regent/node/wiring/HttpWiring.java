@@ -2,8 +2,7 @@ package dev.regent.node.wiring;
 
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
-import dev.regent.node.addon.upgrade.RollbackReport;
-import dev.regent.node.addon.upgrade.UpgradeReport;
+import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.cli.ShortCommands;
 import dev.regent.node.cli.view.HistoryClient;
 import dev.regent.node.core.coordinator.CurrentState;
@@ -22,11 +21,9 @@ import dev.regent.node.http.OperatorToken;
 import dev.regent.node.http.RingRoutes;
 import dev.regent.node.http.StatusRoutes;
 import dev.regent.node.http.TimeLineRoutes;
-import dev.regent.node.http.UpgradeRoutes;
 import dev.regent.node.http.WebUiRoutes;
 import dev.regent.node.http.health.HealthRoutes;
 import dev.regent.node.http.health.PatroniRoutes;
-import dev.regent.node.http.health.PoolerRoutes;
 import dev.regent.node.http.port.HttpPort;
 import dev.regent.node.http.port.SharedSockets;
 import dev.regent.node.network.gossip.CurrentMembers;
@@ -36,7 +33,6 @@ import dev.regent.node.observation.history.LastHour;
 import dev.regent.node.observation.metrics.Metrics;
 import dev.regent.node.observation.status.FindingsWatch;
 import dev.regent.node.postgres.api.WalUsage;
-import dev.regent.node.postgres.upgrade.FormerCopy;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
@@ -44,6 +40,7 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +49,7 @@ import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.function.Function;
 import org.slf4j.Logger;
@@ -76,7 +74,7 @@ final class HttpWiring {
   private final Optional<LocalDatabase> data;
   private final DecisionObservers observers;
   private final StatusRoutes status;
-  private final PoolerRoutes.Reports poolers;
+  private final MemberAddOns addOns;
   private final FindingsWatch findings;
   private final LastHour hour = new LastHour();
 
@@ -85,14 +83,14 @@ final class HttpWiring {
       Optional<LocalDatabase> data,
       DecisionObservers observers,
       StatusRoutes status,
-      PoolerRoutes.Reports poolers) {
+      MemberAddOns addOns) {
     this.node = node;
     this.settings = node.settings();
     this.currentMembers = node.currentMembers();
     this.data = data;
     this.observers = observers;
     this.status = status;
-    this.poolers = poolers;
+    this.addOns = addOns;
     this.findings = new FindingsWatch(observers::record);
   }
 
@@ -157,9 +155,7 @@ final class HttpWiring {
         sites.hidden(
             concat(
                 new HealthRoutes(member::observe, settings.replication().maximumLag()).routes(),
-                new PoolerRoutes(
-                        member::admitsPoolers, member::isUpgrading, poolers, currentMembers)
-                    .routes(),
+                anyOf(addOns.collect(MemberExtension::openRoutes)),
                 PatroniRoutes.member(settings.cluster(), member::observe),
                 ApiRoutes.routes(),
                 new Authorization(token(), settings.management().reading(), this::maySendCommands)
@@ -175,26 +171,18 @@ final class HttpWiring {
                                     new TimeLineRoutes(() -> new HistoryClient(settings).read())
                                         .routes())),
                             new MetricsRoutes(metrics()).routes(),
-                            new CommandRoutes(new ShortCommands(node.services().configuration()))
+                            new CommandRoutes(
+                                    new ShortCommands(
+                                        node.services().addOns(), node.services().configuration()))
                                 .routes(),
-                            new DoctorWiring(node, data, member::observe).routes(),
-                            new UpgradeRoutes(this::upgrade, this::rollback).routes(),
+                            new DoctorWiring(node, data, member::observe, addOns).routes(),
+                            anyOf(addOns.collect(MemberExtension::routes)),
                             new OperatorRoutes(ring, new CommandAudit(observers::record)).routes(),
                             pages.routes())))));
   }
 
-  private UpgradeReport upgrade() {
-    return data.map(side -> side.upgrade().now())
-        .orElseGet(() -> UpgradeReport.none(settings.me().name().name()));
-  }
-
-  private RollbackReport rollback() {
-    return data.isEmpty()
-        ? RollbackReport.ARBITER
-        : RollbackReport.of(
-            settings.me().name(),
-            observers.state().observe().status().clusterState(),
-            new FormerCopy(settings.postgres()));
+  private static Route anyOf(List<Route> routes) {
+    return concat(Directives.reject(), routes.toArray(Route[]::new));
   }
 
   private Metrics metrics() {
@@ -205,6 +193,7 @@ final class HttpWiring {
         hour::lags);
     node.credentials()
         .ifPresent(folder -> metrics.withCertificate(() -> folder.current().expire()));
+    addOns.registerMetrics(metrics.registry());
     return metrics;
   }
 

@@ -1,6 +1,5 @@
 package dev.regent.node.wiring;
 
-import dev.regent.node.addon.upgrade.UpgradeExamination;
 import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
@@ -29,10 +28,8 @@ import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.api.WalUsage;
-import dev.regent.node.postgres.upgrade.UpgradeCheck;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
-import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
@@ -64,13 +61,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  */
 record LocalDatabase(
     NodeSettings settings,
-    Postgres postgres,
+    JdbcPostgres postgres,
     Fence fence,
     Event.Directory found,
     String version,
     AtomicReference<List<Finding>> caveats,
-    AtomicReference<WalUsage> wal,
-    UpgradeExamination upgrade) {
+    AtomicReference<WalUsage> wal) {
 
   private static final Duration DISK_SPACE_PERIOD = Duration.ofSeconds(2);
 
@@ -106,7 +102,7 @@ record LocalDatabase(
             .filter(member -> member.role() == Role.DATA)
             .map(it -> new Upstream(it.name(), it.host(), it.postgresPort()))
             .toList();
-    Postgres postgres;
+    JdbcPostgres postgres;
     try {
       postgres = new JdbcPostgres(settings.me().name(), settings.postgres(), dataPeers);
     } catch (IllegalArgumentException e) {
@@ -126,12 +122,7 @@ record LocalDatabase(
         found,
         version,
         new AtomicReference<>(List.of()),
-        new AtomicReference<>(WalUsage.NONE),
-        new UpgradeExamination(
-            settings.me().name().name(),
-            new UpgradeCheck(
-                    () -> SettingsReader.read(SettingsReader.loadOwn()).postgres(), postgres::ask)
-                ::run));
+        new AtomicReference<>(WalUsage.NONE));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.core.decision.state.Effect;
@@ -68,18 +69,21 @@ public final class Node {
 
   private final NodeSettings settings;
   private final DecisionObservers observers;
+  private final MemberAddOns addOns;
   private final ActorSystem<Void> control;
-  private final Guardian.Handles handles;
+  private final Handles handles;
   private final CompletableFuture<Effect.Exit> exit;
 
   private Node(
       NodeSettings settings,
       DecisionObservers observers,
+      MemberAddOns addOns,
       ActorSystem<Void> control,
-      Guardian.Handles handles,
+      Handles handles,
       CompletableFuture<Effect.Exit> exit) {
     this.settings = settings;
     this.observers = observers;
+    this.addOns = addOns;
     this.control = control;
     this.handles = handles;
     this.exit = exit;
@@ -114,12 +118,12 @@ public final class Node {
    *
    * @return the exit status
    */
-  public static int run(NodeSettings settings, WrittenSettings written) {
+  public static int run(NodeSettings settings, WrittenSettings written, List<AddOn> addOns) {
     // Report in the background, so that startup does not wait for it.
     Thread.ofPlatform().daemon().start(LastCrash::report);
     Node node;
     try {
-      node = start(settings, written, ProcessServices.ofProcess(settings));
+      node = start(settings, written, ProcessServices.ofProcess(settings, addOns));
     } catch (StartException e) {
       LOG.error("{}", e.getMessage());
       return e.status();
@@ -179,12 +183,15 @@ public final class Node {
     }
     DecisionObservers observers =
         new DecisionObservers(settings, Guardian.rules(settings), services);
-    CompletableFuture<Guardian.Handles> started = new CompletableFuture<>();
+    CompletableFuture<Handles> started = new CompletableFuture<>();
     CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
+    MemberAddOns addOns = MemberAddOns.of(node, data, observers, started);
     ActorSystem<Void> control =
-        startControl(node, Guardian.create(node, data, observers, started, exit));
+        startControl(node, Guardian.create(node, data, observers, addOns, started, exit));
     try {
-      return new Node(settings, observers, control, started.join(), exit);
+      Handles handles = started.join();
+      addOns.startJobs();
+      return new Node(settings, observers, addOns, control, handles, exit);
     } catch (CompletionException e) {
       control.terminate();
       throw new StartException(exit.join().status(), exit.join().sentence());
@@ -230,6 +237,7 @@ public final class Node {
    */
   void close() {
     Effect.Exit last = exit.join();
+    addOns.stopJobs();
     if (last.status() == 0) {
       LOG.info("{} exits: {}", settings.me().name(), last.sentence());
     } else {

@@ -2,6 +2,7 @@ package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.observation.hooks.Systemd;
@@ -10,6 +11,7 @@ import dev.regent.node.runtime.Lane;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.values.Member;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
@@ -31,29 +33,32 @@ record ProcessServices(
     Config libraries,
     Optional<Lane> lane,
     Systemd systemd,
-    DurableRecord record) {
+    DurableRecord record,
+    List<AddOn> addOns) {
 
   /** Returns the services for a member that has the process to itself. */
-  static ProcessServices ofProcess(NodeSettings settings) {
+  static ProcessServices ofProcess(NodeSettings settings, List<AddOn> addOns) {
     return new ProcessServices(
-        SettingsReader::loadOwn,
+        AddOn.configured(addOns, SettingsReader::loadOwn),
         ConfigFactory.load(),
         Optional.empty(),
         Systemd.ofProcess(),
-        DurableRecord.in(settings.witnessDirectory()));
+        DurableRecord.in(settings.witnessDirectory()),
+        addOns);
   }
 
   /**
    * Returns the services for one cluster of a shared arbiter. The cluster's configuration cannot
    * override library settings.
    */
-  static ProcessServices shared(ClusterFile cluster, DurableRecord record) {
+  static ProcessServices shared(ClusterFile cluster, DurableRecord record, List<AddOn> addOns) {
     return new ProcessServices(
         cluster::load,
         cluster.config().withOnlyPath("regent").withFallback(ConfigFactory.defaultReference()),
         Optional.of(new Lane(cluster.name())),
         Systemd.none(),
-        record);
+        record,
+        addOns);
   }
 
   boolean shared() {

@@ -1,5 +1,6 @@
 package dev.regent.node.wiring;
 
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.addon.fleet.RecordLock;
 import dev.regent.node.core.decision.state.Effect;
@@ -13,6 +14,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -42,6 +44,7 @@ final class Seat {
   private final ClusterLog log;
   private final Executor starts;
   private final Journal journal;
+  private final List<AddOn> addOns;
 
   private boolean wanted = true;
   private boolean starting;
@@ -51,11 +54,12 @@ final class Seat {
   private String trouble = "is starting";
   private Duration restartDelay = MIN_RESTART_DELAY;
 
-  private Seat(ClusterFile cluster, Executor starts, Journal journal) {
+  private Seat(ClusterFile cluster, Executor starts, Journal journal, List<AddOn> addOns) {
     this.cluster = cluster;
     this.log = new ClusterLog(cluster.name());
     this.starts = starts;
     this.journal = journal;
+    this.addOns = addOns;
   }
 
   /**
@@ -63,8 +67,8 @@ final class Seat {
    *
    * @param starts the executor that starts arbiters; it limits how many start at the same time
    */
-  static Seat open(ClusterFile cluster, Executor starts, Journal journal) {
-    Seat seat = new Seat(cluster, starts, journal);
+  static Seat open(ClusterFile cluster, Executor starts, Journal journal, List<AddOn> addOns) {
+    Seat seat = new Seat(cluster, starts, journal, addOns);
     starts.execute(seat.log.wrap(seat::start));
     return seat;
   }
@@ -106,7 +110,7 @@ final class Seat {
           Node.start(
               cluster.settings(),
               WrittenSettings.of(cluster.config()),
-              ProcessServices.shared(cluster, record));
+              ProcessServices.shared(cluster, record, addOns));
       onStarted(started);
     } catch (Node.StartException e) {
       failed(String.valueOf(e.getMessage()));

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -77,6 +78,7 @@ final class SettingsReload {
   private final Optional<RemoteWrite> remoteWrite;
   private final ActorRef<Event> coordinator;
   private final SettingsInForce inForce;
+  private final Predicate<String> reloadedByAddOn;
   private final Supplier<Config> configuration;
 
   /** Why the configured {@code synchronous_commit} level is not in effect yet; empty if it is. */
@@ -85,6 +87,7 @@ final class SettingsReload {
   private SettingsReload(
       NodeContext node,
       Optional<Postgres> postgres,
+      Predicate<String> reloadedByAddOn,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
       Supplier<CompletionStage<MemberStatus>> status) {
@@ -94,6 +97,7 @@ final class SettingsReload {
     this.inForce = node.inForce();
     this.configuration = node.services().configuration();
     this.postgres = postgres;
+    this.reloadedByAddOn = reloadedByAddOn;
     this.coordinator = coordinator;
   }
 
@@ -103,6 +107,7 @@ final class SettingsReload {
   static Behavior<Command> create(
       NodeContext node,
       Optional<Postgres> postgres,
+      Predicate<String> reloadedByAddOn,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
       Supplier<CompletionStage<MemberStatus>> status,
@@ -112,7 +117,8 @@ final class SettingsReload {
             Behaviors.withTimers(
                 timers -> {
                   SettingsReload reload =
-                      new SettingsReload(node, postgres, coordinator, scatterGather, status);
+                      new SettingsReload(
+                          node, postgres, reloadedByAddOn, coordinator, scatterGather, status);
                   // Apply the commit level at startup too, because it may have changed while the
                   // node was stopped.
                   context.getSelf().tell(Retry.DUE);
@@ -205,6 +211,7 @@ final class SettingsReload {
       boolean ofDatabase = key.startsWith("replication.") || key.startsWith("postgres.");
       boolean changeable =
           CHANGEABLE.contains(key)
+              || reloadedByAddOn.test(key)
               || key.startsWith(POSTGRES_PREFIX)
               || key.startsWith(WrittenSettings.DELAY)
               || key.startsWith(WrittenSettings.UPSTREAM);

@@ -2,18 +2,18 @@ package dev.regent.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
+import dev.regent.node.Main;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class ManualPageTest {
-  private final Map<String, String> pages = ManualPage.all();
+  private final Map<String, String> pages = ManualPage.all(Regent.forHelp(Main.addOns()));
 
   @Test
   void everyCommandHasOne_withItsOptions() {
-    CommandLine regent = Regent.commandLine((settings, written) -> 0, ConfigFactory::empty);
+    CommandLine regent = Regent.forHelp(Main.addOns());
     regent.getSubcommands().values().stream()
         .map(CommandLine::getCommandSpec)
         .filter(command -> !command.helpCommand())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.Main;
 import dev.regent.node.http.ApiDocument;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.postgres.inspection.AdoptionMark;
@@ -337,7 +338,7 @@ class RegentTest {
   /** But those that go on until they are interrupted, what picocli brings along, and the script. */
   @Test
   void every_command_speaks_to_programs() {
-    assertThat(Regent.commandLine(node, () -> config).getSubcommands())
+    assertThat(Regent.commandLine(node, Main.addOns(), () -> config).getSubcommands())
         .allSatisfy(
             (name, command) ->
                 assertThat(command.getCommandSpec().optionsMap().containsKey("--json"))

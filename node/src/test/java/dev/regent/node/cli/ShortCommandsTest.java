@@ -3,6 +3,7 @@ package dev.regent.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.Main;
 import dev.regent.node.settings.SettingsReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ShortCommandsTest {
-  private final ShortCommands commands = new ShortCommands(SettingsReader::loadOwn);
+  private final ShortCommands commands = new ShortCommands(Main.addOns(), SettingsReader::loadOwn);
 
   @Test
   void saysWhatTheCommandPrints_andItsExitStatus() throws Exception {
@@ -76,7 +77,7 @@ class ShortCommandsTest {
 
   @Test
   void leavesAWrongConfigurationToWhoMayReadIt() throws Exception {
-    ShortCommands wrong = new ShortCommands(ConfigFactory::empty);
+    ShortCommands wrong = new ShortCommands(Main.addOns(), ConfigFactory::empty);
 
     assertThat(wrong.run(false, List.of("url"), false).toCompletableFuture().get()).isEmpty();
   }
@@ -86,6 +87,7 @@ class ShortCommandsTest {
     CountDownLatch end = new CountDownLatch(1);
     ShortCommands slow =
         new ShortCommands(
+            Main.addOns(),
             () -> {
               try {
                 end.await();

@@ -1,6 +1,7 @@
 package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
+import dev.regent.node.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -12,7 +13,7 @@ public record TypedCommand(int status, String out, String err) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int status =
-        Regent.commandLine(node, () -> config)
+        Regent.commandLine(node, Main.addOns(), () -> config)
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(words);

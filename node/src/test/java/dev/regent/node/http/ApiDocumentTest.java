@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every route, command and field must be described in the OpenAPI document. */
 class ApiDocumentTest {
-  private static final Path ROUTES = Path.of("src/main/java/dev/regent/node/http");
+  private static final Path ROUTES = Path.of("src/main/java/dev/regent/node");
 
   /** How routes name their paths: {@code segment("regent").slash("status")}, {@code "alive"}. */
   private static final Pattern PATH =

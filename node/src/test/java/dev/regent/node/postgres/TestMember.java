@@ -3,6 +3,7 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.addon.upgrade.server.UpgradeSteps;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.api.DataDirectory;
@@ -227,7 +228,13 @@ public final class TestMember implements AutoCloseable {
 
   /** The same after its configuration file was changed. */
   public JdbcPostgres reborn(PostgresSettings others) {
-    return new JdbcPostgres(me, others, List.of());
+    return create(others, List.of());
+  }
+
+  private JdbcPostgres create(PostgresSettings with, List<Upstream> peers) {
+    JdbcPostgres created = new JdbcPostgres(me, with, peers);
+    created.extend(new UpgradeSteps(me, with, created.context()));
+    return created;
   }
 
   /** The same with other binaries. */
@@ -254,7 +261,7 @@ public final class TestMember implements AutoCloseable {
             .filter(name -> !name.equals(me.name()))
             .map(name -> new Upstream(new MemberId(name), "127.0.0.1", 0))
             .toList();
-    return new JdbcPostgres(me, others, peers);
+    return create(others, peers);
   }
 
   public Upstream upstream() {

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +42,7 @@ class NodeStartIT {
                   Node.start(
                       cluster.settings(),
                       WrittenSettings.of(cluster.config()),
-                      ProcessServices.ofProcess(cluster.settings())))
+                      ProcessServices.ofProcess(cluster.settings(), List.of())))
           .withMessageStartingWith(
               "arbiter cannot start: cannot listen on port " + taken.getLocalPort())
           .withMessageContaining("already in use")

@@ -99,7 +99,7 @@ class SeatIT {
         """
             .formatted(Stream.concat(Stream.of(cluster, tls), ports.stream()).toArray()));
     ClusterFile file = folder.read(cluster);
-    seats.put(cluster, Seat.open(file, starts, journal));
+    seats.put(cluster, Seat.open(file, starts, journal, List.of()));
     return file;
   }
 
@@ -220,7 +220,7 @@ class SeatIT {
     await(() -> status(going).contains("Connection refused"));
     assertThat(status(staying)).contains("\"staying\"");
 
-    seats.put("going", Seat.open(going, starts, journal));
+    seats.put("going", Seat.open(going, starts, journal, List.of()));
     await(() -> status(going).contains("\"going\""));
   }
 

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.pooler;
 
-import dev.regent.node.http.health.PoolerRoutes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

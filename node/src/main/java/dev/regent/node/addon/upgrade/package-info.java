@@ -1,4 +1,7 @@
-/** Runs a member's upgrade check in the background, and reports its progress and its result. */
+/**
+ * Major version upgrades of PostgreSQL. The steps that the members must agree on are in {@code
+ * UpgradePolicy}; everything else is here.
+ */
 @NullMarked
 package dev.regent.node.addon.upgrade;
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * be cancelled after it was accepted, because some risks of data loss become visible only while it
  * runs.
  */
-final class Cancellation {
+public final class Cancellation {
   private static final int ATTEMPTS = 4;
 
   /** The delay between attempts. A member writes its history shortly after its status changes. */
@@ -28,12 +28,12 @@ final class Cancellation {
   private final Instant since = Instant.now().minus(CLOCK_SKEW);
 
   /** Create the instance just before sending the command, because older entries are ignored. */
-  Cancellation(NodeSettings settings) {
+  public Cancellation(NodeSettings settings) {
     this.settings = settings;
   }
 
   /** Returns the newest history entry about a cancellation. Blocks for a few seconds at most. */
-  Optional<String> reason() throws InterruptedException {
+  public Optional<String> reason() throws InterruptedException {
     HistoryClient history = new HistoryClient(settings);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       for (JsonNode entry : history.read().entries().reversed()) {

@@ -26,7 +26,7 @@ import java.util.Optional;
 /**
  * Sends commands to a node, usually the local one, which forwards them to the responsible member.
  */
-final class CommandClient {
+public final class CommandClient {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
@@ -34,11 +34,11 @@ final class CommandClient {
   private final Optional<Connector> other;
 
   /** Opens an authenticated connection. */
-  interface Connector {
+  public interface Connector {
     URLConnection open() throws IOException;
   }
 
-  CommandClient(NodeSettings settings) {
+  public CommandClient(NodeSettings settings) {
     this(settings, Optional.empty());
   }
 
@@ -51,12 +51,12 @@ final class CommandClient {
    * Creates a client for the node at this address. The client authenticates with this member's
    * certificate.
    */
-  static CommandClient to(String address, MemberHttp members, NodeSettings settings) {
+  public static CommandClient to(String address, MemberHttp members, NodeSettings settings) {
     return new CommandClient(settings, Optional.of(() -> members.open(address, "orders")));
   }
 
   /** The result of a command. */
-  sealed interface Outcome {
+  public sealed interface Outcome {
     /**
      * The command was accepted and is in progress.
      *
@@ -74,7 +74,8 @@ final class CommandClient {
   /**
    * Sends a command, and retries it until the timeout while it is rejected for a temporary reason.
    */
-  Outcome sendWithRetries(OperatorCommand command, Duration timeout) throws InterruptedException {
+  public Outcome sendWithRetries(OperatorCommand command, Duration timeout)
+      throws InterruptedException {
     long until = System.nanoTime() + timeout.toNanos();
     Outcome outcome = sendOnce(command);
     while (outcome instanceof Outcome.Declined declined

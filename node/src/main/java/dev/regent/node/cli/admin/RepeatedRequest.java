@@ -12,13 +12,13 @@ import java.util.function.Predicate;
  * the member that accepted the command may crash or lose an election before a majority has stored
  * the change.
  */
-final class RepeatedRequest {
+public final class RepeatedRequest {
   private static final Duration RESEND_INTERVAL = Duration.ofSeconds(2);
 
   private final LocalNodeClient node;
   private final CommandClient commandClient;
 
-  RepeatedRequest(LocalNodeClient node, CommandClient commandClient) {
+  public RepeatedRequest(LocalNodeClient node, CommandClient commandClient) {
     this.node = node;
     this.commandClient = commandClient;
   }
@@ -31,7 +31,7 @@ final class RepeatedRequest {
    *
    * @return the error, or empty on success
    */
-  Optional<String> send(
+  public Optional<String> send(
       OperatorCommand command, Predicate<ClusterStatus> recorded, Duration timeout)
       throws InterruptedException {
     long until = System.nanoTime() + timeout.toNanos();

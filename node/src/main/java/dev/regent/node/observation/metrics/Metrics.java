@@ -73,6 +73,11 @@ public final class Metrics {
     JvmGarbageCollectorMetrics.builder().register(registry);
   }
 
+  /** Returns the registry, in which add-ons register their metrics. */
+  public PrometheusRegistry registry() {
+    return registry;
+  }
+
   /** Adds the expiry time of this member's certificate. */
   public Metrics withCertificate(Supplier<Instant> expires) {
     gauge(

@@ -3,10 +3,10 @@ package dev.regent.node.postgres.roles;
 import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
 
 import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.postgres.upgrade.FirstWrite;
 import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -45,7 +45,7 @@ public final class MemberRoles {
   private final RolesAndDatabases rolesAndDatabases;
   private final PersistentSession session;
   private final Sessions sessions;
-  private final FirstWrite firstWrite;
+  private final OwnTransactions ownTransactions;
 
   /**
    * Passwords that were already checked, by role. Each check takes milliseconds of processor time.
@@ -57,9 +57,9 @@ public final class MemberRoles {
       RolesAndDatabases rolesAndDatabases,
       PersistentSession session,
       Sessions sessions,
-      FirstWrite firstWrite) {
+      OwnTransactions ownTransactions) {
     this.sessions = sessions;
-    this.firstWrite = firstWrite;
+    this.ownTransactions = ownTransactions;
     this.secrets = secrets;
     this.rolesAndDatabases = rolesAndDatabases;
     this.session = session;
@@ -99,7 +99,7 @@ public final class MemberRoles {
     }
     try (Session there = sessions.open(MEMBERS_DATABASE, REPAIR_TIMEOUT)) {
       int version = Integer.parseInt(there.text("show server_version_num")) / 10_000;
-      firstWrite.runOwn(there, RewindRights.grants(version));
+      ownTransactions.run(there, RewindRights.grants(version));
     }
     if (missing) {
       LOG.info(

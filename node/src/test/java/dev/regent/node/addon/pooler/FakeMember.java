@@ -1,7 +1,6 @@
 package dev.regent.node.addon.pooler;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.regent.node.http.health.PoolerRoutes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -19,6 +19,11 @@ public sealed interface Effect {
   /** An instruction that the coordinator forwards to an actuator, the actor that carries it out. */
   sealed interface ToActuator extends Effect {}
 
+  /** An operator's request that an add-on carries out and answers. */
+  sealed interface ToAddOn extends ToActuator {
+    long replyId();
+  }
+
   /** An instruction to PostgreSQL or the fence. Arbiters have neither. */
   sealed interface ToDatabase extends ToActuator {}
 
@@ -37,7 +42,7 @@ public sealed interface Effect {
   record ReadSettings(long replyId) implements ToActuator {}
 
   /** Starts the checks for a major upgrade, and tells the operator whether they have started. */
-  record CheckUpgrade(long replyId, int version, boolean rehearse) implements ToActuator {}
+  record CheckUpgrade(long replyId, int version, boolean rehearse) implements ToAddOn {}
 
   /** Suspends the configured replay delay for some minutes. */
   record CatchUp() implements ToActuator {}

@@ -1,0 +1,74 @@
+package dev.regent.node.addon.api;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.MemberStatus;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** An add-on's part of one running member. No method may block. */
+public interface MemberExtension {
+  /** Contributes nothing. */
+  MemberExtension NONE = new MemberExtension() {};
+
+  /**
+   * Returns HTTP routes. As for all of Regent's routes, requests that change something need the
+   * operator's credentials, and {@code management.reading} decides who may read.
+   */
+  default List<Route> routes() {
+    return List.of();
+  }
+
+  /** Returns HTTP routes that need no authentication, like the health checks. */
+  default List<Route> openRoutes() {
+    return List.of();
+  }
+
+  /** Returns checks for {@code regent doctor}. */
+  default List<Check> checks() {
+    return List.of();
+  }
+
+  /** Registers Prometheus metrics. Their callbacks must not block. */
+  default void registerMetrics(PrometheusRegistry registry) {}
+
+  /** Returns the member's status with the add-on's fields and findings. */
+  default MemberStatus describe(MemberStatus status) {
+    return status;
+  }
+
+  /**
+   * Returns background jobs, each with the pause before each of its runs. A job has its own thread
+   * and no deadline. The thread is interrupted when the member stops.
+   */
+  default Map<Job, Duration> backgroundJobs() {
+    return Map.of();
+  }
+
+  /**
+   * Whether the add-on reads this setting from {@link MemberContext#inForce}, so that {@code regent
+   * reload} can change it without a restart.
+   */
+  default boolean isReloadable(String key) {
+    return false;
+  }
+
+  /**
+   * Carries out an instruction of the failover policy. Returns empty if it is for another add-on.
+   */
+  default Optional<Answer> answer(Effect.ToAddOn effect) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the add-on's part of PostgreSQL's life cycle. Called once, and only on a data member.
+   */
+  default ServerExtension server() {
+    return ServerExtension.NONE;
+  }
+}

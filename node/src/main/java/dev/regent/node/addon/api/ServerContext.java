@@ -1,0 +1,28 @@
+package dev.regent.node.addon.api;
+
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Sessions;
+
+/**
+ * The parts of a data member's PostgreSQL that an add-on may use. Except for {@code postgres},
+ * their methods block.
+ *
+ * @param questions the shared session for short queries on behalf of an operator
+ * @param maintenanceSession the shared session for maintenance jobs
+ */
+public record ServerContext(
+    Postgres postgres,
+    DataFolder folder,
+    InstalledVersions versions,
+    Configuration configuration,
+    Postmaster postmaster,
+    Sessions sessions,
+    PersistentSession questions,
+    PersistentSession maintenanceSession,
+    OwnTransactions ownTransactions) {}

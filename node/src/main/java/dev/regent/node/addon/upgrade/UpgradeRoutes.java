@@ -1,0 +1,50 @@
+package dev.regent.node.addon.upgrade;
+
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.addon.upgrade.report.RollbackReport;
+import dev.regent.node.addon.upgrade.report.UpgradeReport;
+import dev.regent.node.http.JsonResponse;
+import dev.regent.protocol.text.PlainJson;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * Serves this member's reports for {@code regent upgrade}: {@code GET /regent/upgrade} returns an
+ * {@link UpgradeReport}, and {@code GET /regent/rollback} a {@link RollbackReport}.
+ */
+public final class UpgradeRoutes {
+  private static final ObjectMapper JSON = PlainJson.mapper();
+
+  private final Supplier<UpgradeReport> upgrade;
+  private final Supplier<RollbackReport> rollback;
+
+  /** Creates the routes. The rollback report may block, so it is computed on its own thread. */
+  public UpgradeRoutes(Supplier<UpgradeReport> upgrade, Supplier<RollbackReport> rollback) {
+    this.upgrade = upgrade;
+    this.rollback = rollback;
+  }
+
+  public Route routes() {
+    return concat(
+        path(segment("regent").slash("upgrade"), () -> get(() -> page(upgrade.get()))),
+        path(segment("regent").slash("rollback"), () -> get(this::rollbackPage)));
+  }
+
+  private Route rollbackPage() {
+    return onSuccess(
+        CompletableFuture.supplyAsync(rollback, Thread::startVirtualThread), UpgradeRoutes::page);
+  }
+
+  private static Route page(Object report) {
+    return JsonResponse.of(StatusCodes.OK, JSON.<ObjectNode>valueToTree(report));
+  }
+}

@@ -1,0 +1,335 @@
+package dev.regent.node.addon.upgrade.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import dev.regent.node.cli.admin.CommandClient;
+import dev.regent.node.cli.admin.RepeatedRequest;
+import dev.regent.node.cli.command.CommandOutput;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.ResultCommand;
+import dev.regent.node.cli.command.Terminal;
+import dev.regent.node.cli.command.Usage;
+import dev.regent.node.cli.view.FindingText;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.KnownVersions;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.text.PlainJson;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Upgrades PostgreSQL to another major version, or reports what would prevent the upgrade. */
+@Command(
+    name = "upgrade",
+    description = {
+      "Upgrades PostgreSQL to a newer major version, with seconds of downtime"
+          + " and no data loss.",
+      "The primary upgrades its data while a standby keeps a complete copy in"
+          + " the current version. That standby takes over if the upgrade fails or"
+          + " takes too long, and lets you roll back afterwards."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Run this command on any member. Run regent upgrade --to VERSION --check a"
+          + " few days in advance.",
+      "The check changes nothing and keeps the load off the primary: a standby"
+          + " restores the whole schema into an empty database. The upgrade repeats the"
+          + " check before it starts.",
+      "Exit status: 0 done or the check passed, 1 failed or the check found a"
+          + " problem, 2 wrong usage."
+    })
+public final class UpgradeCommand extends ResultCommand {
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The action to perform. Exactly one of these options is required. */
+  private static final class Action {
+    @Option(
+        names = "--to",
+        paramLabel = "VERSION",
+        description = "Upgrade to this major version, such as 19.")
+    private int to;
+
+    @Option(
+        names = "--back",
+        description =
+            "Roll back to the previous version and to the data as it was before the upgrade.")
+    private boolean back;
+
+    @Option(
+        names = "--finish",
+        description =
+            "Delete the data from before the upgrade. After that you can no longer roll back.")
+    private boolean finish;
+  }
+
+  @ArgGroup(multiplicity = "1")
+  private Action action = new Action();
+
+  @Option(names = "--check", description = "With --to: only report what would prevent the upgrade.")
+  private boolean check;
+
+  @Option(
+      names = "--within",
+      paramLabel = "SECONDS",
+      defaultValue = "600",
+      description =
+          "With --to: the longest acceptable downtime. After that a standby takes"
+              + " over with the current version. Default: ${DEFAULT-VALUE}")
+  private int within;
+
+  @Option(
+      names = "--accept-data-loss",
+      description = "With --back: discard everything that clients have written since the upgrade.")
+  private boolean acceptDataLoss;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "7200",
+      description = "How long to wait for the members. Default: ${DEFAULT-VALUE}")
+  private int timeout;
+
+  private int to;
+  private String shown = "";
+
+  public UpgradeCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Usage.checkSeconds(spec, "--timeout", timeout);
+    Usage.checkSeconds(spec, "--within", within);
+    to = action.to;
+    if ((check && to == 0) || (acceptDataLoss && !action.back)) {
+      throw new ParameterException(
+          spec.commandLine(), "--check requires --to, and --accept-data-loss requires --back");
+    }
+    if (to != 0 && !KnownVersions.include(to)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--to: this version of Regent supports PostgreSQL %s".formatted(KnownVersions.RANGE));
+    }
+    NodeSettings settings = settingsIgnoringErrors();
+    Optional<ClusterStatus> status = new LocalNodeClient(settings).status();
+    if (status.isEmpty()) {
+      return notDone(
+          ("the node of %s does not answer: run this command on a member whose node"
+                  + " is running")
+              .formatted(settings.me().name()));
+    }
+    return action.back
+        ? rollBack(settings, status.get())
+        : action.finish ? finish(settings) : upgrade(settings, status.get());
+  }
+
+  private int upgrade(NodeSettings settings, ClusterStatus status) throws InterruptedException {
+    List<MemberRow> data =
+        status.members().stream().filter(row -> row.postgresPort().isPresent()).toList();
+    Optional<String> newer = data.stream().flatMap(row -> newer(row).stream()).findFirst();
+    if (newer.isPresent()) {
+      return notDone(newer.get());
+    }
+    UpgradeClient client = new UpgradeClient(settings, to, this::show);
+    List<Finding> findings =
+        FindingText.merged(client.check(data, Duration.ofSeconds(timeout))).stream()
+            .sorted((one, other) -> Boolean.compare(blocksUpgrade(other), blocksUpgrade(one)))
+            .toList();
+    boolean possible = findings.stream().noneMatch(UpgradeCommand::blocksUpgrade);
+    if (json && (check || !possible)) {
+      ObjectNode document = PlainJson.NODES.objectNode().put("to", to).put("possible", possible);
+      document.put("outageMillis", client.outageMillis().orElse(null));
+      document.set("findings", PlainJson.mapper().valueToTree(findings));
+      print(document.toPrettyString());
+    } else if (!json) {
+      printFindings(findings, possible, client.outageMillis());
+    }
+    if (check || !possible) {
+      return possible ? ExitStatus.OK : ExitStatus.FINDINGS;
+    }
+    return run(new UpgradeRun(settings, this::show));
+  }
+
+  private int run(UpgradeRun run) throws InterruptedException {
+    Duration limit = Duration.ofSeconds(timeout);
+    UpgradeRun.Outcome outcome = run.to(to, Duration.ofSeconds(within), limit);
+    endProgress();
+    return switch (outcome) {
+      case UpgradeRun.Outcome.NotUpgraded(String reason) -> notDone(reason);
+      case UpgradeRun.Outcome.Upgraded(MemberRow primary, long blockedMillis) -> {
+        say(
+            ("%s serves clients with PostgreSQL %s; they were blocked for about %d s."
+                    + " Until a standby is in sync, commits exist only on the primary")
+                .formatted(
+                    primary.member(),
+                    primary.postgres().orElse(""),
+                    Math.ceilDiv(blockedMillis, 1000L)));
+        boolean safe = run.awaitStandby(limit);
+        endProgress();
+        if (json) {
+          print(
+              PlainJson.NODES
+                  .objectNode()
+                  .put("to", to)
+                  .put("primary", primary.member())
+                  .put("postgres", primary.postgres().orElse(""))
+                  .put("blockedMillis", blockedMillis)
+                  .put("inSync", safe));
+        }
+        say(
+            "run regent upgrade --back to roll back, or regent upgrade --finish to"
+                + " delete the old data");
+        yield safe
+            ? ExitStatus.OK
+            : notDone("upgraded, but no standby is in sync yet: run regent status to see why");
+      }
+    };
+  }
+
+  private int rollBack(NodeSettings settings, ClusterStatus before) throws InterruptedException {
+    Optional<String> objection =
+        RollbackCheck.objection(settings, formerData(before), acceptDataLoss);
+    if (objection.isPresent()) {
+      return notDone(objection.get());
+    }
+    CommandClient.Outcome outcome =
+        new CommandClient(settings)
+            .sendWithRetries(new OperatorCommand.UndoUpgrade(acceptDataLoss), ORDER_TIMEOUT);
+    if (outcome instanceof CommandClient.Outcome.Declined(String reason, boolean passing)) {
+      return notDone(
+          reason
+              + (acceptDataLoss || formerData(before).isEmpty()
+                  ? ""
+                  : ". To roll back anyway, add --accept-data-loss"));
+    }
+    Optional<ClusterStatus> after =
+        new LocalNodeClient(settings)
+            .await(
+                Duration.ofSeconds(timeout),
+                told ->
+                    told.servingPrimary().isPresent()
+                        && told.recordedEpoch() > before.recordedEpoch());
+    if (after.filter(told -> !formerData(told).isEmpty()).isPresent()) {
+      return notDone(
+          acceptDataLoss
+              ? "the rollback was interrupted, and the new version is still running: run"
+                  + " this command again"
+              : "a client wrote at the last moment, so the rollback was cancelled and"
+                  + " nothing is lost. To discard those writes, add --accept-data-loss");
+    }
+    return after
+        .flatMap(ClusterStatus::servingPrimary)
+        .map(
+            primary -> {
+              print(
+                  json
+                      ? PlainJson.NODES
+                          .objectNode()
+                          .put("primary", primary.member())
+                          .put("postgres", primary.postgres().orElse(""))
+                      : "%s serves clients with PostgreSQL %s and the data from before the upgrade"
+                          .formatted(primary.member(), primary.postgres().orElse("")));
+              return ExitStatus.OK;
+            })
+        .orElseGet(
+            () -> notDone("accepted, but no primary serves clients: run regent status to see why"));
+  }
+
+  /** Returns the members that keep the data from before the upgrade. */
+  private static List<String> formerData(ClusterStatus status) {
+    return status.clusterState().map(ClusterStatus.RecordedState::formerData).orElse(List.of());
+  }
+
+  private int finish(NodeSettings settings) throws InterruptedException {
+    Optional<String> failure =
+        new RepeatedRequest(new LocalNodeClient(settings), new CommandClient(settings))
+            .send(
+                new OperatorCommand.FinishUpgrade(),
+                told -> told.clusterState().isPresent() && formerData(told).isEmpty(),
+                ORDER_TIMEOUT);
+    if (failure.isPresent()) {
+      return notDone(failure.get());
+    }
+    print(
+        json
+            ? PlainJson.NODES.objectNode().put("finished", true)
+            : "the data from before the upgrade is deleted");
+    return ExitStatus.OK;
+  }
+
+  /** Clears the progress line, so that the next output starts on an empty line. */
+  private void endProgress() {
+    if (!json && Terminal.isAttached()) {
+      CommandOutput.again(spec, "");
+    }
+  }
+
+  /** Returns an error message if the member already runs the target version or a newer one. */
+  private Optional<String> newer(MemberRow row) {
+    return row.postgres()
+        .filter(version -> row.majorVersion() >= to)
+        .map(version -> "%s already runs PostgreSQL %s".formatted(row.member(), version));
+  }
+
+  private static boolean blocksUpgrade(Finding finding) {
+    return finding.tone() == Tone.BAD;
+  }
+
+  private void printFindings(
+      List<Finding> findings, boolean possible, Optional<Long> outageMillis) {
+    if (Terminal.isAttached()) {
+      CommandOutput.again(spec, "");
+    }
+    findings.stream()
+        .filter(UpgradeCommand::blocksUpgrade)
+        .map(FindingText::of)
+        .forEach(this::paragraph);
+    List<Finding> notes = findings.stream().filter(finding -> !blocksUpgrade(finding)).toList();
+    if (!notes.isEmpty()) {
+      print("Notes:");
+      notes.stream().map(FindingText::of).forEach(this::paragraph);
+    }
+    print(
+        possible
+            ? "Nothing would stop an upgrade to PostgreSQL %d".formatted(to)
+            : "Found %d problem(s) to fix before an upgrade to PostgreSQL %d"
+                .formatted(findings.size() - notes.size(), to));
+    outageMillis.ifPresent(
+        millis ->
+            print(
+                ("Clients would wait for about %d s, mostly to restore the schema; the"
+                        + " amount of data hardly matters")
+                    .formatted(Math.ceilDiv(millis, 1000L))));
+  }
+
+  private void paragraph(String text) {
+    print(text.stripTrailing());
+  }
+
+  /**
+   * Shows progress. A terminal gets one line that is updated, and a file or pipe gets one line per
+   * step.
+   */
+  private void show(String step) {
+    if (json || step.isEmpty() || step.equals(shown)) {
+      return;
+    }
+    shown = step;
+    if (Terminal.isAttached()) {
+      CommandOutput.again(spec, step);
+    } else {
+      print(step);
+    }
+  }
+}

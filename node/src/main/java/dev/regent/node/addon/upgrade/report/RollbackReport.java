@@ -1,0 +1,46 @@
+package dev.regent.node.addon.upgrade.report;
+
+import dev.regent.node.addon.upgrade.server.FormerCopy;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.DatabaseSystem;
+import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reports whether a member could become primary if a major upgrade were rolled back now.
+ *
+ * @param obstacle why the member could not take over; empty if it could
+ * @param logicalSlots the logical replication slots that the rollback would drop
+ */
+public record RollbackReport(Optional<String> obstacle, List<String> logicalSlots) {
+  /** The report of a member without a database. */
+  public static final RollbackReport ARBITER = impossible("an arbiter has no data");
+
+  /**
+   * Compares the member's pre-upgrade data with the member's latest cluster state. Blocks briefly.
+   */
+  public static RollbackReport of(MemberId me, Optional<ClusterState> state, FormerCopy files) {
+    Optional<DatabaseSystem> former = state.flatMap(ClusterState::formerSystem);
+    Optional<Copy> recorded = former.flatMap(system -> system.inSync().copyOf(me));
+    if (recorded.isEmpty()) {
+      return impossible("its cluster state does not list a copy from before an upgrade");
+    }
+    try {
+      return new RollbackReport(
+          files.obstacle(former.orElseThrow().id(), recorded.get()), files.logicalSlots());
+    } catch (IOException e) {
+      return impossible("the data from before the upgrade cannot be read: " + Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return impossible("the check was interrupted");
+    }
+  }
+
+  private static RollbackReport impossible(String obstacle) {
+    return new RollbackReport(Optional.of(obstacle), List.of());
+  }
+}

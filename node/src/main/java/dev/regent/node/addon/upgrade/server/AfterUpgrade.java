@@ -1,0 +1,120 @@
+package dev.regent.node.addon.upgrade.server;
+
+import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Failures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes a major upgrade while clients are connected: updates extensions and collects planner
+ * statistics. A marker file stays in the data directory until this is done, so that a new primary
+ * resumes the work after a failover.
+ */
+public final class AfterUpgrade {
+  static final String MARK = "regent.upgraded";
+
+  private static final Logger LOG = LoggerFactory.getLogger(AfterUpgrade.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final String DATABASES =
+      "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
+
+  private static final String OUTDATED =
+      """
+      select quote_ident(name), installed_version, default_version from pg_available_extensions
+        where installed_version <> default_version order by name""";
+
+  private final Path data;
+
+  private final Sessions sessions;
+  private final PersistentSession maintenanceSession;
+  private final OwnTransactions ownTransactions;
+  private final FirstWrite firstWrite;
+  private final AtomicBoolean working = new AtomicBoolean();
+
+  public AfterUpgrade(ServerContext server, FirstWrite firstWrite) {
+    this.data = server.folder().data;
+    this.sessions = server.sessions();
+    this.maintenanceSession = server.maintenanceSession();
+    this.ownTransactions = server.ownTransactions();
+    this.firstWrite = firstWrite;
+  }
+
+  /** Starts the work in the background if this is the primary and the marker file exists. */
+  public void keep() throws SQLException, IOException, InterruptedException {
+    boolean marked = Files.exists(data.resolve(MARK));
+    if ((!marked && !firstWrite.isOpen())
+        || maintenanceSession.ask("select pg_is_in_recovery()", Session.Reader::text).equals("t")) {
+      return;
+    }
+    var unused = firstWrite.hasNotHappened(); // Scan the WAL now, before PostgreSQL recycles it.
+    if (marked && working.compareAndSet(false, true)) {
+      Thread.ofVirtual().name("after the upgrade").start(this::work);
+    }
+  }
+
+  private void work() {
+    try {
+      long begin = System.nanoTime();
+      List<String> databases =
+          maintenanceSession.ask(DATABASES, Session.Reader::texts).stream()
+              .map(List::getFirst)
+              .toList();
+      List<Step> steps =
+          List.of(this::updateExtensions, Statistics::collectRough, Statistics::collectFull);
+      for (Step step : steps) {
+        for (String database : databases) {
+          try (Session session = sessions.open(database, TIMEOUT)) {
+            step.run(session, database);
+          }
+        }
+      }
+      Durable.delete(data.resolve(MARK));
+      LOG.info(
+          "the upgrade is complete: extensions and statistics are up to date, after {} s",
+          Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+    } catch (SQLException | IOException e) {
+      LOG.warn(
+          "queries may be slow after the upgrade, because statistics are missing; trying again: {}",
+          Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      working.set(false);
+    }
+  }
+
+  /** One step of the work. Each step runs in every database before the next step begins. */
+  private interface Step {
+    void run(Session session, String database) throws SQLException, IOException;
+  }
+
+  private void updateExtensions(Session session, String database) throws SQLException, IOException {
+    for (List<String> extension : session.ask(OUTDATED, Session.Reader::texts)) {
+      String update = "alter extension %s update".formatted(extension.getFirst());
+      try {
+        ownTransactions.run(session, List.of(update));
+        LOG.info("updated the extension {} in the database {}", extension, database);
+      } catch (SQLException e) {
+        LOG.warn(
+            "could not update the extension {} in the database {}: {}. Run in that database: {}",
+            extension,
+            database,
+            Session.reason(e),
+            update);
+      }
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.regent.node.addon.upgrade.server;
+
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.CopyFile;
+import dev.regent.node.postgres.directory.SideFolder;
+import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.Copy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the data directory that was kept from before a major upgrade, and prepares it for a
+ * rollback.
+ */
+public final class FormerCopy {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerCopy.class);
+
+  private final Path data;
+  private final Path former;
+  private final InstalledVersions versions;
+
+  public FormerCopy(PostgresSettings settings) {
+    data = settings.dataDirectory().toAbsolutePath().normalize();
+    former = new SideFolder(data).former;
+    versions = new InstalledVersions(settings.binaries(), data);
+  }
+
+  /**
+   * Returns why this member could not become primary after a rollback; empty if it could. Reads
+   * files and may run {@code postgres --version}.
+   *
+   * @param recorded this member's copy in the in-sync set from before the upgrade, according to the
+   *     cluster state
+   */
+  public Optional<String> obstacle(String systemId, Copy recorded)
+      throws IOException, InterruptedException {
+    // Until this member has cloned the upgraded primary, the old data is still in the data
+    // directory.
+    Path copy = belongsTo(data, systemId) ? data : former;
+    if (!belongsTo(copy, systemId)) {
+      return Optional.of("%s does not contain the data from before the upgrade".formatted(former));
+    }
+    CopyFile id = new CopyFile(recorded.member(), copy);
+    if (!id.read().equals(Optional.of(recorded)) || id.mayHaveLostWal(CopyFile.boot())) {
+      return Optional.of(
+          "%s may lack commits from before the upgrade, because it was replaced or the machine"
+                  .formatted(copy)
+              + " rebooted with unflushed WAL");
+    }
+    int major = Integer.parseInt(Files.readString(copy.resolve("PG_VERSION")).strip());
+    if (versions.folder(major).isEmpty()) {
+      return Optional.of("PostgreSQL %d is no longer installed: install it again".formatted(major));
+    }
+    List<String> slots = LogicalSlots.in(copy);
+    if (copy.equals(data) && !slots.isEmpty()) {
+      // The slots would survive, because a rollback drops them only when it moves the old data back
+      // from the .former directory.
+      return Optional.of(
+          "the old data still has logical replication slots, whose consumers would skip commits:"
+              + " wait until this member has cloned the primary, or stop it and delete %s from %s"
+                  .formatted(String.join(", ", slots), data.resolve("pg_replslot")));
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the logical replication slots that a rollback would drop. */
+  public List<String> logicalSlots() throws IOException {
+    return LogicalSlots.in(former);
+  }
+
+  /**
+   * Drops the logical replication slots in the pre-upgrade data, before that data is used again. A
+   * consumer that has read from the new version remembers an LSN beyond the end of the old WAL.
+   * PostgreSQL would silently skip all commits up to that LSN. Without its slot, the consumer gets
+   * an error instead.
+   */
+  public void dropLogicalSlots() throws IOException {
+    for (String slot : logicalSlots()) {
+      Path directory = former.resolve("pg_replslot").resolve(slot);
+      // PostgreSQL drops slots the same way, and removes such a directory after a crash.
+      Path dropped = directory.resolveSibling(slot + ".tmp");
+      Durable.rename(directory, dropped);
+      Durable.deleteTree(dropped);
+      LOG.warn(
+          "the rollback dropped the logical replication slot {}: create it again, and"
+              + " resynchronize its consumer from scratch",
+          slot);
+    }
+  }
+
+  private static boolean belongsTo(Path directory, String systemId) throws InterruptedException {
+    try {
+      return ControlFile.of(directory).systemId().equals(systemId);
+    } catch (PostgresException missingOrDamaged) {
+      return false;
+    }
+  }
+}

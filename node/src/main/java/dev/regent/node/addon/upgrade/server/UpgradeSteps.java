@@ -1,0 +1,57 @@
+package dev.regent.node.addon.upgrade.server;
+
+import dev.regent.node.addon.api.Job;
+import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.addon.api.ServerExtension;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Connects the steps of a major upgrade and of its rollback to a data member's PostgreSQL. */
+public final class UpgradeSteps implements ServerExtension {
+  private final ServerContext server;
+  private final MajorUpgrade majorUpgrade;
+  private final FirstWrite firstWrite;
+  private final AfterUpgrade afterUpgrade;
+  private final FormerCopy formerCopy;
+
+  public UpgradeSteps(MemberId me, PostgresSettings settings, ServerContext server) {
+    this.server = server;
+    majorUpgrade =
+        new MajorUpgrade(
+            me, server.folder(), server.versions(), server.configuration(), server.questions());
+    firstWrite = new FirstWrite(server.folder().data, server.questions());
+    afterUpgrade = new AfterUpgrade(server, firstWrite);
+    formerCopy = new FormerCopy(settings);
+    server.ownTransactions().onBegin(firstWrite::except);
+  }
+
+  @Override
+  public List<Job> maintenanceJobs() {
+    return List.of(new Job("completing the major upgrade", afterUpgrade::keep));
+  }
+
+  @Override
+  public Optional<Replacement> replacement(int version) {
+    return Optional.of(majorUpgrade);
+  }
+
+  @Override
+  public boolean isUnwritten() throws Exception {
+    return server.postmaster().runs()
+        ? firstWrite.hasNotHappenedAfterFlush()
+        : firstWrite.hasNotHappened();
+  }
+
+  @Override
+  public void prepareFormer() throws IOException {
+    formerCopy.dropLogicalSlots();
+  }
+
+  @Override
+  public void cancel() throws Exception {
+    majorUpgrade.cancel();
+  }
+}

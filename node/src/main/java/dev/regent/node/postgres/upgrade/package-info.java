@@ -1,5 +1,0 @@
-/** Checks, performs and completes a major upgrade of the local data directory. */
-@NullMarked
-package dev.regent.node.postgres.upgrade;
-
-import org.jspecify.annotations.NullMarked;

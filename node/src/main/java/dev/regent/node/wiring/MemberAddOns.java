@@ -1,0 +1,115 @@
+package dev.regent.node.wiring;
+
+import dev.regent.node.addon.api.Job;
+import dev.regent.node.addon.api.MemberContext;
+import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.MemberStatus;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts that the add-ons contribute to one member. */
+final class MemberAddOns {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberAddOns.class);
+
+  private final List<MemberExtension> all;
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private volatile boolean stopped;
+
+  MemberAddOns(List<MemberExtension> all) {
+    this.all = List.copyOf(all);
+  }
+
+  /** Creates every add-on's part of the member, and connects it to PostgreSQL. */
+  static MemberAddOns of(
+      NodeContext node,
+      Optional<LocalDatabase> data,
+      DecisionObservers observers,
+      CompletionStage<Handles> started) {
+    MemberContext member =
+        new MemberContext(
+            node.settings(),
+            node.inForce(),
+            node.services().configuration(),
+            node.currentMembers(),
+            observers.state(),
+            data.map(it -> it.postgres().context()),
+            () -> started.thenCompose(handles -> handles.status().get()),
+            event -> started.thenAccept(handles -> handles.coordinator().tell(event)),
+            observers::record);
+    List<MemberExtension> all =
+        node.services().addOns().stream().map(addOn -> addOn.extend(member)).toList();
+    data.ifPresent(it -> all.forEach(each -> it.postgres().extend(each.server())));
+    return new MemberAddOns(all);
+  }
+
+  /** Collects one kind of contribution from all add-ons. */
+  <T> List<T> collect(Function<MemberExtension, List<T>> kind) {
+    return all.stream().flatMap(each -> kind.apply(each).stream()).toList();
+  }
+
+  void registerMetrics(PrometheusRegistry registry) {
+    all.forEach(each -> each.registerMetrics(registry));
+  }
+
+  MemberStatus describe(MemberStatus status) {
+    MemberStatus described = status;
+    for (MemberExtension each : all) {
+      described = each.describe(described);
+    }
+    return described;
+  }
+
+  boolean isReloadable(String key) {
+    return all.stream().anyMatch(each -> each.isReloadable(key));
+  }
+
+  Answer answer(Effect.ToAddOn effect) {
+    return all.stream()
+        .flatMap(each -> each.answer(effect).stream())
+        .findFirst()
+        .orElseGet(() -> new Answer.Declined("this member cannot run this command", false));
+  }
+
+  void startJobs() {
+    for (MemberExtension each : all) {
+      each.backgroundJobs()
+          .forEach(
+              (job, pause) ->
+                  threads.add(
+                      Thread.ofPlatform()
+                          .daemon()
+                          .name(job.name())
+                          .start(() -> repeat(job, pause))));
+    }
+  }
+
+  private void repeat(Job job, Duration pause) {
+    while (!stopped) {
+      try {
+        Thread.sleep(pause);
+        job.action().run();
+      } catch (InterruptedException e) {
+        return;
+      } catch (Exception e) {
+        if (!stopped) {
+          LOG.warn("{} failed, and will be retried: {}", job.name(), Failures.describe(e));
+        }
+      }
+    }
+  }
+
+  void stopJobs() {
+    stopped = true;
+    threads.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.regent.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.cli.TypedCommand;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class WrittenHelpTest {
+  private final Map<String, String> texts = WrittenHelp.texts("1.2.3");
+
+  @Test
+  void is_what_each_command_prints_in_colour() {
+    assertThat(texts).containsKeys("node", "switchover", "setup");
+    texts.forEach(
+        (name, text) ->
+            assertThat(text.replaceAll("\u001b\\[[0-9;]*m", ""))
+                .as(name)
+                .isEqualTo(
+                    switch (name) {
+                      case "regent" -> run("--help");
+                      case "version" -> "regent 1.2.3\n";
+                      default -> run(name, "--help");
+                    }));
+  }
+
+  private static String run(String... words) {
+    return TypedCommand.command((settings, written) -> 0, ConfigFactory.empty(), words).out();
+  }
+}

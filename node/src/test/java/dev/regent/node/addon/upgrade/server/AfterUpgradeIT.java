@@ -1,0 +1,49 @@
+package dev.regent.node.addon.upgrade.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The statistics that a primary collects after a major upgrade. */
+@NeedsPostgres
+class AfterUpgradeIT {
+  @TempDir Path folder;
+
+  @Test
+  void neitherTheApplicationsTimeoutNorABrokenTableKeepsOtherTablesFromBeingAnalyzed()
+      throws Exception {
+    try (TestMember one =
+        TestMember.member("one", folder, Map.of("autovacuum", "off")).asFirstPrimary()) {
+      one.app(
+          """
+          create function f(n int) returns int immutable language plpgsql as 'begin return n; end';
+          create table broken as select 0 as n;
+          create table slow as select generate_series(1, 200) as n;
+          create index on broken (f(n));
+          create index on slow (f(n));
+          create or replace function f(n int) returns int immutable language plpgsql
+            as 'begin perform pg_catalog.pg_sleep(0.001); return n + 0 / n; end';
+          alter database app set statement_timeout = '100ms'""");
+      Path mark = Files.createFile(one.settings.dataDirectory().resolve(AfterUpgrade.MARK));
+
+      one.ask("maintenance", one.postgres.runMaintenance());
+
+      Upgrades.await("the work is complete", () -> !Files.exists(mark));
+      try (Session session = one.sessions().open("app", Upgrades.TIMEOUT)) {
+        assertThat(
+                session.text(
+                    "select array_length(histogram_bounds, 1) from pg_stats"
+                        + " where tablename = 'slow'"))
+            .as("the default statistics target")
+            .isEqualTo("101");
+      }
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package dev.regent.node.addon.upgrade.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.node.postgres.Binaries;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.NeedsPostgres;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** S15, on real servers of two major versions. */
+@NeedsPostgres
+class MajorUpgradeIT {
+  private static final int OLD = 17;
+  private static final int NEXT = 18;
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @TempDir Path folder;
+
+  @BeforeEach
+  void hasBothVersions() throws Exception {
+    assertThat(Binaries.of(OLD)).isNotEqualTo(Binaries.of(NEXT));
+  }
+
+  @Test
+  void whatIsKilledMeanwhileLeavesTheOldCopyAsItWas() throws Exception {
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
+      one.app("create table t as select 1 as n");
+      Copy before = one.copy();
+      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.stop());
+      one.ask("upgrade", one.postgres.upgrade(NEXT));
+
+      one.postgres = one.reborn();
+
+      assertThat(one.copy()).isEqualTo(before);
+      one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      assertThat(text(one, "select n from t")).isEqualTo("1");
+      assertThat(one.postgres.running().version()).startsWith(OLD + ".");
+    }
+  }
+
+  @Test
+  void anUpgradedPrimaryServes_itsStandbyClonesIt_andCanGoBack() throws Exception {
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
+      one.app("create table t as select n, md5(n::text) as text from generate_series(1, 1000) n");
+      try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {
+        Copy former = two.copy();
+        one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
+        one.app("insert into t values (1001, 'written while it is prepared')");
+        one.ask("stop", one.postgres.stop());
+        one.ask("upgrade", one.postgres.upgrade(NEXT));
+        one.ask("use", one.postgres.useUpgraded());
+        one.ask("start", one.postgres.start());
+        one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+        assertThat(one.ask("promote", one.postgres.promote(new Epoch(2))).timeline()).isEqualTo(3);
+
+        assertThat(one.postgres.running().version()).startsWith(NEXT + ".");
+        assertThat(text(one, "select count(*) from t")).isEqualTo("1001");
+        one.app("insert into t values (1002, 'written since')");
+
+        two.ask("kill", two.postgres.kill());
+        two.asStandbyOf(one);
+        assertThat(text(two, "select count(*) from t")).isEqualTo("1002");
+        assertThat(two.copy()).isNotEqualTo(former);
+        one.ask("keep", one.postgres.runMaintenance());
+        assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
+            .as("extensions and statistics are up to date")
+            .isTrue();
+
+        two.ask("kill", two.postgres.kill());
+        two.ask("go back", two.postgres.useFormer());
+        assertThat(two.copy()).isEqualTo(former);
+        two.ask("start", two.postgres.start());
+        two.ask("promote", two.postgres.promote(new Epoch(3)));
+        assertThat(text(two, "select count(*) from t")).isEqualTo("1001");
+        assertThatThrownBy(() -> two.ask("go back", two.postgres.useFormer()))
+            .hasMessageContaining("still running");
+      }
+    }
+  }
+
+  @Test
+  void aLogicalSlotGoesOn_andExtensionsAndStatisticsAreBroughtUpToDate() throws Exception {
+    Map<String, String> logical = Map.of("wal_level", "logical", "autovacuum", "off");
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder, logical).asFirstPrimary()) {
+      try (Session session = one.superuser()) {
+        session.run("set search_path = public");
+        session.run("create extension citext");
+        session.run("create table t with (autovacuum_enabled = off) as select 'a'::citext as name");
+        session.run("select pg_create_logical_replication_slot('reader', 'test_decoding')");
+      }
+
+      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.stop());
+      one.ask("upgrade", one.postgres.upgrade(NEXT));
+      one.ask("use", one.postgres.useUpgraded());
+      one.ask("start", one.postgres.start());
+      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.postgres.admitInside(true);
+      one.ask("keep", one.postgres.runMaintenance());
+      assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
+          .isTrue();
+
+      try (Session session = one.superuser()) {
+        assertThat(session.text("select extversion from pg_extension where extname = 'citext'"))
+            .as("PostgreSQL 17 has 1.6")
+            .isEqualTo("1.8");
+        assertThat(session.text("select count(*) from pg_stats where tablename = 't'"))
+            .isEqualTo("1");
+        session.run("insert into public.t values ('written since')");
+        assertThat(
+                session.text(
+                    "select string_agg(data, ' ') from pg_logical_slot_get_changes('reader', null, null)"))
+            .contains("INSERT: name[public.citext]:'written since'");
+      }
+    }
+  }
+
+  @Test
+  void tablespacesAndTheDiskOfTheWalStayWhereTheyAre() throws Exception {
+    Path space = Files.createDirectory(folder.resolve("space"));
+    Path disk = Files.createDirectory(folder.resolve("disk"));
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
+      Path data = one.settings.dataDirectory();
+      one.ask("stop", one.postgres.stop());
+      Files.delete(disk);
+      Files.move(data.resolve("pg_wal"), disk);
+      Files.createSymbolicLink(data.resolve("pg_wal"), disk);
+      one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      try (Session session = one.superuser()) {
+        session.run("create tablespace far location '%s'".formatted(space));
+        session.run("grant create on tablespace far to app");
+      }
+      one.app("create table t tablespace far as select 7 as n");
+
+      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.stop());
+      one.ask("upgrade", one.postgres.upgrade(NEXT));
+      one.ask("use", one.postgres.useUpgraded());
+      one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(3)));
+      one.ask("keep, which deletes the old copy", one.postgres.runMaintenance());
+
+      assertThat(text(one, "select n from t")).isEqualTo("7");
+      assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> files(disk).size() == 1))
+          .isTrue();
+      assertThat(files(disk)).as("the old WAL is gone").containsExactly(wal(data));
+      assertThat(files(space)).singleElement().asString().contains("PG_" + NEXT);
+    }
+  }
+
+  private static Path wal(Path data) throws IOException {
+    return Files.readSymbolicLink(data.resolve("pg_wal"));
+  }
+
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.toList();
+    }
+  }
+
+  private static Path mark(TestMember member) {
+    return member.settings.dataDirectory().resolve(AfterUpgrade.MARK);
+  }
+
+  private static String text(TestMember member, String query) throws Exception {
+    try (Connection connection = member.app();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      rows.next();
+      return rows.getString(1);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.regent.node.addon.upgrade.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.node.postgres.Binaries;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.ServerVersion;
+import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** On a database of one major version, beside the programs of the next. */
+@NeedsPostgres
+class UpgradeCheckIT {
+  private static final int OLD = 17;
+  private static final int NEXT = 18;
+
+  @TempDir Path folder;
+
+  @BeforeEach
+  void hasBothVersions() throws Exception {
+    assertThat(Binaries.of(OLD)).isNotEqualTo(Binaries.of(NEXT));
+  }
+
+  @Test
+  void aStandbyFindsNothing_andIsLeftAsItWas() throws Exception {
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
+      one.app("create table t (a int primary key, b text)");
+      try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {
+        List<String> steps = new ArrayList<>();
+        List<Path> before = files(two.settings.dataDirectory());
+
+        UpgradeCheck.Result result = check(two).run(NEXT, true, steps::add);
+
+        if (knowsMarks()) {
+          assertThat(obstacles(result)).isEmpty();
+          assertThat(result.outage().orElseThrow()).isLessThan(Duration.ofMinutes(2));
+        } else {
+          assertThat(obstacles(result)).singleElement().asString().contains("pg_attver");
+        }
+        assertThat(files(two.settings.dataDirectory())).isEqualTo(before);
+        one.app("insert into t values (1, 'a')");
+        one.awaitStreaming(two);
+      }
+    }
+  }
+
+  @Test
+  void whatWouldStopAnUpgradeIsNamed() throws Exception {
+    try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
+      assumeTrue(knowsMarks(), "SKIPPED: the newer version is not new enough");
+      one.app("create table t (a regproc)");
+      UpgradeCheck check =
+          new UpgradeCheck(
+              () ->
+                  PostgresSettingsBuilder.from(one.settings)
+                      .own(Map.of("no_such_setting", "a secret", "work_mem", "much"))
+                      .build(),
+              one.postgres::ask);
+
+      UpgradeCheck.Result result = check.run(NEXT, true, step -> {});
+
+      assertThat(obstacles(result))
+          .anyMatch(problem -> problem.endsWith("does not recognize the setting no_such_setting"))
+          .anyMatch(problem -> problem.endsWith("rejects the value of the setting work_mem"))
+          .anyMatch(problem -> problem.startsWith("pg_upgrade --check:") && problem.contains("t.a"))
+          .noneMatch(problem -> problem.contains("secret"))
+          .hasSize(3);
+    }
+  }
+
+  private static UpgradeCheck check(TestMember member) {
+    return new UpgradeCheck(() -> member.settings, member.postgres::ask);
+  }
+
+  private static List<String> obstacles(UpgradeCheck.Result result) {
+    return result.findings().stream()
+        .filter(finding -> finding.tone() == Tone.BAD)
+        .map(Finding::problem)
+        .toList();
+  }
+
+  private static boolean knowsMarks() throws Exception {
+    return MinorReleases.between(version(OLD), version(NEXT)).isEmpty();
+  }
+
+  private static ServerVersion version(int major) throws Exception {
+    return ServerVersion.of(new Commands(Binaries.of(major)));
+  }
+
+  /** All but WAL, which goes on, and what PostgreSQL writes at the first login to a database. */
+  private static List<Path> files(Path data) throws Exception {
+    try (Stream<Path> all = Files.walk(data)) {
+      return all.filter(file -> !file.toString().matches(".*(pg_wal|pg_internal.init).*"))
+          .sorted()
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package dev.regent.node.addon.upgrade.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** The steps that the upgrade tests share. */
+final class Upgrades {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private Upgrades() {}
+
+  /** Upgrades a primary without a standby, and promotes the new version. */
+  static void upgrade(TestMember member, int version) {
+    member.ask("prepare", member.postgres.prepareUpgrade(version));
+    member.ask("stop", member.postgres.stop());
+    member.ask("upgrade", member.postgres.upgrade(version));
+    member.ask("use", member.postgres.useUpgraded());
+    member.ask("start", member.postgres.start());
+    member.ask("list", member.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    member.ask("promote", member.postgres.promote(new Epoch(2)));
+    member.postgres.admitInside(true);
+  }
+
+  /** Runs the upgrade check, and returns the problems that would prevent the upgrade. */
+  static List<String> obstacles(TestMember member, int version, boolean rehearse) {
+    return new UpgradeCheck(() -> member.settings, member.postgres::ask)
+        .run(version, rehearse, step -> {}).findings().stream()
+            .filter(finding -> finding.tone() == Tone.BAD)
+            .map(Finding::problem)
+            .toList();
+  }
+
+  static void await(String what, Callable<Boolean> condition) throws Exception {
+    assertThat(Polling.until(TIMEOUT, Duration.ofMillis(10), condition::call)).as(what).isTrue();
+  }
+}
