@@ -388,14 +388,14 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public CompletionStage<PromotionRecord> promote(Epoch epoch) {
+  public CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline) {
     long mine = runNumber.get();
     return Calls.call(
         "promoting PostgreSQL in epoch " + epoch,
         LONG_TIMEOUT,
         () -> {
           PromotionRecord promotion =
-              components.promotion.under(epoch, () -> runNumber.get() == mine);
+              components.promotion.under(epoch, timeline, () -> runNumber.get() == mine);
           promotedRunNumber = mine;
           suspendInside(WORKER_SUSPENSION_DELAY);
           return promotion;

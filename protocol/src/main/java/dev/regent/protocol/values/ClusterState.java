@@ -252,6 +252,11 @@ public record ClusterState(
     return history.isEmpty() ? 0 : history.getLast().timeline();
   }
 
+  /** Whether a forced promotion began this generation, and is not in the history yet. */
+  public boolean isForcedPromotionPending() {
+    return !history.isEmpty() && history.getLast().epoch().generation() != epoch.generation();
+  }
+
   /** Whether this cluster state supersedes the other. */
   public boolean isNewerThan(ClusterState other) {
     return compareTo(other) > 0;

@@ -42,11 +42,6 @@ public record Epoch(long number) implements Comparable<Epoch> {
     return number % GENERATION;
   }
 
-  /** Whether a forced promotion began this epoch, which is then the first of its generation. */
-  public boolean beganByForce() {
-    return generation() > 0 && place() == 1;
-  }
-
   /** Whether this epoch is strictly higher than the other. */
   public boolean isAfter(Epoch other) {
     return number > other.number;

@@ -24,6 +24,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.TimelineNumbers;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -67,8 +68,8 @@ public final class ForcedPromotionPolicy {
     }
     ClusterState last = known.get();
     Epoch epoch =
-        Epoch.max(context.facts().witnesses().promise(), last.epoch())
-            .nextGeneration(command.generation());
+        TimelineNumbers.forcedEpoch(
+            last, context.facts().witnesses().promise(), command.generation());
     String possibleLoss = possibleLoss(last, context);
     context.warn(
         "promoted by force for epoch %s, without a majority of votes: %s", epoch, possibleLoss);

@@ -197,7 +197,7 @@ final class PromotionPolicy {
       // S9: read-only clients must be disconnected before PostgreSQL accepts writes.
       return phase.at(PromotionStep.SETTING_SYNC_STANDBYS);
     }
-    context.promote(phase.clusterState().epoch());
+    context.promote(phase.clusterState());
     ClusterStateUpdate update =
         expectedPromotion(context)
             .filter(promotion -> phase.clusterState().nextSystem().isEmpty())

@@ -19,6 +19,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.TimelineNumbers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,7 +132,7 @@ final class RejoinPolicy {
     }
     PromotionRecord last = clusterState.history().getLast();
     return clusterState.epoch().isAfter(last.epoch())
-        && timeline == PromotionRecord.timelineOf(clusterState.epoch(), last.timeline());
+        && timeline == TimelineNumbers.next(clusterState, last.timeline());
   }
 
   private static String unrecordedTimeline(int timeline, ClusterState clusterState) {

@@ -127,8 +127,8 @@ public final class ServerActuator {
                 kill();
                 yield in(stage.ending());
               }
-              case Execute(Effect.Promote(Epoch epoch)) -> {
-                report(Operation.PROMOTE, postgres.promote(epoch), Event.Promoted::new);
+              case Execute(Effect.Promote(Epoch epoch, int timeline)) -> {
+                report(Operation.PROMOTE, postgres.promote(epoch, timeline), Event.Promoted::new);
                 yield Behaviors.same();
               }
               case Execute(Effect.ToReplication effect) -> {

@@ -140,7 +140,7 @@ public final class AdoptionRequest {
     boolean recovers = needsRecovery();
     obstacles.addAll(
         recovers
-            ? AdoptionObstacles.beforeRecovery(folder.data, control)
+            ? AdoptionObstacles.beforeRecovery(folder.data)
             : runs
                 ? AdoptionObstacles.ofFiles(folder.data)
                 : AdoptionObstacles.obstacles(folder.data, control));

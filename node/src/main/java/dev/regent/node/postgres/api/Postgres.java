@@ -164,10 +164,15 @@ public interface Postgres {
    * Promotes PostgreSQL. The epoch is recorded in the data directory first (S8), and the operator's
    * trigger file is removed. Needs no login. The result is complete when writes are possible.
    *
-   * @return the new timeline, whose number follows from the epoch ({@link
-   *     PromotionRecord#timelineOf}), and where it began
+   * @param timeline the number that belongs to the epoch; a higher one is used if it is taken (S13)
+   * @return the new timeline, and where it began
    */
-  CompletionStage<PromotionRecord> promote(Epoch epoch);
+  CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline);
+
+  /** Promotes PostgreSQL on the timeline that this epoch has before any forced promotion. */
+  default CompletionStage<PromotionRecord> promote(Epoch epoch) {
+    return promote(epoch, Math.toIntExact(epoch.place() + 1));
+  }
 
   /**
    * Prepares a quick shutdown: runs checkpoints until little is left to write, and briefly closes

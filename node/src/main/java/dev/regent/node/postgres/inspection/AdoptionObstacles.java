@@ -15,11 +15,6 @@ import java.util.stream.Stream;
 
 /** Finds the reasons why a data directory cannot be adopted in its current state. */
 public final class AdoptionObstacles {
-  /**
-   * The highest timeline that can be adopted. It leaves enough timeline numbers below 1000 for
-   * later promotions, because higher numbers belong to forced promotions.
-   */
-  private static final int LAST_TIMELINE = 500;
 
   private AdoptionObstacles() {}
 
@@ -49,7 +44,7 @@ public final class AdoptionObstacles {
                       + " original server, and stop it with pg_ctl stop -m fast")
                   .formatted(state));
     }
-    obstacles.addAll(ofTimeline(control));
+
     obstacles.addAll(ofFiles(data));
     return obstacles;
   }
@@ -58,21 +53,8 @@ public final class AdoptionObstacles {
    * The obstacles that a restored backup would still have after its recovery. They are reported
    * early, because recovery may take hours.
    */
-  public static List<String> beforeRecovery(Path data, ControlFile control) throws IOException {
-    List<String> obstacles = ofTimeline(control);
-    obstacles.addAll(ofContents(data));
-    return obstacles;
-  }
-
-  private static List<String> ofTimeline(ControlFile control) {
-    List<String> obstacles = new ArrayList<>();
-    if (control.timeline() > LAST_TIMELINE) {
-      obstacles.add(
-          ("the database is on timeline %d, and only databases up to timeline %d can be"
-                  + " adopted: dump and restore it instead")
-              .formatted(control.timeline(), LAST_TIMELINE));
-    }
-    return obstacles;
+  public static List<String> beforeRecovery(Path data) throws IOException {
+    return ofContents(data);
   }
 
   private static boolean isShutDown(Path data, ControlFile control) {

@@ -61,9 +61,10 @@ public final class Promotion {
    * Promotes the server. This needs no login, because a lock replayed from the old primary could
    * block logins until the promotion.
    *
+   * @param wanted the number of the new timeline; a higher one is used if that number is taken
    * @param ordered whether the promotion is still wanted; false once the server was stopped
    */
-  public PromotionRecord under(Epoch epoch, BooleanSupplier ordered) throws Exception {
+  public PromotionRecord under(Epoch epoch, int wanted, BooleanSupplier ordered) throws Exception {
     RuntimeSettings before =
         configuration.endStreaming(data, ordered); // The standby may still have an upstream.
     Position reached = Position.NONE;
@@ -72,11 +73,11 @@ public final class Promotion {
         // Otherwise the promotion would wait for a WAL receiver that is resolving a host name.
         postmaster.reload();
       }
-      if (epoch.beganByForce()) {
+      if (wanted > epoch.place() + 1 && epoch.place() == 1) {
         archive.fetch(server.end(), ordered);
       }
       reached = server.end();
-      prepare(epoch, reached);
+      prepare(epoch, wanted, reached);
       server.endSlotCopying();
       postmaster.promote(ordered);
       await(server::isPrimary);
@@ -99,9 +100,10 @@ public final class Promotion {
    * Writes the promotion mark to the data directory (S8). Also reserves timeline numbers, so that
    * PostgreSQL chooses the timeline number that belongs to the epoch (S13).
    */
-  private void prepare(Epoch epoch, Position reached) throws IOException, InterruptedException {
+  private void prepare(Epoch epoch, int wanted, Position reached)
+      throws IOException, InterruptedException {
     int next = timelines.next(reached.timeline());
-    int wanted = PromotionRecord.timelineOf(epoch, next - 1);
+
     timelines.reserve(next, wanted - 1);
     renewArchiveStatus(reached);
     // Clients may write from now on, so the adoption can no longer be undone.

@@ -24,6 +24,12 @@ public final class ArchiveStatus {
   private static final String DONE = ".done";
   private static final String SEGMENT = "[0-9A-F]{24}";
 
+  /**
+   * How many empty history files of earlier promotions are archived again. It covers the gap of a
+   * forced promotion, but not the gaps of more than a thousand that Regent 0.3.0 left.
+   */
+  private static final int MAX_PLACEHOLDERS = 100;
+
   private final Path data;
   private final Path wal;
   private final Path status;
@@ -65,14 +71,31 @@ public final class ArchiveStatus {
   /**
    * Marks history files as ready for archiving. Skips the files of timelines that ended before the
    * oldest local segment, because those files are already archived.
+   *
+   * <p>PostgreSQL archives history files before any segment. The empty file of a reserved number is
+   * therefore skipped if this member has archived it before, or if it is not among the newest.
    */
   private void renewHistories(List<String> names, @Nullable Integer archived) throws IOException {
     String last = archived == null ? "" : Timelines.nameOf(archived);
-    for (String name : names) {
-      if (name.endsWith(".history") && name.compareTo(last) > 0) {
+    List<String> histories =
+        names.stream()
+            .filter(name -> name.endsWith(".history") && name.compareTo(last) > 0)
+            .toList();
+    for (int index = 0; index < histories.size(); index++) {
+      String name = histories.get(index);
+      boolean old =
+          index < histories.size() - MAX_PLACEHOLDERS && hasRealHistoryAfter(histories, index);
+      if (!isPlaceholder(name) || !(old || Files.exists(status.resolve(name + DONE)))) {
         archiveAgain(name);
       }
     }
+  }
+
+  /** Whether the number was reserved by an earlier promotion, which has queued the file before. */
+  private boolean hasRealHistoryAfter(List<String> histories, int index) {
+    return histories.reversed().stream()
+        .limit(histories.size() - index - 1L)
+        .anyMatch(name -> !isPlaceholder(name));
   }
 
   /**
@@ -93,7 +116,7 @@ public final class ArchiveStatus {
 
   /**
    * The files that wait to be archived, oldest first. The empty history files of reserved timeline
-   * numbers come last, because there may be more than a thousand and they contain no commits.
+   * numbers come last, because they contain no commits.
    */
   public List<String> waiting() throws IOException {
     return names(status).stream()

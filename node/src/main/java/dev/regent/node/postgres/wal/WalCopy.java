@@ -114,10 +114,7 @@ public final class WalCopy {
     }
   }
 
-  /**
-   * Creates an empty history file without a query, because a forced promotion leaves more than a
-   * thousand of them.
-   */
+  /** Creates an empty history file without a query, because there may be thousands of them. */
   private static void reserve(Path history) throws IOException {
     if (!Files.exists(history) || Files.size(history) > 0) {
       Files.deleteIfExists(history);

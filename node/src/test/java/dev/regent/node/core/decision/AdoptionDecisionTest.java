@@ -23,7 +23,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.TimelineNumbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,8 +121,10 @@ class AdoptionDecisionTest {
     tell(node, ARBITER, "new");
     ClusterState founding = node.phase(Promoting.class).clusterState();
     assertThat(founding).isEqualTo(ClusterState.founding(new Epoch(7), MASTER, EVERYBODY));
-    assertThat(PromotionRecord.timelineOf(founding.epoch(), 7)).isEqualTo(8);
-    assertThat(PromotionRecord.timelineOf(founding.epoch().next(), 7)).isEqualTo(9);
+    assertThat(TimelineNumbers.next(founding, 7)).isEqualTo(8);
+    ClusterState next =
+        founding.succeededBy(founding.epoch().next(), founding.primary(), founding.inSync());
+    assertThat(TimelineNumbers.next(next, 7)).isEqualTo(9);
   }
 
   /** Two members with a database to adopt must not both found the cluster. */

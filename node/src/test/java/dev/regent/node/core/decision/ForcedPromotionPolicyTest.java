@@ -17,9 +17,13 @@ import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.TimelineNumbers;
 import dev.regent.protocol.values.Voters;
 import java.time.Duration;
 import java.util.Arrays;
@@ -238,16 +242,35 @@ class ForcedPromotionPolicyTest {
     assertThat(epoch(7_000_002).nextGeneration(9)).hasToString("9:1");
   }
 
-  @ParameterizedTest(name = "{0}, where the newest is {1} => timeline {2}")
+  @ParameterizedTest(name = "epoch {2} after epoch {0} on timeline {1}, here {3} => timeline {4}")
   @CsvSource({
-    "3, 2, 4",
-    "7000001, 2, 1702",
-    "7000002, 1702, 1703",
-    "8000001, 1703, 1802",
-    "10000001, 1905, 1956",
-    "10000002, 1956, 1957"
+    "1, 2, 3, 2, 4",
+    "1, 2, 7000001, 2, 60",
+    "1, 2, 7000001, 9, 67",
+    "1, 2, 7000002, 60, 119",
+    "7000001, 60, 7000002, 60, 61",
+    "7000001, 60, 7000005, 2, 64",
+    "7000001, 1702, 7000002, 1702, 1703",
+    "7000002, 1703, 10000001, 1703, 1754",
+    "1809, 1810, 1811, 1810, 1812",
+    "2500000, 2500001, 2500001, 2500001, 2500002"
   })
-  void aTimelineNamesItsEpochInEveryGeneration(long epoch, int current, int timeline) {
-    assertThat(PromotionRecord.timelineOf(epoch(epoch), current)).isEqualTo(timeline);
+  void s13ATimelineNamesItsEpochInEveryGeneration(
+      long before, int base, long epoch, int current, int timeline) {
+    ClusterState state = promoted(before, base).succeededBy(epoch(epoch), SLAVE, InSyncSet.EMPTY);
+    assertThat(TimelineNumbers.next(state, current)).isEqualTo(timeline);
+  }
+
+  @Test
+  void s13TheGapBeginsAboveTheTimelinesOfEpochsWithoutAPromotion() {
+    ClusterState last = promoted(1, 2).succeededBy(epoch(80), MASTER, InSyncSet.EMPTY);
+    Epoch forced = TimelineNumbers.forcedEpoch(last, epoch(90), 10);
+    int lost = TimelineNumbers.next(last.succeededBy(epoch(90), MASTER, InSyncSet.EMPTY), 2);
+    assertThat(TimelineNumbers.next(last.forcedBy(forced, SLAVE), 2)).isEqualTo(lost + 51);
+  }
+
+  private static ClusterState promoted(long epoch, int timeline) {
+    return ClusterState.founding(epoch(epoch), MASTER, Voters.of(List.of(MASTER)))
+        .withPromotion(new PromotionRecord(epoch(epoch), MASTER, timeline, Lsn.ZERO), 200);
   }
 }

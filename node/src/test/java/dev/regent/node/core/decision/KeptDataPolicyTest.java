@@ -21,6 +21,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.TimelineNumbers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +43,10 @@ class KeptDataPolicyTest {
       String[] parts = promotion.split(" ", -1);
       var epoch = epoch(Long.parseLong(parts[0]));
       MemberId primary = new MemberId(parts[1]);
-      int timeline = PromotionRecord.timelineOf(epoch, state.timeline());
+      state = state.succeededBy(epoch, primary, NOBODY);
+      int timeline = TimelineNumbers.next(state, state.timeline());
       state =
-          state
-              .succeededBy(epoch, primary, NOBODY)
-              .withPromotion(new PromotionRecord(epoch, primary, timeline, lsn(parts[2])), 200);
+          state.withPromotion(new PromotionRecord(epoch, primary, timeline, lsn(parts[2])), 200);
     }
     return state;
   }

@@ -75,7 +75,7 @@ class PromotionPolicyTest {
             new Effect.SendHeartbeats(epoch(2), 1, EVERYBODY), new Effect.SetSyncStandbys(NOBODY));
 
     node.on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
-    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(2)));
+    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(2), 3));
 
     node.on(new Event.Promoted(TERM));
     assertThat(node.asked())
@@ -106,7 +106,7 @@ class PromotionPolicyTest {
             .electedIn(2, ARBITER, PAIR)
             .recordedBy(SLAVE, ARBITER)
             .on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
-    assertThat(node.effects()).contains(new Effect.Promote(epoch(2)));
+    assertThat(node.effects()).contains(new Effect.Promote(epoch(2), 3));
     ClusterState foreseen =
         PAIR.succeededBy(epoch(2), SLAVE, NOBODY)
             .withPrimaryCopy(Fixtures.SLAVES)
@@ -188,7 +188,7 @@ class PromotionPolicyTest {
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.RecordClusterState(next), SLAVE));
     node.recordedBy(SLAVE, ARBITER).on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
-    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(4)));
+    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(4), 5));
   }
 
   @ParameterizedTest(name = "promoted while it is elected again: {0}")
@@ -292,7 +292,7 @@ class PromotionPolicyTest {
     node.on(new Event.Started(new Position(1, lsn("0/1800000"))));
     assertThat(node.effects()).containsExactly(new Effect.SetSyncStandbys(NOBODY));
     node.on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
-    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(1)));
+    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(1), 2));
   }
 
   @Test
@@ -351,7 +351,7 @@ class PromotionPolicyTest {
     node.on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
     assertThat(node.effects()).isEmpty();
     node.on(new Event.ReaderAccessChanged(false));
-    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(2)));
+    assertThat(node.effects()).containsExactly(new Effect.Promote(epoch(2), 3));
   }
 
   @Test

@@ -249,7 +249,7 @@ class RejoinPolicyTest {
 
   /** The primary was restarted, and sends its new WAL before the cluster state names it. */
   @ParameterizedTest(name = "copy at {0} => {1}")
-  @CsvSource({"5:0/9000000, follows", "4:0/9000000, replaced", "6:0/9000000, replaced"})
+  @CsvSource({"4:0/9000000, follows", "5:0/9000000, replaced", "6:0/9000000, replaced"})
   void s13ACopyOnTheTimelineOfAPromotionThatIsYetToBeRecorded(String position, String outcome) {
     ClusterState again = OF_SLAVE.succeededBy(epoch(4), SLAVE, NOBODY);
     TestNode node = oldMaster(position, "1:2").knows(TestNode.witnessed(again));

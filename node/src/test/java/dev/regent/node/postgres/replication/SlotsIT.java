@@ -58,18 +58,18 @@ class SlotsIT {
     }
   }
 
-  /** A promotion by force leaves out more than a thousand, and a line may be long. */
+  /** A forced promotion skips many timelines, and the network link may be slow. */
   @Test
   void standbyHasNotToAskForTimelinesThatWereLeftOut() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {
       one.ask("kill", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(1).nextGeneration(1)));
+      two.ask("promote", two.postgres.promote(new Epoch(1).nextGeneration(1), 152));
       three.ask("follow", three.postgres.follow(two.upstream()));
       assertThat(three.settings.dataDirectory().resolve("pg_wal").toFile().list())
           .as("known before the stream begins")
-          .hasSizeGreaterThan(1000);
+          .hasSizeGreaterThan(149);
       two.awaitStreaming(three);
     }
   }

@@ -152,7 +152,7 @@ class ArchiveIT {
       await("one archives", () -> archived().contains(last));
       one.ask("kill", one.postgres.kill());
 
-      two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10)));
+      two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10), 53));
       assertThat(rows(two)).isEqualTo(3);
     }
   }

@@ -41,7 +41,21 @@ class ArchiveStatusTest {
         .isNotEmptyFile();
   }
 
-  /** A forced promotion leaves out a thousand numbers. */
+  @Test
+  void emptyHistoriesAreQueuedOnceAndNeverByTheThousand() throws IOException {
+    for (int reserved = 3; reserved < 1808; reserved++) {
+      history(reserved, "");
+    }
+    history(1808, "2\t0/2800000\tno recovery target\n");
+    history(1809, "");
+    received("000000020000000000000001");
+    new ArchiveStatus(data).done(Timelines.nameOf(1807));
+    assertThat(renewed(1808, "0/2900000"))
+        .hasSize(100)
+        .contains(Timelines.nameOf(1806), Timelines.nameOf(1808), Timelines.nameOf(1809))
+        .doesNotContain(Timelines.nameOf(1807));
+  }
+
   @Test
   void historiesThatWentAheadOfArchivedWalDoNotGoAgain() throws IOException {
     history(3, "2\t0/1800000\tno recovery target\n");

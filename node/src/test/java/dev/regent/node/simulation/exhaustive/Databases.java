@@ -123,7 +123,7 @@ final class Databases {
         play.soon(who, new Event.Detached(epoch, play.host(who).data().wal().position()));
       }
       case Effect.SetSyncStandbys(InSyncSet list) -> setSyncStandbys(who, list);
-      case Effect.Promote(Epoch epoch) -> promote(who, epoch);
+      case Effect.Promote(Epoch epoch, int timeline) -> promote(who, epoch, timeline);
       case Effect.Initialize initialize -> make(who, Wal.FIRST);
       case Effect.Rewind(MemberId primary) -> copy(who, primary);
       case Effect.Clone(MemberId source) -> copy(who, source);
@@ -199,12 +199,12 @@ final class Databases {
                 : play.host(who).data().wal().lsn()));
   }
 
-  private void promote(int who, Epoch epoch) {
+  private void promote(int who, Epoch epoch, int timeline) {
     Folder folder = play.host(who).data();
     int own = folder.wal().timeline();
     int next =
         play.keeps(ShellClause.S13_A_TIMELINE_NAMES_ITS_EPOCH)
-            ? PromotionRecord.timelineOf(epoch, own)
+            ? Math.max(timeline, own + 1)
             : own + 1;
     if (play.keeps(ShellClause.S8_MARKED_BEFORE_PROMOTED)) {
       play.folder(who, it -> it.promoting(new BegunPromotion(epoch, next)));

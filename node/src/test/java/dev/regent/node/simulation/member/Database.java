@@ -65,9 +65,9 @@ public final class Database {
       case Effect.Follow(var upstream) -> streaming.follow(upstream);
       case Effect.Detach(var epoch) -> streaming.detach(epoch);
       case Effect.SetSyncStandbys(var list) -> streaming.setSyncStandbys(list);
-      case Effect.Promote(var epoch) -> {
+      case Effect.Promote(var epoch, int timeline) -> {
         long mine = lives;
-        streaming.promote(epoch, () -> lives == mine);
+        streaming.promote(epoch, timeline, () -> lives == mine);
       }
       case Effect.Initialize initialize -> directories.initialize();
       case Effect.Rewind(var primary) -> directories.rewindTo(primary);

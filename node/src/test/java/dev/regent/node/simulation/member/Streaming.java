@@ -196,7 +196,7 @@ final class Streaming {
     }
   }
 
-  void promote(Epoch epoch, BooleanSupplier ordered) {
+  void promote(Epoch epoch, int timeline, BooleanSupplier ordered) {
     step(
         Operation.PROMOTE,
         4,
@@ -204,7 +204,7 @@ final class Streaming {
           int own = server.directory().written().timeline().number();
           int next =
               node.environment().keeps(ShellClause.S13_A_TIMELINE_NAMES_ITS_EPOCH)
-                  ? PromotionRecord.timelineOf(epoch, own)
+                  ? Math.max(timeline, own + 1)
                   : own + 1;
           if (node.environment().keeps(ShellClause.S8_MARKED_BEFORE_PROMOTED)) {
             server.directory().promoting(new BegunPromotion(epoch, next));

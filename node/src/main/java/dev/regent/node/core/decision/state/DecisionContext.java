@@ -1,10 +1,12 @@
 package dev.regent.node.core.decision.state;
 
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
-import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.TimelineNumbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,9 +73,10 @@ public final class DecisionContext {
   }
 
   /** Requests the promotion of PostgreSQL, and from now on assumes that it may have happened. */
-  public DecisionContext promote(Epoch epoch) {
-    facts = facts.promoting(epoch);
-    return emit(new Effect.Promote(epoch));
+  public DecisionContext promote(ClusterState elected) {
+    int timeline = TimelineNumbers.next(elected, facts.data().position().timeline());
+    facts = facts.promoting(new BegunPromotion(elected.epoch(), timeline));
+    return emit(new Effect.Promote(elected.epoch(), timeline));
   }
 
   /** Requests a rewind. The data directory counts as missing until the rewind is complete. */

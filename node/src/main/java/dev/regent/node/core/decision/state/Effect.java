@@ -111,7 +111,7 @@ public sealed interface Effect {
   record SetSyncStandbys(InSyncSet list) implements ToReplication {}
 
   /** Promotes PostgreSQL, on the timeline that belongs to this epoch (S13). */
-  record Promote(Epoch epoch) implements ToServer {}
+  record Promote(Epoch epoch, int timeline) implements ToServer {}
 
   /**
    * Prepares a handover. It waits at most {@code patience} nanoseconds until the successor has the

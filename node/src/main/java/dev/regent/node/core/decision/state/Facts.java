@@ -11,7 +11,6 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -136,9 +135,7 @@ public record Facts(
      * Notes a promotion as soon as it is requested, because the promotion may succeed even if its
      * result is never reported (S13).
      */
-    public Data promoting(Epoch epoch) {
-      BegunPromotion begun =
-          new BegunPromotion(epoch, PromotionRecord.timelineOf(epoch, position.timeline()));
+    public Data promoting(BegunPromotion begun) {
       Directory marked = directory.orElse(Directory.ABSENT).promoting(begun);
       return DataBuilder.from(this)
           .directory(Optional.of(marked))
@@ -332,8 +329,8 @@ public record Facts(
     return with(data.syncStandbysAhead(Optional.of(list)));
   }
 
-  public Facts promoting(Epoch epoch) {
-    return with(data.promoting(epoch));
+  public Facts promoting(BegunPromotion begun) {
+    return with(data.promoting(begun));
   }
 
   public Facts withRejoinAttempts(RejoinAttempts next) {
