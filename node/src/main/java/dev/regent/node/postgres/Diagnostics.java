@@ -1,0 +1,83 @@
+package dev.regent.node.postgres;
+
+import dev.regent.node.core.values.Health;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Checks the running server without changing it. {@code Postgres} documents the methods. */
+final class Diagnostics {
+  private final PostgresSettings settings;
+  private final PostgresComponents components;
+
+  Diagnostics(PostgresSettings settings, PostgresComponents components) {
+    this.settings = settings;
+    this.components = components;
+  }
+
+  CompletionStage<Health> probe() {
+    return Calls.repeat(
+        "checking PostgreSQL", settings.probeDeadline().multipliedBy(5), components.probes::probe);
+  }
+
+  CompletionStage<List<Finding>> caveats() {
+    return Calls.call(
+        "looking for settings under which commits may be lost",
+        Timeouts.SHORT,
+        () -> {
+          if (!components.postmaster.runs()) {
+            return List.of();
+          }
+          List<Finding> all = new ArrayList<>(components.damagedFiles.caveats(components.sessions));
+          all.addAll(components.caveats.now());
+          all.addAll(components.archiveCheck.caveats());
+          all.addAll(components.missingLocales.caveats());
+          return all;
+        });
+  }
+
+  Optional<Finding> loginProblem() {
+    return components.postmaster.runs() ? components.sessions.loginProblem() : Optional.empty();
+  }
+
+  boolean refusesLogins() {
+    return components.postmaster.runs() && components.sessions.refusesLogins();
+  }
+
+  Optional<Finding> settingsProblem() {
+    String reason = components.configuration.setAside();
+    return reason.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                ProblemCode.SETTINGS_REJECTED,
+                "PostgreSQL runs with the settings of its last start, not with those in"
+                    + " application.conf: "
+                    + reason,
+                "correct regent.postgres in application.conf, then run regent reload"));
+  }
+
+  CompletionStage<List<List<String>>> ask(String query) {
+    return Calls.call(
+        "running a diagnostic query",
+        Timeouts.SHORT,
+        () ->
+            components.postmaster.runs()
+                ? components.questions.ask(query, Session.Reader::texts)
+                : List.of());
+  }
+
+  CompletionStage<WalUsage> walUsage() {
+    return Calls.call(
+        "reading the state of replication slots and archiving",
+        Timeouts.SHORT,
+        () -> components.postmaster.runs() ? components.walUsage.ask() : WalUsage.NONE);
+  }
+}

@@ -1,0 +1,231 @@
+package dev.regent.node.postgres;
+
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Tracks and changes the upstream server and the standbys. {@code Postgres} documents the methods.
+ */
+final class ReplicationOperations {
+  private final PostgresSettings settings;
+  private final PostgresComponents components;
+  private final Generation upstreamRequests = new Generation();
+  private final Generation syncStandbysRequests = new Generation();
+  private final List<Consumer<ProcessFailure>> complaintListeners = new CopyOnWriteArrayList<>();
+
+  /** The server from which this one streams. */
+  private volatile Optional<Upstream> upstream = Optional.empty();
+
+  /**
+   * The upstream server, if it has already removed the WAL that this standby needs next. It is set
+   * only if a WAL archive is configured, because the archive may still have that WAL.
+   */
+  private Optional<Upstream> upstreamLackingWal = Optional.empty();
+
+  /**
+   * The value of {@link #upstreamLackingWal} when the server was killed. If it is present, the next
+   * start fetches the missing WAL from the archive.
+   */
+  private Optional<Upstream> upstreamLackingWalAtKill = Optional.empty();
+
+  ReplicationOperations(PostgresSettings settings, PostgresComponents components) {
+    this.settings = settings;
+    this.components = components;
+    components.postmaster.onComplaint(this::reportFailure);
+    components.streamCheck.onRefusal(this::reportFailure);
+  }
+
+  Optional<Upstream> upstream() {
+    return upstream;
+  }
+
+  void onComplaint(Consumer<ProcessFailure> listener) {
+    complaintListeners.add(listener);
+  }
+
+  void reportFailure(ProcessFailure said) {
+    ProcessFailure classified = classified(said);
+    complaintListeners.forEach(each -> each.accept(classified));
+  }
+
+  void onReplicationLogLine(Runnable listener) {
+    components.postmaster.onReplicationLogLine(listener);
+  }
+
+  private synchronized ProcessFailure classified(ProcessFailure said) {
+    boolean archived = said.isWalRemoved() && components.archivedWal.isConfigured();
+    upstreamLackingWal = archived ? upstream : Optional.empty();
+    ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
+    return upstreamLackingWal.isPresent() ? told.withRestart() : told;
+  }
+
+  CompletionStage<Void> follow(Upstream primary) {
+    BooleanSupplier isCurrent = upstreamRequests.next();
+    changeUpstream(Optional.of(primary));
+    CompletionStage<Void> followed =
+        Calls.run(
+            "following " + primary.member(),
+            Timeouts.SHORT,
+            () -> components.walReceiver.follow(primary, isCurrent));
+    var unused =
+        followed.thenCompose(
+            done ->
+                Calls.run(
+                    "watching the checkpointer", Timeouts.SHORT, components.checkpointer::prepare));
+    return followed;
+  }
+
+  /**
+   * Sets the upstream. Returns the value of {@link #upstreamLackingWalAtKill}, and clears that
+   * field.
+   */
+  synchronized Optional<Upstream> changeUpstream(Optional<Upstream> next) {
+    Optional<Upstream> lacked = upstreamLackingWalAtKill;
+    upstream = next;
+    upstreamLackingWal = Optional.empty();
+    upstreamLackingWalAtKill = Optional.empty();
+    return lacked;
+  }
+
+  synchronized void killed() {
+    upstreamLackingWalAtKill = upstreamLackingWal;
+  }
+
+  CompletionStage<Position> detach() {
+    upstreamRequests.next();
+    changeUpstream(Optional.empty());
+    return Calls.call(
+        "disconnecting from the old primary", Timeouts.SHORT, components.walReceiver::detach);
+  }
+
+  CompletionStage<Lsn> setSyncStandbys(InSyncSet list) {
+    BooleanSupplier isCurrent = syncStandbysRequests.next();
+    return Calls.call(
+        "setting synchronous_standby_names for " + list,
+        Timeouts.LONG,
+        () -> components.synchronousStandbys.setSyncStandbys(list, isCurrent));
+  }
+
+  CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience) {
+    return Calls.run(
+        "waiting for copies of replication slots on %s".formatted(successor.member()),
+        patience.plus(Timeouts.SHORT),
+        () -> components.slotCopies.await(successor, patience));
+  }
+
+  CompletionStage<Void> confirmFromMemory() {
+    return Calls.run(
+        "preparing this standby for remote_write",
+        Timeouts.SHORT,
+        components.walReceiver::confirmFromMemory);
+  }
+
+  Map<String, Duration> confirmationDelays() {
+    return components.replication.delays();
+  }
+
+  CompletionStage<ReplicationView> replication() {
+    return Calls.repeat(
+        "reading the state of replication",
+        settings.probeDeadline().multipliedBy(2),
+        () -> {
+          Optional<Upstream> from = upstream;
+          ReplicationView found = readReplication();
+          boolean fed =
+              found.inRecovery() && from.filter(components.walReceiver::readsArchive).isPresent();
+          ReplicationView seen = fed ? found.asReceiving() : found;
+          components.streamCheck.seen(seen, from);
+          if (from.isEmpty() || !seen.inRecovery()) {
+            return seen;
+          }
+          holdBack(seen.receiving(), from.get());
+          return seen.following(components.walReceiver.state(from.get()));
+        });
+  }
+
+  private void holdBack(boolean receiving, Upstream from) throws IOException {
+    BooleanSupplier isCurrent = upstreamRequests.current();
+    if (components.walReceiver.isHoldBackDue(receiving, from)) {
+      var unused =
+          Calls.run(
+              "delaying replay",
+              Timeouts.SHORT,
+              () ->
+                  components.walReceiver.holdBack(
+                      from, () -> isCurrent.getAsBoolean() && upstream.equals(Optional.of(from))));
+    }
+  }
+
+  void catchUp() {
+    components.walReceiver.catchUp();
+    correctUpstream();
+  }
+
+  void locate(Function<String, Optional<Upstream>> others) {
+    components.walReceiver.locate(others);
+  }
+
+  /**
+   * Switches to another upstream server if the current settings require it. A newer request to
+   * change the upstream cancels the switch.
+   */
+  void correctUpstream() {
+    Optional<Upstream> from = upstream;
+    BooleanSupplier isCurrent = upstreamRequests.current();
+    if (from.filter(components.walReceiver::hasWrongUpstream).isPresent()) {
+      var unused =
+          Calls.run(
+              "changing the upstream",
+              Timeouts.SHORT,
+              () ->
+                  components.walReceiver.follow(
+                      from.get(), () -> isCurrent.getAsBoolean() && upstream.equals(from)));
+    }
+  }
+
+  /**
+   * Reads the state of replication. If there is a new logical subscription, it is checked at once,
+   * because it must not confirm changes to its publisher before a standby has them.
+   */
+  private ReplicationView readReplication() throws Exception {
+    ReplicationView view = components.replication.poll();
+    if (components.replication.takeNewSubscriptions()) {
+      var unused =
+          Calls.run("checking subscriptions", Timeouts.SHORT, components.subscriptions::keep);
+    }
+    return view;
+  }
+
+  CompletionStage<Void> peers(List<Upstream> others) {
+    components.configuration.peers(others);
+    components.slots.peers(others.stream().map(Upstream::member).toList());
+    return Calls.run(
+        "admitting the members in pg_hba.conf",
+        Timeouts.SHORT,
+        () -> {
+          List<String> unknown = components.configuration.lookUp();
+          components.admission.rewrite();
+          if (!unknown.isEmpty()) {
+            throw new PostgresException(
+                "the host name of %s cannot be resolved".formatted(unknown));
+          }
+        });
+  }
+}

@@ -1,0 +1,193 @@
+package dev.regent.node.postgres;
+
+import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.api.Running;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.postgres.server.Shutdown;
+import dev.regent.node.postgres.wal.WalBeginning;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Starts, promotes and stops the server, and admits or blocks its clients. {@code Postgres}
+ * documents the methods.
+ */
+final class ServerOperations {
+  /**
+   * The deadline for each stage of a fast shutdown. Clients are blocked during the shutdown, so
+   * killing the server is better than waiting longer.
+   */
+  private static final Duration DEMOTE_STAGE_DEADLINE = Duration.ofSeconds(2);
+
+  /**
+   * If clients are still blocked this long after a promotion, the background workers are suspended.
+   * Most new primaries admit clients sooner.
+   */
+  private static final Duration WORKER_SUSPENSION_DELAY = Duration.ofSeconds(1);
+
+  private final PostgresSettings settings;
+  private final PostgresComponents components;
+  private final ReplicationOperations replication;
+  private final Generation runs;
+
+  /** Whether the server was promoted, and has not been told to stop since. */
+  private volatile BooleanSupplier promoted = () -> false;
+
+  private volatile Running running = new Running("", 0);
+
+  ServerOperations(
+      PostgresSettings settings,
+      PostgresComponents components,
+      ReplicationOperations replication,
+      Generation runs) {
+    this.settings = settings;
+    this.components = components;
+    this.replication = replication;
+    this.runs = runs;
+  }
+
+  CompletionStage<Position> start() {
+    BooleanSupplier isCurrent = runs.next();
+    components.internalWriters.resume();
+    Optional<Upstream> lacked = replication.changeUpstream(Optional.empty());
+    components.admission.request(settings.startsOpen());
+    return Calls.call(
+        "starting PostgreSQL",
+        Timeouts.LONG,
+        () -> {
+          components.startupCleanup.run();
+          components.forgetServer();
+          if (!components.postmaster.runs()) {
+            components.archivedWal.fetch(lacked, isCurrent);
+            requireWal();
+          }
+          Position position = components.startup.run(isCurrent);
+          components.replication.timeline(position.timeline());
+          running = new Running(components.folder.binariesVersion(), running.starts() + 1);
+          return position;
+        });
+  }
+
+  /** Fails if the WAL that recovery needs is missing, in which case the member must be cloned. */
+  private void requireWal() throws IOException, InterruptedException {
+    Optional<String> missing = WalBeginning.missing(components.folder.data);
+    if (missing.isPresent()) {
+      replication.reportFailure(ProcessFailure.of(missing.get()));
+      throw new PostgresException(missing.get());
+    }
+  }
+
+  void onExit(Runnable listener) {
+    components.postmaster.onExit(listener);
+  }
+
+  CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline) {
+    BooleanSupplier isCurrent = runs.current();
+    return Calls.call(
+        "promoting PostgreSQL in epoch " + epoch,
+        Timeouts.LONG,
+        () -> {
+          PromotionRecord promotion = components.promotion.under(epoch, timeline, isCurrent);
+          promoted = isCurrent;
+          suspendInside(WORKER_SUSPENSION_DELAY);
+          return promotion;
+        });
+  }
+
+  void admitInside(boolean clients) {
+    if (clients) {
+      components.internalWriters.resume();
+    } else {
+      suspendInside(Duration.ZERO);
+    }
+  }
+
+  /**
+   * Suspends the background workers of a primary. Does nothing during a shutdown, because the
+   * shutdown would wait for suspended workers.
+   */
+  private void suspendInside(Duration delay) {
+    if (promoted.getAsBoolean()) {
+      components.internalWriters.suspend(delay);
+    }
+    if (!promoted.getAsBoolean()) {
+      components.internalWriters.resume();
+    }
+  }
+
+  CompletionStage<Void> checkpoint() {
+    return Calls.run(
+        "checkpoint",
+        Timeouts.LONG,
+        () -> {
+          components.checkpoints.run();
+          components.ownSessions.end();
+        });
+  }
+
+  CompletionStage<Optional<Position>> stop() {
+    return stop(() -> components.shutdown.stop(settings.stopDeadline()));
+  }
+
+  /**
+   * Uses short deadlines if commits are synchronous, because killing the server then loses no
+   * commit.
+   */
+  CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
+    Duration whole = settings.stopDeadline();
+    boolean mayLose = PostgresSettings.isAsynchronous(components.synchronousCommit());
+    Duration usual = DEMOTE_STAGE_DEADLINE.plus(components.folder.segmentPaddingTime());
+    Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
+    return stop(
+        () -> components.shutdown.demote(successor, new Shutdown.Limits(timeout, whole), shutDown));
+  }
+
+  private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {
+    runs.next();
+    components.internalWriters.resume();
+    return Calls.call(
+        "stopping PostgreSQL",
+        settings.stopDeadline().plusSeconds(30),
+        () -> {
+          components.cancel();
+          components.admission.blockBeforeStop();
+          return way.call();
+        });
+  }
+
+  CompletionStage<Void> kill() {
+    runs.next();
+    replication.killed();
+    return Calls.run(
+        "killing PostgreSQL",
+        Duration.ofSeconds(30),
+        () -> {
+          components.cancel();
+          components.postmaster.kill();
+        });
+  }
+
+  CompletionStage<Boolean> admit(boolean clients) {
+    components.admission.request(clients);
+    return Calls.call(
+        clients ? "opening client access" : "blocking clients",
+        Timeouts.SHORT,
+        () -> components.admission.applyAccess(clients));
+  }
+
+  Running running() {
+    return running;
+  }
+}
