@@ -30,6 +30,9 @@ final class Cluster {
   /** The socket of a member's own node, which the image's user may use, too. */
   static final String SOCKET = "/var/lib/regent/data.socket";
 
+  /** Status requests take processor time from the members that are starting or cloning. */
+  private static final Duration REDUNDANCY_POLL_INTERVAL = Duration.ofMillis(400);
+
   private static final int LAST_LINES = 25;
 
   private Profile profile = Profile.NONE;
@@ -358,7 +361,12 @@ final class Cluster {
   }
 
   Status awaitRedundant() {
-    return await("the cluster is redundant", now -> now.redundant(profile));
+    return await
+        .every(REDUNDANCY_POLL_INTERVAL)
+        .present(
+            "the cluster is redundant",
+            TIMEOUT,
+            () -> Optional.of(status()).filter(now -> now.redundant(profile)));
   }
 
   Status await(String what, Predicate<Status> condition) {

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -31,6 +33,8 @@ public final class Binaries {
 
   /** Where {@code .ci/run} has conda-forge's packages, each in the folder of its major version. */
   private static final Path PACKAGES = Path.of("..", "target", "postgresql");
+
+  private static final Map<Path, Integer> MAJOR_VERSIONS = new ConcurrentHashMap<>();
 
   private Binaries() {}
 
@@ -117,6 +121,15 @@ public final class Binaries {
   }
 
   private static int majorVersion(Path folder) throws Exception {
+    Integer known = MAJOR_VERSIONS.get(folder);
+    if (known == null) {
+      known = queryMajorVersion(folder);
+      MAJOR_VERSIONS.put(folder, known);
+    }
+    return known;
+  }
+
+  private static int queryMajorVersion(Path folder) throws Exception {
     try {
       int major = ServerVersion.of(new Commands(folder)).major();
       return KnownVersions.include(major) ? major : 0;

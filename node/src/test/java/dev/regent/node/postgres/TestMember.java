@@ -182,7 +182,7 @@ public final class TestMember implements AutoCloseable {
 
   /** Makes a new system of it. */
   public TestMember asFirstPrimary() {
-    ask("initialize", postgres.initialize());
+    DataTemplates.fill(me, settings, () -> ask("initialize", postgres.initialize()));
     ask("start", postgres.start());
     ask("promote", postgres.promote(new Epoch(1)));
     postgres.admitInside(true);

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 public final class Cluster implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  /** Status requests take processor time from the members that are starting or cloning. */
+  private static final Duration REDUNDANCY_POLL_INTERVAL = Duration.ofMillis(300);
+
   private final Path folder;
   private final Plan plan;
   private final Installation installation;
@@ -169,6 +172,11 @@ public final class Cluster implements AutoCloseable {
    * @throws ClusterException if the deadline passes or a member exits unexpectedly
    */
   public Status await(String what, Duration deadline, Predicate<Status> condition) {
+    return await(what, deadline, POLL_INTERVAL, condition);
+  }
+
+  private Status await(
+      String what, Duration deadline, Duration interval, Predicate<Status> condition) {
     long end = System.nanoTime() + deadline.toNanos();
     Status now = status();
     while (!condition.test(now)) {
@@ -184,7 +192,7 @@ public final class Cluster implements AutoCloseable {
             "timed out after %d s waiting for: %s%nthe members report: %s%n%s%ntheir logs are in %s"
                 .formatted(deadline.toSeconds(), what, now, logTail(), folder));
       }
-      Pause.of(POLL_INTERVAL);
+      Pause.of(interval);
       now = status();
     }
     return now;
@@ -203,7 +211,10 @@ public final class Cluster implements AutoCloseable {
   /** Waits until one primary serves clients, and all other data members stream and are in sync. */
   public Status awaitRedundant(Duration deadline) {
     return await(
-        "a primary with all standbys in sync", deadline, now -> now.redundant(dataMembers()));
+        "a primary with all standbys in sync",
+        deadline,
+        REDUNDANCY_POLL_INTERVAL,
+        now -> now.redundant(dataMembers()));
   }
 
   /** Kills all processes and prevents further starts. Idempotent. */
