@@ -2,10 +2,11 @@
 <!-- A shared arbiter logs the cluster's name instead of the member's. -->
 <configuration>
   <conversionRule conversionWord="plain" class="dev.regent.node.runtime.PlainLog"/>
+  <conversionRule conversionWord="failure" class="dev.regent.node.runtime.FailureLog"/>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %X{cluster:-${regent.member:--}} %logger{0}: %plain(%msg%n%rEx{6}){}%nopex%n</pattern>
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %X{cluster:-${regent.member:--}} %logger{0}: %plain(%msg%failure{6}){}%nopex%n</pattern>
     </encoder>
   </appender>
 

@@ -72,7 +72,8 @@ final class WrongConfigurationIT {
 
       assertThat(result.status()).as("%s", result).isPositive();
       assertThat(complaints(result)).as("%s", result).hasSize(1);
-      assertThat(complaints(result).getFirst()).contains("of another cluster");
+      assertThat(complaints(result).getFirst())
+          .contains("the data directory belongs to another cluster");
       assertThat(fingerprint(cluster, "data")).isEqualTo(foreign);
     } finally {
       cluster.oneOff().onVolumeOf(standby, "rm -r data; mv own data");

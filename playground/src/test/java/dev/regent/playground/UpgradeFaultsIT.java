@@ -49,10 +49,10 @@ final class UpgradeFaultsIT {
     PROMOTED(true, "PostgreSQL promoted"),
     SERVING(true, "accepting client connections"),
     CLONING(false, "cloning the data of"),
-    LEAVING(true, "going back to the version before"),
+    LEAVING(true, "rolling back the upgrade"),
     RESIGNED(true, "resigned as primary"),
-    TAKING_OVER(false, "using the data of the version before"),
-    STARTING_FORMER(false, "starting PostgreSQL of the version before"),
+    TAKING_OVER(false, "switching back to the data from before"),
+    STARTING_FORMER(false, "starting the PostgreSQL version from before"),
     COMING_BACK(true, "cloning the data of");
 
     private final boolean primary;

@@ -44,6 +44,16 @@ public final class Failures {
     return describe(rootCause(failure));
   }
 
+  /**
+   * Whether the innermost cause is an error, or an unchecked exception that Regent did not define.
+   */
+  static boolean isBug(Throwable failure) {
+    Throwable cause = rootCause(failure);
+    return cause instanceof Error
+        || (cause instanceof RuntimeException
+            && !cause.getClass().getName().startsWith("dev.regent."));
+  }
+
   private static Throwable rootCause(Throwable failure) {
     Throwable cause = failure.getCause();
     return cause == null ? failure : rootCause(cause);

@@ -62,7 +62,7 @@ final class HttpWiring {
 
   /**
    * How long after startup the node first checks the cluster for problems. A starting cluster has
-   * many problems that resolve by themselves.
+   * many problems that resolve without intervention.
    */
   private static final Duration FIRST_FINDINGS_DELAY = Duration.ofSeconds(30);
 

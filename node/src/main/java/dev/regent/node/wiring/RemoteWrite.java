@@ -48,7 +48,7 @@ final class RemoteWrite {
   /**
    * Asks the standbys to write their markers, and enables {@code remote_write} if all of them have.
    * Does nothing if another level is configured or {@code remote_write} is already in effect.
-   * Blocks. A standby that connects later asks this member's server for the level by itself.
+   * Blocks. A standby that connects later asks this member's server for the level.
    *
    * @return the condition that is not met yet, as text; empty if the configured level is in effect
    */

@@ -81,10 +81,10 @@ class MembershipCommandsTest {
   @Test
   void whatIsDeclinedForGoodIsSaid() {
     member.answer =
-        "{\"accepted\": false, \"reason\": \"a is at that address\", \"passing\": false}";
+        "{\"accepted\": false, \"reason\": \"a already uses that address\", \"passing\": false}";
     assertThat(run("add", "d", "--host", "h"))
-        .isEqualTo(new TypedCommand(1, "", "regent: a is at that address\n"));
-    assertThat(run("remove", "a").err()).isEqualTo("regent: a is at that address\n");
+        .isEqualTo(new TypedCommand(1, "", "regent: a already uses that address\n"));
+    assertThat(run("remove", "a").err()).isEqualTo("regent: a already uses that address\n");
     assertThat(member.orders).hasSize(2);
   }
 

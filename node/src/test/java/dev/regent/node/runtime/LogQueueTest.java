@@ -38,6 +38,7 @@ class LogQueueTest {
         context.getLogger("dev.regent").info("line {}", line);
         if (line == 0) { // One event is one line, and none that looks like another's.
           context.getLogger("dev.regent").warn("a\n2026 \u001b[31mb", new IOException("why"));
+          context.getLogger("dev.regent").error("a bug", new IllegalStateException("c"));
         }
       }
     } finally {
@@ -47,7 +48,10 @@ class LogQueueTest {
     }
     assertThat(read.toString(StandardCharsets.UTF_8))
         .contains(
-            ": line 0\n", ": a | 2026 \uFFFD[31mb | java.io.IOException: why | ", ": line 99\n")
+            ": line 0\n",
+            ": a | 2026 \uFFFD[31mb: why\n",
+            ": a bug | java.lang.IllegalStateException: c | ",
+            ": line 99\n")
         .doesNotContain(": line 9999\n");
   }
 

@@ -120,6 +120,21 @@ record Paraphrase(String expression, String replacement, String rejected, String
               "Then remove that cause.",
               "Remove that file."),
           new Paraphrase(
+              "by (itself|themselves)",
+              "automatically; without intervention; unexpectedly; alone",
+              "The member resumes by itself.",
+              "The node itself answers."),
+          new Paraphrase(
+              "for good(?=[.,:;)]|\\s+(and|or|if|when)\\b)",
+              "permanently",
+              "The site is lost for good.",
+              "Use SSDs for good performance."),
+          new Paraphrase(
+              "all the same(?=[.,:;)])",
+              "still; nevertheless",
+              "It is rewound all the same.",
+              "Give them all the same list."),
+          new Paraphrase(
               "all the while",
               "the whole time; may still",
               "Clients are served all the while.",

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param members the affected members; empty if the problem concerns the whole cluster
  * @param problem what is wrong, in words that stay the same while the problem lasts
- * @param remedy how to fix the problem; empty if it resolves by itself
+ * @param remedy how to fix the problem; empty if it resolves without intervention
  * @param meaning the consequence for clients and for the data
  * @param command a command that helps and can be run on any member
  * @param forMillis how long the problem has lasted, if known

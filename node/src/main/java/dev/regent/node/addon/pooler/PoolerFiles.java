@@ -105,7 +105,7 @@ final class PoolerFiles {
   /**
    * Writes the configuration and the passwords if they or the certificates have changed.
    *
-   * @return whether PgBouncer must reload, which it never does by itself
+   * @return whether PgBouncer must reload, which it never does automatically
    */
   boolean update() throws IOException {
     String configuration = configuration(operator);

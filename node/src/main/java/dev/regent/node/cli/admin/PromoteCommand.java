@@ -156,7 +156,7 @@ public final class PromoteCommand extends ResultCommand {
 
   /**
    * Returns the members that the operator confirms as powered off, by {@code --off} or at a prompt.
-   * Regent cannot tell by itself whether an unreachable member is powered off.
+   * Regent cannot detect whether an unreachable member is powered off.
    */
   private Optional<Set<String>> confirmed(Set<String> silent, String loss) {
     if (off != null) {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "url",
     description =
-        "Prints the connection URLs for clients. They find the current primary by themselves, "
+        "Prints the connection URLs for clients. They find the current primary automatically, "
             + "also after a failover.",
     mixinStandardHelpOptions = true)
 public final class UrlCommand extends ConfiguredCommand {

@@ -96,7 +96,7 @@ final class CommandPolicy {
       return again
           ? context.accept(replyId, "%s is handing over".formatted(context.me())).to(phase)
           : context
-              .decline(replyId, "%s is handing over already".formatted(context.me()), false)
+              .decline(replyId, "%s is already handing over".formatted(context.me()), false)
               .to(phase);
     }
     if (!(phase instanceof Primary primary)) {
@@ -131,7 +131,7 @@ final class CommandPolicy {
       return context.decline(replyId, objection.get(), passing).to(phase);
     }
     String sentence =
-        "%s hands over to %s; epoch %s ends"
+        "%s is handing over to %s; epoch %s ends"
             .formatted(context.me(), target.get(), primary.committed().epoch());
     return HandoverPolicy.switchOver(primary, target.get(), context.accept(replyId, sentence));
   }
@@ -139,7 +139,7 @@ final class CommandPolicy {
   private static Phase catchUp(Phase phase, long replyId, DecisionContext context) {
     return phase instanceof Standby
         ? context
-            .accept(replyId, "%s replays all WAL that it has".formatted(context.me()))
+            .accept(replyId, "%s is replaying its delayed WAL".formatted(context.me()))
             .emit(new Effect.CatchUp())
             .to(phase)
         : context.decline(replyId, "%s is not a standby".formatted(context.me()), false).to(phase);
@@ -191,11 +191,11 @@ final class CommandPolicy {
     if (!(phase instanceof Standby standby)
         || standby.server() != ServerState.RUNNING
         || !followed) {
-      String reason = "%s does not follow a primary now".formatted(context.me());
+      String reason = "%s is not following a primary".formatted(context.me());
       return context.decline(replyId, reason, true).to(phase);
     }
     return StandbyPolicy.leave(
-        standby, context.accept(replyId, "%s restarts its PostgreSQL".formatted(context.me())));
+        standby, context.accept(replyId, "%s is restarting PostgreSQL".formatted(context.me())));
   }
 
   /** Changes the list of members. */
@@ -228,7 +228,7 @@ final class CommandPolicy {
           .to(phase);
     }
     return context
-        .accept(replyId, "recording it")
+        .accept(replyId, "waiting for a majority to record the change")
         .to(MembershipPolicy.change(primary, next, context));
   }
 
@@ -251,14 +251,16 @@ final class CommandPolicy {
       return context.decline(replyId, pendingChange.get(), true).to(phase);
     }
     if (primary.committed().paused() == paused) {
-      return context.accept(replyId, paused ? "paused already" : "not paused").to(phase);
+      return context
+          .accept(replyId, paused ? "the cluster is already paused" : "the cluster is not paused")
+          .to(phase);
     }
     context.log(
         paused
             ? "paused by an operator: no other member is elected until regent resume"
             : "resumed by an operator");
     return context
-        .accept(replyId, "recording it")
+        .accept(replyId, "waiting for a majority to record the change")
         .to(
             primary.update(
                 ClusterStateUpdate.begin(primary.committed().withPaused(paused), context)));
@@ -289,7 +291,7 @@ final class CommandPolicy {
           .to(phase);
     }
     if (!clusterState.paused()) {
-      return context.accept(replyId, "not paused").to(phase);
+      return context.accept(replyId, "the cluster is not paused").to(phase);
     }
     if (context.facts().witnesses().hears(clusterState, context.now())) {
       return context
@@ -308,12 +310,12 @@ final class CommandPolicy {
     if (PrimaryCopy.isHere(clusterState, context)) {
       // This member was the primary. It is re-elected first, and then ends the pause.
       return context
-          .decline(replyId, "%s is not primary again yet".formatted(context.me()), true)
+          .decline(replyId, "%s has not been re-elected yet".formatted(context.me()), true)
           .to(phase);
     }
     if (standby.isCandidacyRequested(context.now())) {
       // A repeated command does not extend the deadlines.
-      return context.accept(replyId, "%s asks for votes".formatted(context.me())).to(phase);
+      return context.accept(replyId, "%s is requesting votes".formatted(context.me())).to(phase);
     }
     long from =
         Math.max(
@@ -326,7 +328,7 @@ final class CommandPolicy {
           .decline(replyId, "%s cannot be elected: %s".formatted(context.me(), clusterState), true)
           .to(phase);
     }
-    return context.accept(replyId, "%s asks for votes".formatted(context.me())).to(candidate);
+    return context.accept(replyId, "%s is requesting votes".formatted(context.me())).to(candidate);
   }
 
   /**
@@ -350,7 +352,9 @@ final class CommandPolicy {
     }
     Optional<MemberId> primary = RejoinPolicy.confirmed(context);
     if (primary.isEmpty() || standby.moving() || standby.server() == ServerState.STOPPING) {
-      return context.decline(replyId, "%s follows no primary now".formatted(me), true).to(phase);
+      return context
+          .decline(replyId, "%s is not following a primary".formatted(me), true)
+          .to(phase);
     }
     if (context.facts().paused()) {
       return context

@@ -25,7 +25,7 @@ import java.util.Set;
 final class DemotionPolicy {
   /**
    * The delay before {@code initdb} is tried again. It is long, because the cause of a failure
-   * rarely goes away by itself.
+   * rarely goes away without intervention.
    */
   private static final long INITDB_RETRY_NANOS = 10_000_000_000L;
 
@@ -155,7 +155,7 @@ final class DemotionPolicy {
     if (event instanceof Event.Failed(Event.Operation operation, String reason)
         && operation == Event.Operation.STOP
         && !phase.killing()) { // Kill only once: the actuator itself retries a failed kill.
-      context.warn("PostgreSQL does not shut down, killing it: %s", reason);
+      context.warn("PostgreSQL did not shut down, killing it: %s", reason);
       return context.emit(new Effect.Kill()).to(new Stopping(true));
     }
     return event instanceof Event.Stopped

@@ -121,7 +121,7 @@ final class ElectionPolicy {
     boolean ended = OldPrimary.hasEnded(bound, context);
     String elected =
         "elected primary for epoch %s by the votes of %s; "
-            + (ended ? "old primary %s has ended" : "disconnecting from old primary %s");
+            + (ended ? "old primary %s has stopped" : "disconnecting from old primary %s");
     if (OldPrimary.wasShutDown(bound, context)) {
       context.log(elected, voteRound.epoch(), voters(voteRound), bound.primary());
     } else {

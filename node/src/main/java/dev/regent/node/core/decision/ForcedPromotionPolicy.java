@@ -53,7 +53,7 @@ public final class ForcedPromotionPolicy {
     }
     Optional<String> hindrance =
         known.isEmpty()
-            ? Optional.of("%s knows of no cluster yet".formatted(context.me()))
+            ? Optional.of("%s has not joined a cluster yet".formatted(context.me()))
             : hindrance(phase, known.get(), command.off(), context);
     if (hindrance.isPresent()) {
       boolean passing =
@@ -130,7 +130,7 @@ public final class ForcedPromotionPolicy {
     }
     if (phase instanceof Primary || phase instanceof Demoting) {
       return Optional.of(
-          "%s is the primary already; it is promoted by force only when its majority is gone"
+          "%s is already the primary; you can force its promotion only if it has lost its majority"
               .formatted(context.me()));
     }
     if (standby(phase).filter(it -> it.server() == ServerState.RUNNING).isEmpty()) {
@@ -140,7 +140,7 @@ public final class ForcedPromotionPolicy {
     }
     if (context.facts().witnesses().hears(last, context.now())) {
       return Optional.of(
-          "%s was primary a moment ago: if it is off, repeat the command; else use regent switchover"
+          "%s was primary a moment ago: if it is powered off, repeat the command; otherwise use regent switchover"
               .formatted(last.primary()));
     }
     return objection(last, off, context);
@@ -157,7 +157,7 @@ public final class ForcedPromotionPolicy {
     }
     if (!last.primary().equals(context.me()) && !off.contains(last.primary())) {
       return Optional.of(
-          "%s is the recorded primary and may serve clients: switch it off, and list it in --off"
+          "%s is the recorded primary and may serve clients: power it off, and list it in --off"
               .formatted(last.primary()));
     }
     Set<MemberId> on = context.rules().members();
@@ -211,14 +211,14 @@ public final class ForcedPromotionPolicy {
           .formatted(has, last.version());
     }
     if (wasPrimary) {
-      return "%s, and is the primary's own: commits that were not on its disk when it crashed are lost"
+      return "%s, and is the primary's own WAL: commits that were not on its disk when it crashed are lost"
           .formatted(has);
     }
     if (last.primary().equals(context.me())) {
-      return "%s; what %s acknowledged beyond that is lost (%s)"
+      return "%s; commits that %s acknowledged after that are lost (%s)"
           .formatted(has, last.primaryCopy().orElseThrow(), missingWal(last, context));
     }
-    return ("%s; what %s acknowledged beyond that is lost (%s), unless the WAL archive has it. If"
+    return ("%s; commits that %s acknowledged after that are lost (%s), unless the WAL archive has them. If"
             + " that member returns with more WAL, it keeps its data until you run regent reinit")
         .formatted(has, last.primary(), missingWal(last, context));
   }
@@ -242,12 +242,12 @@ public final class ForcedPromotionPolicy {
                         .map(Facts.Source::end))
             .filter(it -> it.timeline() == mine.timeline());
     if (end.isEmpty()) { // LSNs of different timelines cannot be compared.
-      return "how much is not known here" + missingTime(last, context);
+      return "the amount is unknown" + missingTime(last, context);
     }
     long bytes = Math.max(0, end.get().lsn().bytesAfter(mine.lsn()));
     return ended.isPresent()
         ? "its WAL ended at %s: %d bytes are missing".formatted(end.get(), bytes)
-        : "its WAL reached %s when it was last heard of: %d bytes are missing, or more%s"
+        : "its WAL reached %s at the last contact: %d bytes are missing, or more%s"
             .formatted(end.get(), bytes, missingTime(last, context));
   }
 
@@ -259,7 +259,7 @@ public final class ForcedPromotionPolicy {
   private static String missingTime(ClusterState last, DecisionContext context) {
     WitnessKnowledge witnesses = context.facts().witnesses();
     if (!witnesses.heardUnder().equals(last.epoch())) {
-      return "; this member has not heard the primary since it started or learned of its election";
+      return "; this member has not heard from the primary since it started or learned of its election";
     }
     String upToDate =
         context
@@ -271,7 +271,7 @@ public final class ForcedPromotionPolicy {
             .map(at -> ago(Math.min(at, witnesses.heardAt()), context))
             .map(age -> "this copy was last known to be up to date %s, and ".formatted(age))
             .orElse("");
-    return "; %sthe primary was last heard %s"
+    return "; %sthe last contact with the primary was %s"
         .formatted(upToDate, ago(witnesses.heardAt(), context));
   }
 

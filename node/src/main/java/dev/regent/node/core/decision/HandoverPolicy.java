@@ -310,7 +310,7 @@ final class HandoverPolicy {
     if (context.now() > phase.until()) {
       // S3: this member may resign only after PostgreSQL has exited, and without a kill it may
       // never exit.
-      context.warn("PostgreSQL does not shut down in time: killing it");
+      context.warn("PostgreSQL did not shut down in time: killing it");
       return context
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
           .to(phase.until(Long.MAX_VALUE));

@@ -85,7 +85,8 @@ final class MembershipPolicy {
             .filter(voter -> !voter.equals(member) && !answering.contains(voter))
             .toList();
     return Optional.of(
-        "the vote of %s is needed now, because %s do not answer".formatted(member, silent));
+        "the vote of %s is needed now, because these members are unreachable: %s"
+            .formatted(member, silent));
   }
 
   /**
@@ -117,7 +118,7 @@ final class MembershipPolicy {
     return context.rules().memberList().members().stream()
         .filter(
             other -> !other.name().equals(configured.name()) && other.sharesPortWith(configured))
-        .map(other -> "%s is at that address".formatted(other.name()))
+        .map(other -> "%s already uses that address".formatted(other.name()))
         .findFirst();
   }
 
@@ -145,7 +146,7 @@ final class MembershipPolicy {
     long promotable = rest.stream().filter(Member::promotable).count();
     if (rest.size() < VoterPolicy.MIN_VOTERS || promotable < MIN_DATA_MEMBERS) {
       return Optional.of(
-          ("without %s only %s answer, which is too few to survive a failure: add a"
+          ("without %s, only %s would be reachable, which is too few to survive a failure: add a"
                   + " replacement first")
               .formatted(member, new MemberList(rest)));
     }

@@ -86,7 +86,7 @@ final class PrimaryPolicy {
       };
     }
     if (context.facts().isLate(context.rules().timing().handover(), context.now())) {
-      context.warn("no majority of the voters answers: stopping without a handover");
+      context.warn("no majority of the voters is reachable: stopping without a handover");
       return HandoverPolicy.stop(phase, context);
     }
     Optional<MemberId> successorWithSpace = FullDiskPolicy.successor(phase, event, context);

@@ -117,7 +117,7 @@ final class RejoinPolicy {
   }
 
   static Phase rollBack(DecisionContext context) {
-    context.warn("using the data of the version before the upgrade again");
+    context.warn("switching back to the data from before the upgrade");
     return stop(RejoinStep.STOPPING_TO_ROLL_BACK, context);
   }
 
@@ -246,7 +246,7 @@ final class RejoinPolicy {
         context.log(
             switch (phase.step()) {
               case REWINDING -> "rewind complete, starting PostgreSQL";
-              case ROLLING_BACK -> "starting PostgreSQL of the version before the upgrade";
+              case ROLLING_BACK -> "starting the PostgreSQL version from before the upgrade";
               case CLONING,
                   STOPPING_TO_REWIND,
                   STOPPING_TO_CLONE,
@@ -275,7 +275,7 @@ final class RejoinPolicy {
       }
       case Event.Failed(Operation operation, String reason)
           when phase.step() == RejoinStep.ROLLING_BACK && operation == Operation.CLONE -> {
-        context.warn("the data of the version before the upgrade cannot be used: %s", reason);
+        context.warn("the data from before the upgrade cannot be used: %s", reason);
         yield retryLater(context);
       }
       case Event.Ticked due -> phase;

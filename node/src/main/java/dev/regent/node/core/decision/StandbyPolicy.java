@@ -139,8 +139,8 @@ public final class StandbyPolicy {
   }
 
   /**
-   * Whether PostgreSQL stays down because it exited by itself during a pause. A server that Regent
-   * stopped is restarted even then.
+   * Whether PostgreSQL stays down because it exited unexpectedly during a pause. A server that
+   * Regent stopped is restarted even then.
    */
   private static boolean isLeftDown(Standby phase, DecisionContext context) {
     return isPaused(phase, context) && context.facts().health().exitedUnexpectedly();

@@ -179,7 +179,7 @@ final class StartPolicy {
     return memberWithOtherDatabase(phase, directory)
         .map(
             member ->
-                ("%s is to adopt a database, and this member, which creates the cluster, has %s."
+                ("%s has a database to adopt, but this member, which creates the cluster, has %s."
                         + " Nothing was touched; put the primary's database on this member, or run regent"
                         + " adopt --undo on %1$s")
                     .formatted(member, here));
@@ -210,7 +210,7 @@ final class StartPolicy {
     if (recorded.isPresent()
         && directory.systemId().filter(clusterState.orElseThrow()::hasHad).isEmpty()) {
       return Optional.of(
-          ("the data directory is that of another cluster: its system identifier is %s, this cluster's"
+          ("the data directory belongs to another cluster: its system identifier is %s, this cluster's"
                   + " is %s. Nothing was touched; give this member an empty directory or the right"
                   + " one")
               .formatted(directory.systemId().orElse("unknown"), recorded.get()));

@@ -59,8 +59,8 @@ final class StreamingPolicy {
   /**
    * Whether the mismatch is certain to keep this standby from following the primary. Extra WAL that
    * has not been replayed is not proof: it may be the first part of a record that the old primary
-   * never completed, and PostgreSQL overwrites such WAL by itself. If the server cannot be queried,
-   * its replayed position is zero, and the extra WAL is assumed to be replayed.
+   * never completed, and PostgreSQL overwrites such WAL automatically. If the server cannot be
+   * queried, its replayed position is zero, and the extra WAL is assumed to be replayed.
    */
   private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
     if (!mismatch.rewindable()) {

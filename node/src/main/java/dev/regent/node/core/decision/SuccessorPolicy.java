@@ -66,13 +66,13 @@ final class SuccessorPolicy {
     return health
         .since()
         .filter(then -> context.facts().data().shortage().isEmpty())
-        .map(then -> "PostgreSQL fails its probes: " + health.reason());
+        .map(then -> "PostgreSQL is failing its health checks: " + health.reason());
   }
 
   /** Why the member cannot take over without a loss or a delay; empty if it can. */
   static Optional<String> objection(MemberId target, Primary primary, DecisionContext context) {
     if (target.equals(context.me())) {
-      return Optional.of("%s is the primary already".formatted(target));
+      return Optional.of("%s is already the primary".formatted(target));
     }
     if (!context.rules().data().contains(target)) {
       return Optional.of(

@@ -60,7 +60,7 @@ final class UpgradePolicy {
     }
     context.accept(
         replyId,
-        "%s prepares the upgrade to PostgreSQL %d; %s keeps the present version"
+        "%s is preparing the upgrade to PostgreSQL %d; %s keeps the old version"
             .formatted(context.me(), command.version(), target.get()));
     UpgradeRequest upgrade =
         new UpgradeRequest(command.version(), Duration.ofMillis(command.limitMillis()).toNanos());
@@ -130,7 +130,7 @@ final class UpgradePolicy {
     return switch (event) {
       case Event.Failed(Operation operation, String reason) when operation == Operation.UPGRADE -> {
         context.warn(
-            "the upgrade failed, and %s takes over with the present version: %s",
+            "the upgrade failed, and %s takes over with the old version: %s",
             phase.successor().orElseThrow(), reason);
         yield HandoverPolicy.resign(handingOver(phase), phase.end(), context);
       }
@@ -247,7 +247,7 @@ final class UpgradePolicy {
       Primary phase, UpgradeStep step, long replyId, DecisionContext context) {
     MemberId holder = memberWithOldData(phase).orElseThrow();
     boolean sure = step == UpgradeStep.ROLLING_BACK;
-    context.warn("going back to the version before the upgrade: blocking client connections");
+    context.warn("rolling back the upgrade: blocking client connections");
     return context
         .accept(replyId, takesOver(phase))
         .emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false))

@@ -59,7 +59,7 @@ final class VoterPolicy {
   private static void logChange(Voters before, Voters next, DecisionContext context) {
     next.members().stream()
         .filter(member -> !before.contains(member))
-        .forEach(member -> context.log("%s is a voter from now on: it answers", member));
+        .forEach(member -> context.log("%s is now a voter: it is reachable", member));
     for (MemberId member : before.members()) {
       if (next.contains(member)) {
         continue;
@@ -70,7 +70,7 @@ final class VoterPolicy {
         context.log("%s is no longer a voter: it is in another site than the primary", member);
       } else if (context.facts().heard().silent().contains(member)) {
         context.warn(
-            "%s is no longer a voter: silent for %d s; it will be a voter again once it answers",
+            "%s is no longer a voter: unreachable for %d s; it will be a voter again once it answers",
             member, context.rules().timing().witnessGone().toSeconds());
       } else {
         context.warn("%s is no longer a voter: only one of the last two members can vote", member);

@@ -15,6 +15,8 @@ public sealed interface Health {
   /** PostgreSQL runs, but does not answer or cannot write WAL. It may just be slow. */
   record Unresponsive(String reason) implements Health {}
 
-  /** The postmaster is suspended, for example by SIGSTOP, and cannot recover by itself. */
+  /**
+   * The postmaster is suspended, for example by SIGSTOP, and does not resume without intervention.
+   */
   record Stopped(String reason) implements Health {}
 }

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.hooks;
 
 import dev.regent.node.observation.history.SerialExecutor;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.concurrent.Executor;
@@ -65,7 +66,7 @@ public final class Systemd {
         process.destroyForcibly();
       }
     } catch (IOException e) {
-      LOG.warn("cannot notify systemd of {}: {}", what, e.getMessage());
+      LOG.warn("cannot notify systemd of {}: {}", what, Failures.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -25,7 +25,7 @@ public final class MemberFindings {
         ProblemCode.DISK_ALMOST_FULL,
         message,
         "a standby stops receiving WAL, and a primary switches over to a standby",
-        "enlarge the disk, or delete files that do not belong to PostgreSQL; the member then resumes by itself");
+        "enlarge the disk, or delete files that do not belong to PostgreSQL; the member then resumes automatically");
   }
 
   /**

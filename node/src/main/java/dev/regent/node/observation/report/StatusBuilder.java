@@ -86,7 +86,7 @@ public final class StatusBuilder {
     return status.phaseCode() == PhaseCode.ACCEPTING_CLIENTS
         ? MemberStatusBuilder.from(status)
             .phaseCode(PhaseCode.DEGRADED)
-            .phase(DEGRADED + "nobody can log in")
+            .phase(DEGRADED + "PostgreSQL rejects all logins")
             .build()
         : status;
   }
@@ -206,7 +206,8 @@ public final class StatusBuilder {
       case Phase.Detaching p ->
           new Description(
               PhaseCode.DETACHING,
-              "disconnects from the old primary for the one elected for epoch " + p.epoch());
+              "disconnects from the old primary because another member was elected for epoch "
+                  + p.epoch());
       case Phase.Promoting p ->
           new Description(
               PhaseCode.PROMOTING,
@@ -296,7 +297,7 @@ public final class StatusBuilder {
 
   private static String step(Phase.PromotionStep step) {
     return switch (step) {
-      case RECORDING_ELECTION, RECORDING_SYSTEM, RECORDING_PROMOTION -> "recording it";
+      case RECORDING_ELECTION, RECORDING_SYSTEM, RECORDING_PROMOTION -> "recording the promotion";
       case INITIALIZING -> "initdb";
       case STARTING -> "PostgreSQL starts";
       case SETTING_SYNC_STANDBYS -> "setting synchronous_standby_names";
@@ -319,7 +320,7 @@ public final class StatusBuilder {
 
   private static String whyBlocked(Primary phase) {
     if (phase.access().shown()) {
-      return "no lease, a majority of the voters must answer";
+      return "no lease, because no majority of the voters is reachable";
     }
     return phase.committed().inSync().isEmpty()
         ? "waits for a standby (replication.strict)"

@@ -1,8 +1,11 @@
 package dev.regent.node.postgres.actors;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.runtime.Failures;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -21,7 +24,9 @@ public final class DatabaseProbe {
         (health, failure) ->
             coordinator.tell(
                 new Event.Probed(
-                    health == null ? new Health.Unresponsive(String.valueOf(failure)) : health)));
+                    health == null
+                        ? new Health.Unresponsive(Failures.describe(requireNonNull(failure)))
+                        : health)));
   }
 
   /** Reports PostgreSQL's replication. Reports nothing while it does not answer. */

@@ -1,6 +1,9 @@
 package dev.regent.node.postgres.actors;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.runtime.Failures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +43,7 @@ public final class DiskSpaceProbe {
         shortage,
         (found, failure) -> {
           if (found == null) {
-            LOG.debug(String.valueOf(failure));
+            LOG.debug(Failures.describe(requireNonNull(failure)));
           } else {
             probe.checked(found);
           }

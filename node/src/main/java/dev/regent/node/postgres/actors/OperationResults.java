@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.actors;
 
 import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.runtime.Failures;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -38,8 +38,6 @@ public final class OperationResults {
 
   /** The reason of a failure, as operators should read it. */
   public static String reason(Throwable failure) {
-    Throwable cause = cause(failure);
-    String message = cause.getMessage();
-    return cause instanceof PostgresException && message != null ? message : cause.toString();
+    return Failures.describe(cause(failure));
   }
 }

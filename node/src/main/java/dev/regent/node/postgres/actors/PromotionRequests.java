@@ -2,6 +2,7 @@ package dev.regent.node.postgres.actors;
 
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.postgres.server.TriggerFile;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -78,10 +79,10 @@ public final class PromotionRequests {
     } catch (NoSuchFileException e) {
       return ""; // There is no trigger file, or PostgreSQL's promotion has just removed it.
     } catch (IOException e) {
-      if (!e.toString().equals(logged)) {
+      if (!Failures.describe(e).equals(logged)) {
         log.warn("the trigger file {} cannot be read or removed: check its permissions", file);
       }
-      return e.toString();
+      return Failures.describe(e);
     }
   }
 }

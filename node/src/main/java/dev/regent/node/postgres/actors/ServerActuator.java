@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes the decision's instructions on the local PostgreSQL and reports their results. Also
- * reports when PostgreSQL exits by itself.
+ * reports when PostgreSQL exits unexpectedly.
  */
 public final class ServerActuator {
   private static final Logger LOG = LoggerFactory.getLogger(ServerActuator.class);

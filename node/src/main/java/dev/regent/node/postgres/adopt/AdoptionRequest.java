@@ -21,6 +21,7 @@ import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.node.postgres.process.SingleUser;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.wal.Replay;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.text.Names;
 import dev.regent.protocol.values.MemberId;
@@ -252,7 +253,7 @@ public final class AdoptionRequest {
       try {
         secrets.password(role);
       } catch (IOException e) {
-        obstacles.add(String.valueOf(e.getMessage()));
+        obstacles.add(Failures.describe(e));
       }
     }
     return obstacles;

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.FrequentCalls;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -95,8 +96,6 @@ public final class Calls {
     if (failure instanceof SupersededException overtaken) {
       return overtaken;
     }
-    String reason = failure.getMessage();
-    return new PostgresException(
-        what + ": " + (reason == null ? "failed without a message" : reason), failure);
+    return new PostgresException(what + ": " + Failures.describe(failure), failure);
   }
 }

@@ -178,10 +178,7 @@ public final class Postmaster {
     return current.pid();
   }
 
-  /**
-   * Whether the postmaster is suspended, for example by SIGSTOP, so that it cannot continue by
-   * itself.
-   */
+  /** Whether the postmaster is suspended, for example by SIGSTOP. */
   public boolean isStopped() {
     Process current = process;
     return current != null && Processes.isStopped(current.pid());

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -68,7 +69,8 @@ public final class SlotCopies {
             both);
       }
     } catch (SQLException | IOException e) {
-      LOG.info("cannot compare replication slots with {}: {}", primary.member(), e.getMessage());
+      LOG.info(
+          "cannot compare replication slots with {}: {}", primary.member(), Failures.describe(e));
     }
   }
 
@@ -97,7 +99,8 @@ public final class SlotCopies {
               lost);
         }
       } catch (SQLException | IOException e) {
-        LOG.info("cannot compare replication slots with {}: {}", primary.member(), e.getMessage());
+        LOG.info(
+            "cannot compare replication slots with {}: {}", primary.member(), Failures.describe(e));
       }
     }
     return changed;

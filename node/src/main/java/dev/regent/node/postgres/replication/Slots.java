@@ -5,6 +5,7 @@ import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -285,7 +286,7 @@ public final class Slots {
       LOG.info(
           "{} does not provide a replication slot, streaming without one: {}",
           primary.member(),
-          e.getMessage());
+          Failures.describe(e));
       return new Terms(reached, false, fromMemory);
     }
   }
@@ -301,7 +302,7 @@ public final class Slots {
     } catch (SQLException | IOException e) {
       LOG.info(
           "cannot read the primary's timeline history, so streaming may take longer to start: {}",
-          e.getMessage());
+          Failures.describe(e));
     }
   }
 
@@ -341,7 +342,7 @@ public final class Slots {
       LOG.warn(
           "no replication slot on {}, so it may remove WAL that this clone needs: {}",
           source.member(),
-          e.getMessage());
+          Failures.describe(e));
       return Optional.empty();
     }
   }

@@ -68,7 +68,7 @@ public final class SupervisorRole {
       "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '%s'"
               .formatted(Sessions.APPLICATION_NAME)
           + " and client_port = -1 and state = 'idle'"
-          + " and backend_start < now() - interval '3 s'" // Short sessions end by themselves.
+          + " and backend_start < now() - interval '3 s'" // Short sessions are left to finish.
           + " and pid <> pg_backend_pid() and (usename is distinct from 'regent' and exists(%s)"
               .formatted(USABLE)
           + " or datname <> 'postgres' and exists(%s))".formatted(OPEN);

@@ -12,6 +12,7 @@ import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -187,7 +188,7 @@ public final class HbaClientAccess {
       LOG.warn(
           "clients could not be blocked before the shutdown, and stay connected until PostgreSQL "
               + "has stopped: {}",
-          e.getMessage());
+          Failures.describe(e));
     }
   }
 

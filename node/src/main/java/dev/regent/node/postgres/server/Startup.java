@@ -16,6 +16,7 @@ import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -140,7 +141,7 @@ public final class Startup {
     try {
       return trial.hasAccepted(settings) ? Optional.empty() : trial.objection(settings);
     } catch (IOException | PostgresException e) {
-      LOG.warn("cannot validate PostgreSQL's settings before the start: {}", e.getMessage());
+      LOG.warn("cannot validate PostgreSQL's settings before the start: {}", Failures.describe(e));
       return Optional.empty();
     }
   }

@@ -6,6 +6,7 @@ import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.FileCommand;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -75,7 +76,7 @@ public final class ArchiveTail {
               + " available: {}",
           count,
           next.name(),
-          e.getMessage());
+          Failures.describe(e));
     } finally {
       Files.deleteIfExists(data.resolve(FETCHED));
     }

@@ -12,6 +12,7 @@ import dev.regent.node.postgres.process.FileCommand;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -130,7 +131,7 @@ public final class ArchivedWal {
       LOG.info(
           "fetched {} segments of WAL from the archive, so no clone is needed", missing.size());
     } catch (PostgresException | SQLException | IOException e) {
-      LOG.warn("cannot fetch the missing WAL from the archive: {}", e.getMessage());
+      LOG.warn("cannot fetch the missing WAL from the archive: {}", Failures.describe(e));
     } finally {
       Durable.deleteTree(side);
     }

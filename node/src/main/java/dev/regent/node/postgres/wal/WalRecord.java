@@ -26,8 +26,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final int MESSAGE = 21;
 
   /**
-   * The resource managers that change no user data by themselves: XLOG, CLOG, Standby, and the
-   * index types, which change only after their tables.
+   * The resource managers that do not change user data directly: XLOG, CLOG, Standby, and the index
+   * types, which change only after their tables.
    */
   private static final Set<Integer> WITHOUT_DATA = Set.of(0, 3, 8, 11, 12, 13, 14, 16, 17, 18);
 

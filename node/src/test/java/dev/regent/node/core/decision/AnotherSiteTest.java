@@ -273,7 +273,7 @@ class AnotherSiteTest {
     Event resume = new Event.CommandReceived(new OperatorCommand.Resume(true), 7);
     TestNode node = restartedPrimary().on(resume).on(resume);
     assertThat(node.effects())
-        .containsExactly(new Effect.Reply(7, new Answer.Accepted("not paused")));
+        .containsExactly(new Effect.Reply(7, new Answer.Accepted("the cluster is not paused")));
     assertThat(asksForVotes(node)).isTrue();
   }
 

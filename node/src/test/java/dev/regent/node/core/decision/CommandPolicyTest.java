@@ -57,7 +57,8 @@ class CommandPolicyTest {
     assertThat(node.effects())
         .containsExactly(
             new Effect.Reply(
-                REPLY_ID, new Answer.Accepted("pg-master hands over to pg-slave; epoch 1 ends")),
+                REPLY_ID,
+                new Answer.Accepted("pg-master is handing over to pg-slave; epoch 1 ends")),
             new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER.toNanos()));
     assertThat(node.phase(HandingOver.class).target()).contains(SLAVE);
   }
@@ -87,7 +88,7 @@ class CommandPolicyTest {
 
   @Test
   void thePrimaryItselfAndStrangersAndArbiters() {
-    assertDeclined(primary(), MASTER, false, "pg-master is the primary already");
+    assertDeclined(primary(), MASTER, false, "pg-master is already the primary");
     String data = " is not a data member; those are [pg-master, pg-slave]";
     assertDeclined(primary(), ARBITER, false, "arbiter" + data);
     assertDeclined(primary(), THIRD, false, "pg-third" + data);
@@ -155,7 +156,7 @@ class CommandPolicyTest {
     assertThat(node.effects())
         .containsExactly(
             new Effect.Reply(REPLY_ID, new Answer.Accepted("pg-master is handing over")));
-    assertDeclined(node, ARBITER, false, "pg-master is handing over already");
+    assertDeclined(node, ARBITER, false, "pg-master is already handing over");
   }
 
   @Test

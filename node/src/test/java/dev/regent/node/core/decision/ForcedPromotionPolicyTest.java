@@ -83,7 +83,7 @@ class ForcedPromotionPolicyTest {
   @Test
   void aCopyThatTheSetDoesNotNameSaysWhatIsLost() {
     assertThat(accepted(unnamed()))
-        .contains("what pg-master acknowledged beyond that is lost (how much is not known");
+        .contains("commits that pg-master acknowledged after that are lost (the amount is unknown");
   }
 
   @Test
@@ -92,7 +92,7 @@ class ForcedPromotionPolicyTest {
     Event detached = Fixtures.standbySees(at(2, "0/6000080"), false);
     assertThat(accepted(unnamed().knows(streams, detached)))
         .contains(
-            "its WAL reached 0/6000100 on timeline 2 when it was last heard of: 128 bytes are missing");
+            "its WAL reached 0/6000100 on timeline 2 at the last contact: 128 bytes are missing");
   }
 
   @Test
@@ -103,7 +103,7 @@ class ForcedPromotionPolicyTest {
     node.knows(lags, Fixtures.heartbeat(MASTER, epoch(1)));
     assertThat(accepted(node))
         .contains(
-            "256 bytes are missing, or more; this copy was last known to be up to date 3.7 s ago, and the primary was last heard 3.0 s ago");
+            "256 bytes are missing, or more; this copy was last known to be up to date 3.7 s ago, and the last contact with the primary was 3.0 s ago");
   }
 
   @Test
@@ -119,7 +119,7 @@ class ForcedPromotionPolicyTest {
     Resignation end =
         new Resignation(epoch(1), MASTER, Optional.of(at(3, "0/6000200")), Optional.empty());
     assertThat(accepted(unnamed().knows(TestNode.resigned(ALONE, end))))
-        .contains("(how much is not known");
+        .contains("(the amount is unknown");
   }
 
   @Test
@@ -127,7 +127,7 @@ class ForcedPromotionPolicyTest {
     Event streams = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
     ClusterState other = clusterState(2, 1, MASTER, NOBODY);
     assertThat(accepted(unnamed().knows(streams, TestNode.witnessed(other))))
-        .contains("(how much is not known");
+        .contains("(the amount is unknown");
   }
 
   @Test
@@ -139,7 +139,7 @@ class ForcedPromotionPolicyTest {
             new OperatorCommand.ForcePromotion(MASTER, Set.of(SLAVE, ARBITER), 7), 77));
     assertThat(((Answer.Accepted) answer(node)).sentence())
         .endsWith(
-            "and is the primary's own: commits that were not on its disk when it crashed are lost");
+            "and is the primary's own WAL: commits that were not on its disk when it crashed are lost");
   }
 
   private static Event ofThePrimary(MemberId... off) {
@@ -206,7 +206,7 @@ class ForcedPromotionPolicyTest {
   @Test
   void aPrimaryIsNoStandby() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(order(SLAVE, ARBITER));
-    assertDeclined(node, "is the primary already");
+    assertDeclined(node, "is already the primary");
   }
 
   private static void assertDeclined(TestNode node, String reason) {

@@ -132,7 +132,7 @@ class FullDiskTest {
     TestNode node = PrimaryFixtures.redundant();
     assertThat(phase(node)).isEqualTo("accepts clients");
     assertThat(StatusBuilder.withoutLogins(status(node)).phase())
-        .isEqualTo("lets clients in, but nobody can log in");
+        .isEqualTo("lets clients in, but PostgreSQL rejects all logins");
     assertThat(phase(node.on(NO_ROOM)))
         .isEqualTo("lets clients in, but writes may fail: no room here");
     node.on(ROOM, new Event.Probed(new Health.Unresponsive("no answer for 3 s")));

@@ -112,7 +112,7 @@ class MembershipPolicyTest {
         new Member(
             new MemberId("new"), Member.Role.ARBITER, "PG-slave", 1, 2, 3, 7626, 0, false, false);
     assertDeclined(
-        four(), new OperatorCommand.Add(sameAddress), false, "pg-slave is at that address");
+        four(), new OperatorCommand.Add(sameAddress), false, "pg-slave already uses that address");
     assertDeclined(
         four(),
         new OperatorCommand.Add(MemberLists.arbiter(SLAVE)),
@@ -151,7 +151,7 @@ class MembershipPolicyTest {
         pair().knows(new Event.WitnessesHeard(Set.of(ARBITER), Set.of())),
         new OperatorCommand.Move(ARBITER, "elsewhere"),
         false,
-        "the vote of arbiter is needed now, because [pg-slave] do not answer");
+        "the vote of arbiter is needed now, because these members are unreachable: [pg-slave]");
     assertDeclined(
         four(),
         new OperatorCommand.Move(SLAVE, "elsewhere"),
@@ -209,12 +209,12 @@ class MembershipPolicyTest {
         pair(),
         new OperatorCommand.Remove(ARBITER),
         false,
-        "without arbiter only [pg-master, pg-slave] answer, which is too few to survive a failure: add a replacement first");
+        "without arbiter, only [pg-master, pg-slave] would be reachable, which is too few to survive a failure: add a replacement first");
     assertDeclined(
         four().knows(new Event.WitnessesHeard(Set.of(MASTER, THIRD, ARBITER), Set.of())),
         new OperatorCommand.Remove(THIRD),
         false,
-        "without pg-third only [pg-master, arbiter] answer, which is too few to survive a failure: add a replacement first");
+        "without pg-third, only [pg-master, arbiter] would be reachable, which is too few to survive a failure: add a replacement first");
     ClusterState onlyOne =
         clusterState(1, 2, MASTER, ONLY_SLAVE).withVoters(ALL).withMemberList(FOUR);
     assertDeclined(

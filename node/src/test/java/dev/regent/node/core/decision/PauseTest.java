@@ -94,7 +94,7 @@ class PauseTest {
   void whereThePrimaryIsGoneAnOperatorEndsItByAnElection() {
     TestNode node = orphan(PAUSED).on(RESUME);
     assertThat(node.effects())
-        .contains(new Effect.Reply(7, new Answer.Accepted("pg-slave asks for votes")));
+        .contains(new Effect.Reply(7, new Answer.Accepted("pg-slave is requesting votes")));
     node.passes(Duration.ofMillis(600));
     assertThat(node.phase()).isInstanceOf(Candidate.class);
     node.passes(Duration.ofSeconds(10));

@@ -167,7 +167,8 @@ class PrimaryCopyTest {
             Answer.Accepted.class,
             accepted ->
                 assertThat(accepted.sentence())
-                    .contains("what pg-master_000000000000000a acknowledged beyond that is lost"));
+                    .contains(
+                        "commits that pg-master_000000000000000a acknowledged after that are lost"));
     assertThat(node.phase(Promoting.class).clusterState().primaryCopy())
         .contains(Fixtures.MASTERS_RESTORED);
   }
@@ -185,7 +186,7 @@ class PrimaryCopyTest {
     assertThat(
             answer(TestNode.restarted(Fixtures.pair(MASTER), paused).later(LONG).on(resume))
                 .toString())
-        .contains("is not primary again yet");
+        .contains("has not been re-elected yet");
     assertThat(answer(TestNode.displaced(paused).later(LONG).on(resume)).toString())
         .contains("cannot be elected");
   }

@@ -64,8 +64,7 @@ class RestartTest {
     TestNode node = standby().later(Duration.ofSeconds(3)).on(ORDER);
     assertThat(node.effects())
         .containsExactly(
-            new Effect.Reply(
-                7, new Answer.Declined("pg-slave does not follow a primary now", true)));
+            new Effect.Reply(7, new Answer.Declined("pg-slave is not following a primary", true)));
   }
 
   @Test

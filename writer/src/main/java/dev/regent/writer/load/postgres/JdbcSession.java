@@ -116,11 +116,13 @@ final class JdbcSession implements Session {
   }
 
   private static Outcome outcomeOf(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
+    Throwable cause =
+        failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
     return cause instanceof SQLException e
         ? Classifier.ofFailure(e)
         : new Outcome.Unknown(
-            cause instanceof TimeoutException ? "timed out" : String.valueOf(cause), false);
+            cause instanceof TimeoutException ? "timed out" : String.valueOf(cause.getMessage()),
+            false);
   }
 
   @Override

@@ -92,7 +92,7 @@ public record DatabaseHealth(
     return new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, crashes);
   }
 
-  /** Whether PostgreSQL exited by itself: neither this member nor its fence stopped it. */
+  /** Whether PostgreSQL exited unexpectedly: neither this member nor its fence stopped it. */
   public boolean exitedUnexpectedly() {
     return exited && !killed;
   }
