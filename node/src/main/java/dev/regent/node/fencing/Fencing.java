@@ -2,6 +2,7 @@ package dev.regent.node.fencing;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -118,8 +119,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       case Execute(Effect.ToFence effect) -> {
         waiting.removeIf(older -> replaces(effect, older));
         waiting.add(effect);
-        if (busy && effect instanceof Effect.OpenClientAccess(long until)) {
-          fence.renewed(until);
+        if (busy && effect instanceof Effect.OpenClientAccess(Moment until)) {
+          fence.renewed(until.nanos());
         }
       }
       case Done(Effect.ToFence effect, Optional<Boolean> open) -> {
@@ -128,8 +129,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         if (effect instanceof Effect.AdmitReaders(boolean admitted)) {
           coordinator.tell(new Event.ReaderAccessChanged(admitted));
         }
-        if (effect instanceof Effect.OpenClientAccess(long until)) {
-          Duration left = Duration.ofNanos(Math.max(1, until - System.nanoTime()));
+        if (effect instanceof Effect.OpenClientAccess(Moment until)) {
+          Duration left = Duration.ofNanos(Math.max(1, until.nanos() - System.nanoTime()));
           timers.startSingleTimer(
               Timer.LEASE_EXPIRED, left); // The kernel blocks access at that time.
         }
@@ -185,7 +186,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
   private CompletionStage<Optional<Boolean>> execute(Effect.ToFence effect) {
     return switch (effect) {
-      case Effect.OpenClientAccess(long until) -> fence.open(until).thenApply(Optional::of);
+      case Effect.OpenClientAccess(Moment until) ->
+          fence.open(until.nanos()).thenApply(Optional::of);
       case Effect.BlockClientAccess close -> fence.close().thenApply(done -> Optional.of(false));
       case Effect.AdmitReaders(boolean admitted) ->
           fence.readers(admitted).thenApply(done -> Optional.empty());

@@ -2,6 +2,7 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
@@ -56,7 +57,7 @@ final class AlteredOrders {
   /** S9: client access opens with the first lease. */
   static List<Effect> showingAtOnce(
       Rules rules, State before, Event event, Transition decided, long now) {
-    return event instanceof Event.LeaseExtended(var epoch, long until)
+    return event instanceof Event.LeaseExtended(var epoch, Moment until)
             && decided.next().phase() instanceof Phase.Primary primary
             && !primary.access().shown()
         ? Cores.and(decided.effects(), new Effect.OpenClientAccess(until))
@@ -69,7 +70,9 @@ final class AlteredOrders {
     return event instanceof Event.Ticked
             && decided.next().phase() instanceof Phase.Primary primary
             && primary.access().shown()
-        ? Cores.and(decided.effects(), new Effect.OpenClientAccess(now + rules.lease()))
+        ? Cores.and(
+            decided.effects(),
+            new Effect.OpenClientAccess(new Moment(now + rules.lease().toNanos())))
         : decided.effects();
   }
 
@@ -82,7 +85,9 @@ final class AlteredOrders {
             && primary.update().isPresent()
             && primary.access().shown();
     return event instanceof Event.Ticked && believesAlone
-        ? Cores.and(decided.effects(), new Effect.OpenClientAccess(now + rules.lease()))
+        ? Cores.and(
+            decided.effects(),
+            new Effect.OpenClientAccess(new Moment(now + rules.lease().toNanos())))
         : decided.effects();
   }
 

@@ -1,8 +1,8 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.core.decision.FailoverPolicy;
 import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.core.witness.SimulatedWitness.Ballot;
+import dev.regent.node.simulation.member.Environment;
 import dev.regent.node.simulation.member.Environment.Core;
 import dev.regent.node.simulation.member.ShellClause;
 import java.util.EnumSet;
@@ -42,6 +42,8 @@ record Break(UnaryOperator<Core> core, Optional<Ballot> ballot, Set<ShellClause>
   /** The rules with this break. */
   Mutation mutation() {
     return new Mutation(
-        core.apply(FailoverPolicy::decide), ballot.orElseGet(SimulatedWitness::production), shell);
+        core.apply(Environment.Core.PRODUCTION),
+        ballot.orElseGet(SimulatedWitness::production),
+        shell);
   }
 }

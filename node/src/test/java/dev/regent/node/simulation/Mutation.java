@@ -1,6 +1,5 @@
 package dev.regent.node.simulation;
 
-import dev.regent.node.core.decision.FailoverPolicy;
 import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.member.Environment;
 import dev.regent.node.simulation.member.ShellClause;
@@ -9,7 +8,7 @@ import dev.regent.node.simulation.member.ShellClause;
 public record Mutation(
     Environment.Core core, SimulatedWitness.Ballot ballot, java.util.Set<ShellClause> broken) {
   public static final Mutation NONE =
-      new Mutation(FailoverPolicy::decide, SimulatedWitness.production(), java.util.Set.of());
+      new Mutation(Environment.Core.PRODUCTION, SimulatedWitness.production(), java.util.Set.of());
 
   public boolean keeps(ShellClause clause) {
     return !broken.contains(clause);

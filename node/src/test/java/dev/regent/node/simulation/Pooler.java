@@ -2,11 +2,13 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -21,7 +23,7 @@ final class Pooler {
 
   private final Scheduler scheduler;
   private final boolean present;
-  private long asked;
+  private Optional<Moment> asked = Optional.empty();
 
   Pooler(long seed, Scheduler scheduler) {
     this.dice = new SplittableRandom(seed);
@@ -38,7 +40,7 @@ final class Pooler {
     }
     if (transition.next().phase() instanceof HandingOver handover
         && handover.asksPoolersToPause()
-        && handover.poolersUntil() != asked) {
+        && !handover.poolersUntil().equals(asked)) {
       asked = handover.poolersUntil();
       if (dice.nextInt(4) > 0) {
         tell(member, true, dice.nextLong(1500) * Scheduler.MILLI);

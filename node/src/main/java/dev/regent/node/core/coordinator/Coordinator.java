@@ -3,6 +3,7 @@ package dev.regent.node.core.coordinator;
 import dev.regent.node.core.decision.FailoverPolicy;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Pace;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
@@ -91,7 +92,7 @@ public final class Coordinator {
                       new Coordinator(rules, observer, actuators, context, timers);
                   return coordinator
                       .at(Pace.BRISK)
-                      .in(State.initial(System.nanoTime()), Pace.BRISK);
+                      .in(State.initial(new Moment(System.nanoTime())), Pace.BRISK);
                 }));
   }
 
@@ -101,14 +102,14 @@ public final class Coordinator {
             switch (command) {
               case Happened(Event event) -> {
                 long now = System.nanoTime();
-                Transition transition = FailoverPolicy.decide(rules, state, event, now);
+                Transition transition = FailoverPolicy.decide(rules, state, event, new Moment(now));
                 transition.effects().forEach(this::perform);
                 observer.decided(state, event, transition.next(), now);
-                Pace next = Pace.of(rules, transition.next(), now);
+                Pace next = Pace.of(rules, transition.next(), new Moment(now));
                 yield (next == pace ? this : at(next)).in(transition.next(), next);
               }
               case Describe(ActorRef<MemberStatus> to) -> {
-                to.tell(StatusBuilder.of(rules, state, System.nanoTime()));
+                to.tell(StatusBuilder.of(rules, state, new Moment(System.nanoTime())));
                 yield Behaviors.same();
               }
             });

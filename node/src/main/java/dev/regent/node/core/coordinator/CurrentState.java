@@ -1,6 +1,7 @@
 package dev.regent.node.core.coordinator;
 
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
@@ -10,7 +11,7 @@ import dev.regent.protocol.values.ClusterState;
 /** The coordinator's newest state, for health checks and metrics. Thread-safe and never blocks. */
 public final class CurrentState implements Coordinator.Observer {
   private final Rules rules;
-  private volatile State state = State.initial(System.nanoTime());
+  private volatile State state = State.initial(new Moment(System.nanoTime()));
 
   public CurrentState(Rules rules) {
     this.rules = rules;
@@ -40,6 +41,6 @@ public final class CurrentState implements Coordinator.Observer {
    * coordinator has not processed that yet.
    */
   public Observation observe() {
-    return Observation.of(rules, state, System.nanoTime());
+    return Observation.of(rules, state, new Moment(System.nanoTime()));
   }
 }

@@ -1,6 +1,8 @@
 package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.core.decision.state.Rules;
@@ -10,6 +12,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
@@ -28,14 +31,16 @@ final class CandidatePriorityPolicy {
    * How long a member waits for each member that ranks above it. The time is longer than a normal
    * election takes, including the time for the standbys to detach.
    */
-  private static final long HEAD_START_NANOS = 100_000_000;
+  private static final Duration HEAD_START = Duration.ofMillis(100);
 
   /**
    * How long this member waits after its start before it becomes a candidate. The primary named in
    * the cluster state does not wait.
    */
-  static long startDelay(ClusterState clusterState, Rules rules) {
-    return clusterState.primary().equals(rules.me()) ? 0 : (1 + rules.place()) * rules.lease() / 4;
+  static Duration startDelay(ClusterState clusterState, Rules rules) {
+    return clusterState.primary().equals(rules.me())
+        ? Duration.ZERO
+        : Durations.fraction(rules.lease(), 1 + rules.place(), 4);
   }
 
   /** Whether this member lets another one become a candidate first. */
@@ -59,13 +64,16 @@ final class CandidatePriorityPolicy {
                 !clusterState.primary().equals(context.me()) || clusterState.inSync().isEmpty());
     return context.facts().hasResigned(clusterState.epoch())
         && !first
-        && context.now() - context.facts().witnesses().resignedAt()
-            < headStart(clusterState, context);
+        && context
+            .facts()
+            .witnesses()
+            .resignedAt()
+            .isNewerThan(headStart(clusterState, context), context.now());
   }
 
-  private static long headStart(ClusterState clusterState, DecisionContext context) {
+  private static Duration headStart(ClusterState clusterState, DecisionContext context) {
     return target(clusterState, context).filter(context.rules()::isRemote).isPresent()
-        ? context.rules().timing().timeout().toNanos()
+        ? context.rules().timing().timeout()
         : context.rules().lease();
   }
 
@@ -80,8 +88,8 @@ final class CandidatePriorityPolicy {
             .anyMatch(successor -> !context.facts().lost().contains(successor));
     return another
         && !isDesignated(phase, clusterState, context)
-        && context.now()
-            < earliestElection(clusterState, context) + context.rules().place() * HEAD_START_NANOS;
+        && earliestElection(clusterState, context)
+            .isNewerThan(Durations.times(context.rules().place(), HEAD_START), context.now());
   }
 
   /** A promotion needs disk space for WAL, so a member that is short of it yields. */
@@ -97,9 +105,8 @@ final class CandidatePriorityPolicy {
         && another
         && !clusterState.primary().equals(context.me())
         && !isRequestedByOperator(phase)
-        && context.now()
-            < earliestElection(clusterState, context)
-                + context.rules().timing().timeout().toNanos();
+        && earliestElection(clusterState, context)
+            .isNewerThan(context.rules().timing().timeout(), context.now());
   }
 
   private static boolean isRequestedByOperator(Standby phase) {
@@ -119,7 +126,8 @@ final class CandidatePriorityPolicy {
       DecisionContext context) {
     boolean mine =
         isDesignated(phase, newest, context)
-            || context.now() >= earliestElection(newest, context) + context.rules().lease();
+            || !earliestElection(newest, context)
+                .isNewerThan(context.rules().lease(), context.now());
     ToIntFunction<MemberId> place =
         member -> mine && member.equals(context.me()) ? -1 : context.rules().place(member);
     return told.stream()
@@ -143,13 +151,14 @@ final class CandidatePriorityPolicy {
   }
 
   /** The earliest time at which witnesses vote for a standby. */
-  private static long earliestElection(ClusterState clusterState, DecisionContext context) {
+  private static Moment earliestElection(ClusterState clusterState, DecisionContext context) {
     WitnessKnowledge witnesses = context.facts().witnesses();
     if (!context.facts().hasResigned(clusterState.epoch())) {
       return witnesses.leaseEnd(context.rules().lease());
     }
-    return witnesses.resignedAt()
-        + (target(clusterState, context).isPresent() ? context.rules().lease() : 0);
+    return witnesses
+        .resignedAt()
+        .plus(target(clusterState, context).isPresent() ? context.rules().lease() : Duration.ZERO);
   }
 
   /** The successor that the resigned primary named. */

@@ -2,12 +2,15 @@ package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.ClientAccess;
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.decision.state.SyncReplication;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
+import java.time.Duration;
 
 /** Decides whether the primary admits clients, and until when (S9, S10, S11). */
 final class ClientAccessPolicy {
@@ -21,14 +24,17 @@ final class ClientAccessPolicy {
     if (!phase.access().shown()) {
       return phase;
     }
-    long lease = context.rules().lease();
+    Duration lease = context.rules().lease();
     ClientAccess access = phase.access();
     if (phase.isAlone()) {
-      boolean due = access.admittedUntil() - context.now() < lease * 4 / 5 || !access.open();
+      boolean due =
+          access.admittedUntil().isBefore(context.now().plus(Durations.fraction(lease, 4, 5)))
+              || !access.open();
       boolean looks = event instanceof Event.Ticked || isNewlyShown(before, phase);
-      return due && looks ? open(phase, context.now() + lease, context) : phase;
+      return due && looks ? open(phase, context.now().plus(lease), context) : phase;
     }
-    boolean extended = access.lease() > access.admittedUntil() && access.lease() > context.now();
+    boolean extended =
+        access.lease().isAfter(access.admittedUntil()) && access.lease().isAfter(context.now());
     return extended || isNewlyShown(before, phase) ? open(phase, access.lease(), context) : phase;
   }
 
@@ -36,7 +42,7 @@ final class ClientAccessPolicy {
     return !before.access().shown() && phase.access().shown();
   }
 
-  static Primary open(Primary phase, long until, DecisionContext context) {
+  static Primary open(Primary phase, Moment until, DecisionContext context) {
     context.emit(new Effect.OpenClientAccess(until));
     return phase.access(phase.access().admittedUntil(until));
   }
@@ -69,7 +75,7 @@ final class ClientAccessPolicy {
     if (!phase.isAlone() || next.isEmpty() || !phase.access().shown()) {
       return phase;
     }
-    if (phase.access().lease() > context.now()) {
+    if (phase.access().lease().isAfter(context.now())) {
       return open(phase, phase.access().lease(), context);
     }
     context.emit(new Effect.BlockClientAccess());

@@ -4,6 +4,7 @@ import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Phase.Primary;
@@ -16,6 +17,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -25,7 +27,7 @@ final class CommandPolicy {
   private CommandPolicy() {}
 
   /** How long {@code regent resume} waits for an election. */
-  private static final long RESUMPTION_NANOS = 30_000_000_000L;
+  private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(30);
 
   static Phase onCommand(Phase phase, Event.CommandReceived event, DecisionContext context) {
     return switch (event.command()) {
@@ -317,12 +319,12 @@ final class CommandPolicy {
       // A repeated command does not extend the deadlines.
       return context.accept(replyId, "%s is requesting votes".formatted(context.me())).to(phase);
     }
-    long from =
-        Math.max(
+    Moment from =
+        Moment.later(
             standby.candidateAt(),
-            context.now() + CandidatePriorityPolicy.startDelay(clusterState, context.rules()));
+            context.now().plus(CandidatePriorityPolicy.startDelay(clusterState, context.rules())));
     Standby candidate =
-        standby.candidacyRequest(from, new Phase.CandidacyRequest(from + RESUMPTION_NANOS, true));
+        standby.candidacyRequest(from, new Phase.CandidacyRequest(from.plus(RESUME_TIMEOUT), true));
     if (!StandbyPolicy.mayBeCandidate(candidate, clusterState, context)) {
       return context
           .decline(replyId, "%s cannot be elected: %s".formatted(context.me(), clusterState), true)

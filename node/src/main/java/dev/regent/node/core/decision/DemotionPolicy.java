@@ -5,6 +5,7 @@ import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Demoting;
 import dev.regent.node.core.decision.state.Phase.DemotionReason;
@@ -15,6 +16,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,7 +29,7 @@ final class DemotionPolicy {
    * The delay before {@code initdb} is tried again. It is long, because the cause of a failure
    * rarely goes away without intervention.
    */
-  private static final long INITDB_RETRY_NANOS = 10_000_000_000L;
+  private static final Duration INITDB_RETRY_DELAY = Duration.ofSeconds(10);
 
   private DemotionPolicy() {}
 
@@ -48,7 +50,7 @@ final class DemotionPolicy {
     context.emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false));
     return context
         .emit(new Effect.StopHeartbeats(), new Effect.Kill())
-        .to(new Demoting(reason, own, alone, false, 0, Long.MAX_VALUE));
+        .to(new Demoting(reason, own, alone, false, 0, Optional.empty()));
   }
 
   static Phase demoting(Demoting phase, Event event, DecisionContext context) {
@@ -65,9 +67,10 @@ final class DemotionPolicy {
         Resignation resignation =
             new Resignation(own.epoch(), context.me(), Optional.empty(), Optional.empty());
         long round = context.ask(Set.of(context.me()), new Request.Resign(resignation));
-        return new Demoting(phase.reason(), own, false, true, round, deadline(context));
+        return new Demoting(
+            phase.reason(), own, false, true, round, Optional.of(deadline(context)));
       }
-      return restartAsStandby(phase.alone() ? 0 : context.rules().lease(), context);
+      return restartAsStandby(phase.alone() ? Duration.ZERO : context.rules().lease(), context);
     }
     if (phase.ended() && event instanceof Event.Answered said && said.round() == phase.round()) {
       if (said.answer() instanceof Answer.ResignationRecorded) {
@@ -78,7 +81,8 @@ final class DemotionPolicy {
       // If the witness refused, another primary was elected, so the resignation is not sent on.
       return restartAsStandby(context.rules().lease(), context);
     }
-    boolean late = context.facts().stopping() && context.now() > phase.until();
+    boolean late =
+        context.facts().stopping() && phase.until().filter(context.now()::isAfter).isPresent();
     // This member's witness does not answer, for example because its disk hangs.
     return late ? stop(false, context) : phase;
   }
@@ -88,15 +92,17 @@ final class DemotionPolicy {
    * primary has not resigned and becomes a candidate at once (S11). Any other former primary waits
    * for one lease.
    */
-  private static Phase restartAsStandby(long timeout, DecisionContext context) {
+  private static Phase restartAsStandby(Duration timeout, DecisionContext context) {
     if (context.facts().stopping()) {
       return stop(false, context);
     }
-    long candidateAt = context.now() + timeout;
+    Moment candidateAt = context.now().plus(timeout);
     if (context.facts().copy().isEmpty()) {
       return context
-          .warn("no cluster was created; next attempt in %d s", INITDB_RETRY_NANOS / 1_000_000_000)
-          .to(Standby.begin(ServerState.ABSENT, context.now(), context.now() + INITDB_RETRY_NANOS));
+          .warn("no cluster was created; next attempt in %d s", INITDB_RETRY_DELAY.toSeconds())
+          .to(
+              Standby.begin(
+                  ServerState.ABSENT, context.now(), context.now().plus(INITDB_RETRY_DELAY)));
     }
     if (context.facts().paused() && context.facts().health().exitedUnexpectedly()) {
       return context
@@ -118,8 +124,8 @@ final class DemotionPolicy {
   }
 
   /** The time at which a stopping node gives up waiting for an answer. */
-  static long deadline(DecisionContext context) {
-    return context.now() + context.rules().timing().handover().toNanos();
+  static Moment deadline(DecisionContext context) {
+    return context.now().plus(context.rules().timing().handover());
   }
 
   private static boolean isUnchallenged(ClusterState own, DecisionContext context) {

@@ -2,6 +2,7 @@ package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.DetachingBuilder;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase;
@@ -19,6 +20,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,7 @@ import java.util.stream.Collectors;
 final class ElectionPolicy {
   private ElectionPolicy() {}
 
-  private static final long RETRY_NANOS = 40_000_000;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(40);
 
   static Phase candidate(Candidate phase, Event event, DecisionContext context) {
     if (context.facts().stopping()) {
@@ -76,10 +78,10 @@ final class ElectionPolicy {
         && context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
   }
 
-  private static long retryDelay(VoteRound voteRound, DecisionContext context) {
+  private static Duration retryDelay(VoteRound voteRound, DecisionContext context) {
     int place = context.rules().place();
     boolean contested = voteRound.stage() != VoteRound.Stage.ASKING_WOULD_YOU;
-    return RETRY_NANOS + (contested ? 4L : 1L) * place * RETRY_NANOS;
+    return Durations.times(1 + (contested ? 4L : 1L) * place, RETRY_DELAY);
   }
 
   private static String voters(VoteRound voteRound) {
@@ -89,8 +91,8 @@ final class ElectionPolicy {
         .collect(Collectors.joining(", "));
   }
 
-  private static Phase backOff(Standby base, long retryDelay, DecisionContext context) {
-    return base.candidateAt(context.now() + retryDelay);
+  private static Phase backOff(Standby base, Duration retryDelay, DecisionContext context) {
+    return base.candidateAt(context.now().plus(retryDelay));
   }
 
   /**
@@ -147,7 +149,7 @@ final class ElectionPolicy {
         round,
         Optional.empty(),
         Map.of(),
-        context.now() + 5 * context.rules().lease());
+        context.now().plus(context.rules().detachTimeout()));
   }
 
   static Phase elected(Elected phase, Event event, DecisionContext context) {
@@ -184,7 +186,7 @@ final class ElectionPolicy {
   }
 
   private static Phase orGiveUp(Elected phase, DecisionContext context) {
-    if (context.now() < phase.until()) {
+    if (context.now().isBefore(phase.until())) {
       return phase;
     }
     context.warn(
@@ -227,7 +229,7 @@ final class ElectionPolicy {
       return backOff(phase.base(), context.rules().lease(), context);
     }
     if (lacksWalOfResigned(phase.newestClusterState(), mine, context)) {
-      return backOff(phase.base(), context.rules().lease() / 4, context);
+      return backOff(phase.base(), Durations.fraction(context.rules().lease(), 1, 4), context);
     }
     List<Copy> equals =
         counted.stream()
@@ -258,8 +260,9 @@ final class ElectionPolicy {
     boolean held =
         end.isPresent()
             && end.get().isAfter(mine)
-            && context.now() - witnesses.resignedAt()
-                < context.rules().timing().resignHold().toNanos();
+            && witnesses
+                .resignedAt()
+                .isNewerThan(context.rules().timing().resignHold(), context.now());
     if (held) {
       context.warn(
           "not promoted: old primary %s stopped at %s, this standby has WAL up to %s only; waiting for %1$s",
@@ -287,7 +290,7 @@ final class ElectionPolicy {
             .to(
                 phase.requested()
                     ? released(phase, context)
-                    : phase.base().candidateAt(context.now() + context.rules().lease()));
+                    : phase.base().candidateAt(context.now().plus(context.rules().lease())));
       }
       case Event.CandidacyRequested asked when !phase.epoch().isAfter(asked.epoch()) ->
           DetachingBuilder.from(phase).requested(true).build();
@@ -309,7 +312,7 @@ final class ElectionPolicy {
   }
 
   private static Phase orGiveUp(Detaching phase, DecisionContext context) {
-    return context.now() < phase.until() ? phase : released(phase, context);
+    return context.now().isBefore(phase.until()) ? phase : released(phase, context);
   }
 
   /** Becomes a standby again, or a candidate if another member asked for that meanwhile. */

@@ -4,6 +4,7 @@ import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Arbiter;
 import dev.regent.node.core.decision.state.Phase.Candidate;
@@ -45,7 +46,7 @@ public final class FailoverPolicy {
    *
    * @param now monotonic nanoseconds
    */
-  public static Transition decide(Rules rules, State state, Event event, long now) {
+  public static Transition decide(Rules rules, State state, Event event, Moment now) {
     Facts facts = state.facts().learn(event, now);
     Optional<MemberList> memberList = facts.clusterState().flatMap(ClusterState::memberList);
     DecisionContext context =

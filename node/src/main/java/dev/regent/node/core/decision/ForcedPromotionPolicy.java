@@ -3,6 +3,7 @@ package dev.regent.node.core.decision;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Candidate;
 import dev.regent.node.core.decision.state.Phase.Demoting;
@@ -108,7 +109,7 @@ public final class ForcedPromotionPolicy {
       Phase phase, ClusterState last, Set<MemberId> off, DecisionContext context) {
     boolean shut =
         phase instanceof Primary primary
-            ? !primary.isAlone() && primary.access().lease() <= context.now()
+            ? !primary.isAlone() && !primary.access().lease().isAfter(context.now())
             : standby(phase).isPresent();
     return shut && last.primary().equals(context.me()) && objection(last, off, context).isEmpty();
   }
@@ -187,7 +188,7 @@ public final class ForcedPromotionPolicy {
    * Describes which commits would be lost if this standby were promoted by force now. Returns empty
    * while the primary's heartbeats arrive.
    */
-  public static Optional<String> possibleLoss(Rules rules, State state, long now) {
+  public static Optional<String> possibleLoss(Rules rules, State state, Moment now) {
     DecisionContext context = new DecisionContext(rules, state.facts(), now);
     return state
         .facts()
@@ -268,14 +269,15 @@ public final class ForcedPromotionPolicy {
             .source()
             .filter(source -> source.epoch().equals(last.epoch()))
             .flatMap(Facts.Source::completeAt)
-            .map(at -> ago(Math.min(at, witnesses.heardAt()), context))
+            .map(at -> ago(at.isBefore(witnesses.heardAt()) ? at : witnesses.heardAt(), context))
             .map(age -> "this copy was last known to be up to date %s, and ".formatted(age))
             .orElse("");
     return "; %sthe last contact with the primary was %s"
         .formatted(upToDate, ago(witnesses.heardAt(), context));
   }
 
-  private static String ago(long time, DecisionContext context) {
-    return String.format(Locale.ROOT, "%.1f s ago", (context.now() - time) / NANOS_PER_SECOND);
+  private static String ago(Moment time, DecisionContext context) {
+    return String.format(
+        Locale.ROOT, "%.1f s ago", context.now().since(time).toNanos() / NANOS_PER_SECOND);
   }
 }

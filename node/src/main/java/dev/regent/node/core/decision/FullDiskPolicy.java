@@ -11,6 +11,7 @@ import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,7 +31,7 @@ final class FullDiskPolicy {
    * during a large sort, causes no handover, because the same query would fill the successor's
    * disk.
    */
-  private static final long GRACE_PERIOD_NANOS = 5_000_000_000L;
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
    * Asks to leave the in-sync set while this standby's disk is full and another in-sync standby has
@@ -74,7 +75,7 @@ final class FullDiskPolicy {
     Facts.Data data = context.facts().data();
     boolean due =
         data.shortage().isPresent()
-            && context.now() - data.shortageSince() >= GRACE_PERIOD_NANOS
+            && !data.shortageSince().isNewerThan(GRACE_PERIOD, context.now())
             && !phase.committed().paused()
             && SuccessorPolicy.isSettled(phase, context);
     if (!due) {

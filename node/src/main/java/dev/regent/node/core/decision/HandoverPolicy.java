@@ -1,8 +1,10 @@
 package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.DemotionReason;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
@@ -41,7 +43,7 @@ final class HandoverPolicy {
   private static final int STOP_SHARE = 4;
 
   /** How long poolers have to let their clients' transactions end. */
-  private static final long POOLER_DRAIN_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration POOLER_DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
   /** Hands over to the best standby, if there is one, before the node stops. */
   static Phase begin(Primary phase, DecisionContext context) {
@@ -92,9 +94,12 @@ final class HandoverPolicy {
   }
 
   /** How long to wait for the successor's replication slots. */
-  private static long waitLimit(DecisionContext context) {
-    return context.rules().timing().handover().toNanos()
-        / (context.facts().stopping() ? STOP_SHARE : 1);
+  private static Duration waitLimit(DecisionContext context) {
+    return context
+        .rules()
+        .timing()
+        .handover()
+        .dividedBy(context.facts().stopping() ? STOP_SHARE : 1);
   }
 
   static Phase handingOver(HandingOver before, Event event, DecisionContext context) {
@@ -110,7 +115,7 @@ final class HandoverPolicy {
     }
     HandingOver phase =
         event instanceof Event.Stopped ? before.expecting(Expected.NOTHING) : before;
-    if (context.now() > phase.until()) {
+    if (phase.isOverdue(context.now())) {
       return leave(phase, "no member took over in time", context);
     }
     if (succeeded && phase.step() == HandoverStep.RESIGNING_ALONE) {
@@ -146,9 +151,14 @@ final class HandoverPolicy {
   private static boolean mayLeave(HandingOver phase, boolean succeeded, DecisionContext context) {
     boolean told = phase.clusterState().voters().hasMajority(phase.notified());
     boolean returns = !context.facts().stopping();
-    long since = context.now() - context.facts().witnesses().resignedAt();
+    boolean waited =
+        context
+            .facts()
+            .witnesses()
+            .resignedAt()
+            .isOlderThan(Durations.fraction(context.rules().lease(), 1, 2), context.now());
     return (succeeded || (told && returns))
-        && ((returns && context.rules().commits().strict()) || since > context.rules().lease() / 2);
+        && ((returns && context.rules().commits().strict()) || waited);
   }
 
   private static boolean isLeftByTarget(HandingOver phase, Event event, DecisionContext context) {
@@ -202,7 +212,7 @@ final class HandoverPolicy {
     Primary primary = phase.before();
     return phase.server() == Expected.NOTHING && SuccessorPolicy.isSettled(primary, context)
         ? demoteOncePoolersPause(phase, context)
-        : phase.poolersUntil(0);
+        : phase.poolersUntil(Optional.empty());
   }
 
   /**
@@ -214,9 +224,9 @@ final class HandoverPolicy {
       return demote(phase, context);
     }
     if (!phase.asksPoolersToPause()) {
-      return phase.poolersUntil(context.now() + POOLER_DRAIN_NANOS);
+      return phase.poolersUntil(Optional.of(context.now().plus(POOLER_DRAIN_TIMEOUT)));
     }
-    if (context.now() <= phase.poolersUntil()) {
+    if (phase.poolersUntil().filter(context.now()::isAfter).isEmpty()) {
       return phase;
     }
     context.warn("a pooler did not drain within 1 s; its open transactions will be aborted");
@@ -231,12 +241,12 @@ final class HandoverPolicy {
     Optional<String> hindrance =
         SuccessorPolicy.hindrance(phase.target().orElseThrow(), phase.before(), context);
     if (hindrance.isEmpty()) {
-      return demoteIfReady(phase.until(0), context);
+      return demoteIfReady(phase.withoutDeadline(), context);
     }
-    if (phase.until() == 0) {
-      return phase.poolersUntil(0).until(context.now() + timeout(context).toNanos());
+    if (phase.until().isEmpty()) {
+      return phase.poolersUntil(Optional.empty()).until(context.now().plus(timeout(context)));
     }
-    return context.now() > phase.until()
+    return phase.isOverdue(context.now())
         ? cancelSwitchover(phase, hindrance.get(), context)
         : phase;
   }
@@ -307,13 +317,13 @@ final class HandoverPolicy {
     if (event instanceof Event.Stopped(Optional<Position> end)) {
       return resign(phase.expecting(Expected.NOTHING), end, context);
     }
-    if (context.now() > phase.until()) {
+    if (phase.isOverdue(context.now())) {
       // S3: this member may resign only after PostgreSQL has exited, and without a kill it may
       // never exit.
       context.warn("PostgreSQL did not shut down in time: killing it");
       return context
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
-          .to(phase.until(Long.MAX_VALUE));
+          .to(phase.withoutDeadline());
     }
     return isLeftByTarget(phase, event, context) ? phase.target(Optional.empty()) : phase;
   }
@@ -329,7 +339,7 @@ final class HandoverPolicy {
       return archives ? phase : context.emit(new Effect.Exit(0, how)).to(phase);
     }
     // The delay lets the target become a candidate first.
-    long candidateAt = context.now() + context.rules().lease();
+    Moment candidateAt = context.now().plus(context.rules().lease());
     return context
         .log("%s: restarting PostgreSQL as a standby", how)
         .emit(new Effect.Start())
@@ -351,8 +361,12 @@ final class HandoverPolicy {
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();
-    long since = context.now() - context.facts().witnesses().resignedAt();
-    boolean overdue = since > RESIGNATION_LEASES * context.rules().lease();
+    boolean overdue =
+        context
+            .facts()
+            .witnesses()
+            .resignedAt()
+            .isOlderThan(resignationTimeout(context), context.now());
     boolean targetIsGone = phase.target().map(it -> overdue && lost.contains(it)).orElse(true);
     Set<MemberId> uninformed = new HashSet<>(context.rules().others());
     uninformed.removeAll(phase.notified());
@@ -382,7 +396,7 @@ final class HandoverPolicy {
     long round = context.ask(first, new Request.Resign(resignation));
     return phase
         .at(ahead ? HandoverStep.RESIGNING : HandoverStep.RESIGNING_ALONE, round)
-        .until(waitLimit(phase, context));
+        .until(resignationDeadline(phase, context));
   }
 
   /**
@@ -390,10 +404,14 @@ final class HandoverPolicy {
    * node is stopping and no standby is in sync: no other member can be elected then (S4), and the
    * others may have stopped as well.
    */
-  private static long waitLimit(HandingOver phase, DecisionContext context) {
+  private static Moment resignationDeadline(HandingOver phase, DecisionContext context) {
     boolean pointless = context.facts().stopping() && phase.clusterState().inSync().isEmpty();
-    long deadline = pointless || phase.until() == Long.MAX_VALUE ? 0 : phase.until();
-    return Math.max(deadline, context.now() + RESIGNATION_LEASES * context.rules().lease());
+    Moment earliest = context.now().plus(resignationTimeout(context));
+    return pointless ? earliest : Moment.later(phase.until().orElse(earliest), earliest);
+  }
+
+  private static Duration resignationTimeout(DecisionContext context) {
+    return Durations.times(RESIGNATION_LEASES, context.rules().lease());
   }
 
   private static boolean isRecorded(HandingOver phase, Event event) {

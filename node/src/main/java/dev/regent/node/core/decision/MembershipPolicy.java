@@ -168,7 +168,7 @@ final class MembershipPolicy {
    * period.
    */
   static Optional<MemberList> next(Primary phase, DecisionContext context) {
-    if (context.now() - phase.votersSince() <= context.rules().lease()) {
+    if (!phase.votersSince().isOlderThan(context.rules().lease(), context.now())) {
       return Optional.empty();
     }
     return context.rules().memberList().members().stream()

@@ -1,8 +1,10 @@
 package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Facts;
-import dev.regent.protocol.messages.Request;
+import dev.regent.node.core.decision.state.Moment;
+import dev.regent.node.core.decision.state.Rules;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
@@ -34,18 +36,19 @@ final class OldPrimary {
   static boolean isAwaited(ClusterState newest, DecisionContext context) {
     Facts facts = context.facts();
     Optional<Resignation> resignation = facts.resignation(newest.epoch());
-    long since = context.now() - facts.witnesses().resignedAt();
+    Moment resignedAt = facts.witnesses().resignedAt();
     if (newest.primary().equals(context.me()) || resignation.isEmpty()) {
       return false;
     }
     if (resignation.get().isAhead()) {
-      long lease = Math.max(facts.witnesses().lease(), context.rules().lease());
-      return since < Request.Heartbeat.hold(Math.max(SHUTDOWN_STAGE.toNanos(), lease));
+      Duration lease = Durations.max(facts.witnesses().lease(), context.rules().lease());
+      return resignedAt.isNewerThan(
+          Rules.hold(Durations.max(SHUTDOWN_STAGE, lease)), context.now());
     }
     return wasShutDown(newest, context)
         && isOnlyInSync(newest, context)
         && !hasEnded(newest, context)
-        && since < WAL_CHECK.toNanos();
+        && resignedAt.isNewerThan(WAL_CHECK, context.now());
   }
 
   /**
@@ -54,7 +57,7 @@ final class OldPrimary {
    * announce a final position that the successor can never reach.
    */
   static boolean mayBeGivenUp(DecisionContext context) {
-    return context.now() - context.facts().witnesses().resignedAt() >= SHUTDOWN_STAGE.toNanos();
+    return !context.facts().witnesses().resignedAt().isNewerThan(SHUTDOWN_STAGE, context.now());
   }
 
   /** Whether the old primary was shut down cleanly. */

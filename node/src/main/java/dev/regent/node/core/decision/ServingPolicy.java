@@ -4,6 +4,7 @@ import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.Standbys;
@@ -17,6 +18,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
 final class ServingPolicy {
   private ServingPolicy() {}
 
-  private static final long RETRY_NANOS = 200_000_000;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   /** Serves clients as usual while a handover is prepared. */
   static Primary keepServing(Primary before, Event event, DecisionContext context) {
@@ -75,7 +77,7 @@ final class ServingPolicy {
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.SET_SYNC_STANDBYS -> {
         context.warn("setting synchronous_standby_names failed, trying again: %s", reason);
-        yield phase.replication(replication.withRetryAt(context.now() + RETRY_NANOS));
+        yield phase.replication(replication.withRetryAt(context.now().plus(RETRY_DELAY)));
       }
       case Event.Failed(Event.Operation operation, String reason) -> {
         context.warn("%s failed: %s", operation.description(), reason);
@@ -88,7 +90,7 @@ final class ServingPolicy {
         yield phase.replication(
             replication.standbys(replication.standbys().leaving(member, context.now())));
       }
-      case Event.LeaseExtended(var epoch, long until)
+      case Event.LeaseExtended(var epoch, Moment until)
           when epoch.equals(phase.committed().epoch()) ->
           phase.access(phase.access().lease(until));
       case Event.ClientAccessChanged(boolean open) -> {
@@ -149,7 +151,7 @@ final class ServingPolicy {
   private static Primary replication(Primary phase, DecisionContext context) {
     SyncReplication replication = phase.replication();
     if (replication.pending().isPresent()
-        && replication.again().filter(then -> context.now() >= then).isPresent()) {
+        && replication.again().filter(then -> !context.now().isBefore(then)).isPresent()) {
       return setSyncStandbys(phase, replication.pending().get(), context);
     }
     boolean busy =
@@ -216,7 +218,7 @@ final class ServingPolicy {
     Optional<Lsn> after = phase.replication().effectiveAfter();
     boolean leased =
         // Once a standby is in sync, the primary needs a lease from a majority (S10).
-        !phase.isAlone() || phase.access().lease() > context.now();
+        !phase.isAlone() || phase.access().lease().isAfter(context.now());
     boolean confirmed =
         next.isEmpty()
             || (leased

@@ -3,6 +3,7 @@ package dev.regent.node.core.decision;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.SiteCheck;
@@ -48,10 +49,10 @@ public final class SiteRestartPolicy {
    * The members of other sites that must still answer before this standby can become a candidate.
    * The list is empty unless the standby is otherwise ready to become one.
    */
-  public static List<MemberId> awaited(Rules configured, State state, long now) {
+  public static List<MemberId> awaited(Rules configured, State state, Moment now) {
     return state.phase() instanceof Phase.Standby standby
             && standby.isRunning()
-            && now >= standby.candidateAt()
+            && !now.isBefore(standby.candidateAt())
         ? awaited(configured.of(state.facts().clusterState()), state.facts())
         : List.of();
   }

@@ -5,6 +5,7 @@ import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.CandidacyRequest;
 import dev.regent.node.core.decision.state.Phase.Candidate;
@@ -16,6 +17,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,18 +28,18 @@ import java.util.Set;
 public final class StandbyPolicy {
   private StandbyPolicy() {}
 
-  private static final long FULL_DISK_RETRY_NANOS = 10_000_000_000L;
-  private static final long INQUIRY_NANOS = 500_000_000;
-  private static final long LEAVING_NANOS = 1_000_000_000;
+  private static final Duration FULL_DISK_RETRY_DELAY = Duration.ofSeconds(10);
+  private static final Duration INQUIRY_INTERVAL = Duration.ofMillis(500);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * The lifetime of a candidacy request from a trigger file. It allows only a single round of
    * votes, so that a healthy primary is not challenged repeatedly.
    */
-  private static final long SINGLE_ROUND_NANOS = 1;
+  private static final Duration SINGLE_ROUND = Duration.ofNanos(1);
 
   static Phase standby(Standby before, Event event, DecisionContext context) {
-    long now = context.now();
+    Moment now = context.now();
     Standby phase =
         switch (event) {
           case Event.Started e -> before.server(ServerState.RUNNING, now);
@@ -69,8 +71,7 @@ public final class StandbyPolicy {
           }
           case Event.PromotionRequested e -> {
             context.log("promotion requested: asking the witnesses for their votes");
-            yield before.candidacyRequest(
-                now, new CandidacyRequest(now + SINGLE_ROUND_NANOS, true));
+            yield before.candidacyRequest(now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
           }
           case Event.Ticked due -> before;
           case Event.FromMembers other -> before;
@@ -109,7 +110,7 @@ public final class StandbyPolicy {
     if (operation == Event.Operation.START) {
       context.warn(
           "PostgreSQL does not start, next attempt in %d s: %s",
-          restartDelay(context.facts()) / 1_000_000_000, reason);
+          restartDelay(context.facts()).toSeconds(), reason);
       return phase.server(ServerState.FAILED, context.now());
     }
     context.warn("%s failed: %s", operation.description(), reason);
@@ -124,9 +125,9 @@ public final class StandbyPolicy {
    * How long to wait before the next start of PostgreSQL. With a full disk a start usually fails,
    * but it is still tried occasionally, because starting PostgreSQL may free disk space.
    */
-  private static long restartDelay(Facts facts) {
+  private static Duration restartDelay(Facts facts) {
     return facts.data().shortage().isPresent()
-        ? FULL_DISK_RETRY_NANOS
+        ? FULL_DISK_RETRY_DELAY
         : facts.data().rejoinAttempts().startDelay();
   }
 
@@ -148,14 +149,14 @@ public final class StandbyPolicy {
 
   private static Phase next(Standby before, DecisionContext context) {
     Facts facts = context.facts();
-    long now = context.now();
+    Moment now = context.now();
     Standby phase = before.isCandidacyRequested(now) ? before : before.withoutCandidacyRequest();
     boolean left = isLeftDown(phase, context);
     boolean ended =
         phase.server() == ServerState.FAILED
             || (phase.server() == ServerState.LEFT_STOPPED && !left);
     boolean rests = facts.health().crashes().isRestartDelayed(now);
-    if (ended && now - phase.since() > restartDelay(facts) && !rests) {
+    if (ended && phase.since().isOlderThan(restartDelay(facts), now) && !rests) {
       return context.emit(new Effect.Start()).to(phase.server(ServerState.STARTING, now));
     }
     boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
@@ -193,14 +194,14 @@ public final class StandbyPolicy {
         || phase.isCandidacyRequested(context.now())
         || facts.hasResigned(clusterState.epoch())
         || facts.lost().contains(clusterState.primary())
-        || context.now() > facts.witnesses().leaseEnd(context.rules().lease());
+        || context.now().isAfter(facts.witnesses().leaseEnd(context.rules().lease()));
   }
 
   private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
-    long now = context.now();
+    Moment now = context.now();
     boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
     if (!waits && mayBeCandidate(phase, clusterState, context)) {
-      if (now < phase.candidateAt()
+      if (now.isBefore(phase.candidateAt())
           || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)) {
         return phase;
       }
@@ -213,7 +214,8 @@ public final class StandbyPolicy {
           clusterState.version());
       idle = idle.withoutCandidacyRequest();
     }
-    if (now - idle.inquiredAt() > INQUIRY_NANOS) { // This member's cluster state may be outdated.
+    if (idle.inquiredAt()
+        .isOlderThan(INQUIRY_INTERVAL, now)) { // This member's cluster state may be outdated.
       context.ask(context.rules().others(), new Request.Inquire());
       idle = idle.inquiredAt(now);
     }
@@ -259,7 +261,7 @@ public final class StandbyPolicy {
       context.ask(Set.of(waitedFor.get().primary()), new Request.Leave());
       return phase.leavingSince(context.now());
     }
-    return context.now() - phase.leaving().get() > LEAVING_NANOS
+    return phase.leaving().get().isOlderThan(LEAVE_TIMEOUT, context.now())
         ? stopPostgres(phase, context)
         : phase;
   }
@@ -287,8 +289,9 @@ public final class StandbyPolicy {
 
   /** Becomes a candidate soon, because another member asked for it. */
   static Standby requested(Standby phase, DecisionContext context) {
-    long now = context.now();
-    return phase.candidacyRequest(now, new CandidacyRequest(now + context.rules().lease(), false));
+    Moment now = context.now();
+    return phase.candidacyRequest(
+        now, new CandidacyRequest(now.plus(context.rules().lease()), false));
   }
 
   static Phase detachFor(Standby phase, Event.DetachRequested asked, DecisionContext context) {
@@ -322,6 +325,6 @@ public final class StandbyPolicy {
                 asked.replyId(),
                 Optional.empty(),
                 false,
-                context.now() + 5 * context.rules().lease()));
+                context.now().plus(context.rules().detachTimeout())));
   }
 }

@@ -5,6 +5,7 @@ import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Arbiter;
 import dev.regent.node.core.decision.state.Phase.ServerState;
@@ -15,6 +16,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,22 +34,22 @@ final class StartPolicy {
    */
   static final int EXIT_REFUSED = 3;
 
-  private static final long INQUIRY_NANOS = 250_000_000;
-  private static final long SILENCE_NANOS = 1_000_000_000;
+  private static final Duration INQUIRY_INTERVAL = Duration.ofMillis(250);
+  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * An arbiter sends no inquiries for this time after a lease has expired, so that it does not slow
    * down the election.
    */
-  private static final long ELECTION_NANOS = 2_000_000_000L;
+  private static final Duration ELECTION_TIME = Duration.ofSeconds(2);
 
   static Phase arbiter(Arbiter phase, DecisionContext context) {
     if (context.facts().stopping()) {
       return context.emit(new Effect.Exit(0, "the arbiter was asked to stop")).to(phase);
     }
-    long leaseEnd = context.facts().witnesses().leaseEnd(context.rules().lease());
-    boolean silence = context.now() - leaseEnd > ELECTION_NANOS;
-    if (context.now() - phase.inquiredAt() <= SILENCE_NANOS) {
+    Moment leaseEnd = context.facts().witnesses().leaseEnd(context.rules().lease());
+    boolean silence = leaseEnd.isOlderThan(ELECTION_TIME, context.now());
+    if (!phase.inquiredAt().isOlderThan(SILENCE_TIMEOUT, context.now())) {
       return phase;
     }
     if (silence) {
@@ -74,7 +76,7 @@ final class StartPolicy {
           .emit(new Effect.Exit(0, "asked to stop before PostgreSQL was started"))
           .to(phase);
     }
-    if (context.now() - phase.askedAt() > INQUIRY_NANOS) {
+    if (phase.askedAt().map(at -> at.isOlderThan(INQUIRY_INTERVAL, context.now())).orElse(true)) {
       context.ask(context.rules().others(), new Request.Inquire());
       phase = phase.asked(context.now());
     }
@@ -104,8 +106,8 @@ final class StartPolicy {
         // The upgrade may have been finished while this member was down.
         context.emit(new Effect.DropFormer());
       }
-      long startDelay = CandidatePriorityPolicy.startDelay(clusterState.get(), context.rules());
-      long candidateAt = context.now() + context.rules().lease() + startDelay;
+      Duration startDelay = CandidatePriorityPolicy.startDelay(clusterState.get(), context.rules());
+      Moment candidateAt = context.now().plus(context.rules().lease()).plus(startDelay);
       if (!directory.isPresent()) {
         return context
             .log("no data here yet: %s", nextStep(clusterState.get(), context))

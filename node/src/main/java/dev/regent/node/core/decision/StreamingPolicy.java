@@ -4,6 +4,7 @@ import dev.regent.node.core.decision.RejoinPolicy.Mismatch;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
@@ -21,7 +22,7 @@ import java.util.Optional;
 final class StreamingPolicy {
   private StreamingPolicy() {}
 
-  private static final long RETRY_NANOS = 1_000_000_000;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   static Phase follow(Standby phase, ClusterState clusterState, DecisionContext context) {
     Facts.Data data = context.facts().data();
@@ -102,13 +103,13 @@ final class StreamingPolicy {
 
   private static Phase stream(
       Standby phase, ClusterState clusterState, boolean mayBeReplaced, DecisionContext context) {
-    long now = context.now();
+    Moment now = context.now();
     MemberId primary = clusterState.primary();
     if (!phase.upstream().equals(Optional.of(primary))) {
       boolean held =
           context.facts().data().shortage().isPresent()
               || (phase.upstreamChange() == UpstreamChange.FAILED
-                  && now - phase.since() <= RETRY_NANOS);
+                  && !phase.since().isOlderThan(RETRY_DELAY, now));
       if (held) {
         return phase;
       }
@@ -133,7 +134,8 @@ final class StreamingPolicy {
       setSyncStandbysAhead(clusterState, context);
       return phase.moved(true, now);
     }
-    if (context.facts().data().shortage().isPresent() && now - phase.since() > RETRY_NANOS) {
+    if (context.facts().data().shortage().isPresent()
+        && phase.since().isOlderThan(RETRY_DELAY, now)) {
       // With a full disk, the WAL receiver would fetch the same WAL ten times a second without
       // reporting anything.
       return context
@@ -144,7 +146,7 @@ final class StreamingPolicy {
           .to(phase.withoutUpstream(now));
     }
     Duration timeout = context.rules().timing().timeout();
-    if (now - phase.since() <= timeout.toNanos() || clusterState.isUpgrading()) {
+    if (!phase.since().isOlderThan(timeout, now) || clusterState.isUpgrading()) {
       return phase;
     }
     String reason =

@@ -63,7 +63,7 @@ final class UpgradePolicy {
         "%s is preparing the upgrade to PostgreSQL %d; %s keeps the old version"
             .formatted(context.me(), command.version(), target.get()));
     UpgradeRequest upgrade =
-        new UpgradeRequest(command.version(), Duration.ofMillis(command.limitMillis()).toNanos());
+        new UpgradeRequest(command.version(), Duration.ofMillis(command.limitMillis()));
     return HandoverPolicy.upgrade(phase, target.get(), upgrade, context);
   }
 
@@ -108,14 +108,14 @@ final class UpgradePolicy {
                 ClusterStateUpdate.begin(next, context),
                 Optional.empty(),
                 Optional.empty(),
-                context.now() + request.limit()));
+                context.now().plus(request.limit())));
   }
 
   static Phase upgrading(Upgrading phase, Event event, DecisionContext context) {
     if (phase.end().isEmpty()) {
       return rollingBack(phase, event, context);
     }
-    if (context.facts().stopping() || context.now() > phase.until()) {
+    if (context.facts().stopping() || context.now().isAfter(phase.until())) {
       context.warn(
           "the upgrade to PostgreSQL %d is cancelled: %s",
           phase.version(),
@@ -125,7 +125,7 @@ final class UpgradePolicy {
       HandingOver ending = handingOver(phase).expecting(Expected.EXIT);
       return context
           .emit(new Effect.Kill())
-          .to(HandoverPolicy.stopped(ending, context).until(Long.MAX_VALUE));
+          .to(HandoverPolicy.stopped(ending, context).withoutDeadline());
     }
     return switch (event) {
       case Event.Failed(Operation operation, String reason) when operation == Operation.UPGRADE -> {
@@ -276,7 +276,7 @@ final class UpgradePolicy {
   private static Phase checkingForWrites(Upgrading phase, Event event, DecisionContext context) {
     boolean unclean = event instanceof Event.Stopped stopped && stopped.end().isEmpty();
     boolean written = event instanceof Event.CheckedForWrites looked && looked.found();
-    if (unclean || written || context.now() > phase.until()) {
+    if (unclean || written || context.now().isAfter(phase.until())) {
       context.warn(
           "rollback cancelled: clients may have written since the upgrade, so the new version stays");
       return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
@@ -312,7 +312,7 @@ final class UpgradePolicy {
     if (phase.update().isCommitted()) {
       return HandoverPolicy.resign(handingOver(phase), Optional.empty(), context);
     }
-    if (context.now() <= phase.until()) {
+    if (!context.now().isAfter(phase.until())) {
       return phase;
     }
     context.warn("rollback failed: no majority of the voters recorded it in time");

@@ -2,6 +2,7 @@ package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
@@ -46,7 +47,7 @@ final class VoterPolicy {
     if (next.isEmpty()) {
       return new Change.None();
     }
-    return context.now() - phase.votersSince() > context.rules().lease()
+    return phase.votersSince().isOlderThan(context.rules().lease(), context.now())
         ? new Change.Now(next.get())
         : new Change.Later();
   }
@@ -89,7 +90,10 @@ final class VoterPolicy {
         phase
             .update()
             .filter(it -> !it.clusterState().voters().equals(inForce))
-            .filter(it -> context.now() - it.begunAt() > 2 * context.rules().lease());
+            .filter(
+                it ->
+                    it.begunAt()
+                        .isOlderThan(Durations.times(2, context.rules().lease()), context.now()));
     if (unrecorded.isEmpty()) {
       return phase;
     }

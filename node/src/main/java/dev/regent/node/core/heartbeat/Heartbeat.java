@@ -2,6 +2,7 @@ package dev.regent.node.core.heartbeat;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Reply;
@@ -158,7 +159,8 @@ public final class Heartbeat {
             .ifPresent(
                 sentAt ->
                     coordinator.tell(
-                        new Event.LeaseExtended(effect.epoch(), sentAt + lease.toNanos())));
+                        new Event.LeaseExtended(
+                            effect.epoch(), new Moment(sentAt + lease.toNanos()))));
         if (counted.leaseStart().isPresent() && acked.sequence() == pending.sequence()) {
           timers.cancel(Tick.UNANSWERED);
         }

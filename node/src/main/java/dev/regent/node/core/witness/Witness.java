@@ -248,7 +248,8 @@ public final class Witness {
                 : result.answer());
     if (result.answer() instanceof Answer.HeartbeatAcked acked) {
       coordinator.tell(
-          new Event.HeartbeatHeard(asked.from(), acked.epoch(), result.record().leaseNanos()));
+          new Event.HeartbeatHeard(
+              asked.from(), acked.epoch(), Duration.ofNanos(result.record().leaseNanos())));
     }
   }
 

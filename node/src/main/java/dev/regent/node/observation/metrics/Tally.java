@@ -79,7 +79,7 @@ public final class Tally {
   /** Counts an event of the coordinator. */
   public void count(Event event, long now) {
     if (event instanceof Event.LeaseExtended extended) {
-      roundTrip = (now - extended.until() + leaseNanos) / NANOS;
+      roundTrip = (now - extended.until().nanos() + leaseNanos) / NANOS;
     } else if (event instanceof Event.HeartbeatRefused) {
       refused.labelValues("heartbeat").inc();
     } else if (event instanceof Event.Answered answered

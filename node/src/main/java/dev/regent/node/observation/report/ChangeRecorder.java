@@ -202,7 +202,7 @@ public final class ChangeRecorder {
     Long open = way.stages().get(Stage.OPEN);
     return way.has(Stage.FIRST_WRITE)
         || !way.has(Stage.PROMOTED)
-        || (open != null && now - open > Pace.FIRST_WRITE_NANOS);
+        || (open != null && now - open > Pace.FIRST_WRITE_PERIOD.toNanos());
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.report;
 
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Phase.HandoverStep;
@@ -47,7 +48,7 @@ public record Observation(
   public record Lag(long unreceived, long unreplayed) {}
 
   /** Takes a snapshot of a member in this state. */
-  public static Observation of(Rules rules, State state, long now) {
+  public static Observation of(Rules rules, State state, Moment now) {
     Facts facts = state.facts();
     Facts.Data data = facts.data();
     return new Observation(
@@ -69,7 +70,7 @@ public record Observation(
             : Map.of());
   }
 
-  private static Map<MemberId, Double> lateSeconds(Standbys standbys, long now) {
+  private static Map<MemberId, Double> lateSeconds(Standbys standbys, Moment now) {
     Map<MemberId, Double> late = new HashMap<>();
     standbys
         .standbys()
@@ -77,7 +78,8 @@ public record Observation(
             (copy, standby) -> {
               if (standby.streaming()) {
                 late.put(
-                    copy.member(), standby.lateSince().map(at -> (now - at) / 1e9).orElse(0.0));
+                    copy.member(),
+                    standby.lateSince().map(at -> now.since(at).toNanos() / 1e9).orElse(0.0));
               }
             });
     return late;

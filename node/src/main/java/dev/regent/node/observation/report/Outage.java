@@ -4,6 +4,7 @@ import dev.regent.node.core.decision.StandbyPolicy;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Rules;
@@ -101,7 +102,7 @@ final class Outage {
   private boolean isHeard(ClusterState known, Facts facts, long now) {
     return !known.primary().equals(rules.me())
         && !facts.hasResigned(known.epoch())
-        && now <= facts.witnesses().leaseEnd(rules.lease());
+        && now <= facts.witnesses().leaseEnd(rules.lease()).nanos();
   }
 
   private Optional<Reason> findReason(ClusterState known, State after, long now) {
@@ -134,7 +135,8 @@ final class Outage {
    * a candidate at all.
    */
   private Reason idle(Phase.Standby standby, ClusterState known, Facts facts, long now) {
-    if (StandbyPolicy.mayBeCandidate(standby, known, new DecisionContext(rules, facts, now))) {
+    if (StandbyPolicy.mayBeCandidate(
+        standby, known, new DecisionContext(rules, facts, new Moment(now)))) {
       return isFresh(candidateAt, now) ? unelected(known, facts, now) : Reason.WAITS;
     }
     if (known.paused()) {

@@ -5,6 +5,7 @@ import dev.regent.node.core.decision.PrimaryCopy;
 import dev.regent.node.core.decision.SiteRestartPolicy;
 import dev.regent.node.core.decision.state.ClientAccess;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Phase.HandoverStep;
@@ -43,11 +44,13 @@ public final class StatusBuilder {
    * Returns the member's status. The caller adds the values that the coordinator does not know,
    * such as the kind of fence and the software versions.
    */
-  public static MemberStatus of(Rules rules, State state, long now) {
+  public static MemberStatus of(Rules rules, State state, Moment now) {
     Facts facts = state.facts();
     Position position = facts.data().position();
     long leaseLeft =
-        access(state.phase()).map(it -> Math.max(0, it.admittedUntil() - now)).orElse(0L);
+        access(state.phase())
+            .map(it -> Math.max(0, it.admittedUntil().since(now).toNanos()))
+            .orElse(0L);
     Facts.FenceReport fence = facts.fence();
     Description phase = phase(rules, state, now);
     MemberStatus status =
@@ -63,7 +66,7 @@ public final class StatusBuilder {
             facts.copy().map(Copy::id).orElse(""),
             leaseLeft / 1_000_000,
             new MemberStatus.Fence(
-                "", admitsClients(state, now), (now - fence.since()) / 1_000_000, ""),
+                "", admitsClients(state, now), now.since(fence.since()).toMillis(), ""),
             state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
             facts.lost(),
             "",
@@ -92,7 +95,7 @@ public final class StatusBuilder {
   }
 
   /** Returns the most urgent problem that the coordinator knows of. */
-  private static Optional<Finding> finding(Rules rules, State state, long now) {
+  private static Optional<Finding> finding(Rules rules, State state, Moment now) {
     MemberId me = rules.me();
     Facts facts = state.facts();
     RejoinAttempts attempts = facts.data().rejoinAttempts();
@@ -144,8 +147,9 @@ public final class StatusBuilder {
    * process was paused, the lease may have expired and the kernel may be blocking clients while the
    * last report still says open.
    */
-  private static boolean admitsClients(State state, long now) {
-    boolean lapsed = access(state.phase()).filter(it -> it.admittedUntil() - now <= 0).isPresent();
+  private static boolean admitsClients(State state, Moment now) {
+    boolean lapsed =
+        access(state.phase()).filter(it -> !it.admittedUntil().isAfter(now)).isPresent();
     return state.facts().fence().open() && !lapsed;
   }
 
@@ -173,7 +177,7 @@ public final class StatusBuilder {
    */
   private record Description(PhaseCode code, String text) {}
 
-  private static Description phase(Rules rules, State state, long now) {
+  private static Description phase(Rules rules, State state, Moment now) {
     return switch (state.phase()) {
       case Phase.Starting p -> new Description(PhaseCode.STARTING, starting(rules, p));
       case Phase.Arbiter p -> new Description(PhaseCode.VOTING, "voting");
@@ -336,7 +340,7 @@ public final class StatusBuilder {
    * when it streams WAL, has enough disk space, and is either in the in-sync set or in another
    * site.
    */
-  private static boolean isReady(Rules rules, State state, long now) {
+  private static boolean isReady(Rules rules, State state, Moment now) {
     Facts facts = state.facts();
     return switch (state.phase()) {
       case Phase.Arbiter p -> true;

@@ -103,7 +103,8 @@ record Takeover(
                     ? Cause.REQUESTED
                     : facts.lost().contains(known.primary()) ? Cause.UNREACHABLE : Cause.SILENT;
     long since =
-        resigned.isPresent() ? facts.witnesses().resignedAt() : facts.witnesses().heardAt();
+        (resigned.isPresent() ? facts.witnesses().resignedAt() : facts.witnesses().heardAt())
+            .nanos();
     long missing =
         facts
             .data()

@@ -94,15 +94,15 @@ public final class ServerActuator {
               case Execute(Effect.Start start) ->
                   startWhenEnded(new Stage(stage.ends(), stage.asked(), true));
               case Ended ended -> startWhenEnded(stage.ended());
-              case Execute(Effect.Checkpoint(Optional<MemberId> successor, long patience)) -> {
+              case Execute(Effect.Checkpoint(Optional<MemberId> successor, Duration patience)) -> {
                 successor
-                    .map(to -> awaitSlots(upstreams.apply(to), Duration.ofNanos(patience)))
+                    .map(to -> awaitSlots(upstreams.apply(to), patience))
                     .orElse(CompletableFuture.completedStage(Optional.empty()))
                     .thenCompose(this::checkpoint)
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
                 yield Behaviors.same();
               }
-              case Execute(Effect.PrepareUpgrade(int version, MemberId to, long patience)) -> {
+              case Execute(Effect.PrepareUpgrade(int version, MemberId to, Duration patience)) -> {
                 postgres
                     .prepareUpgrade(version)
                     .handle((done, failure) -> hindrance(failure))
@@ -110,7 +110,7 @@ public final class ServerActuator {
                         before ->
                             before.isPresent()
                                 ? CompletableFuture.completedStage(before)
-                                : awaitSlots(upstreams.apply(to), Duration.ofNanos(patience)))
+                                : awaitSlots(upstreams.apply(to), patience))
                     .thenCompose(this::checkpoint)
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
                 yield Behaviors.same();

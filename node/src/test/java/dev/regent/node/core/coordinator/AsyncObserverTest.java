@@ -3,6 +3,7 @@ package dev.regent.node.core.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.State;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class AsyncObserverTest {
-  private static final State STATE = State.initial(0);
+  private static final State STATE = State.initial(new Moment(0));
 
   private final List<Long> seen = new ArrayList<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();

@@ -98,7 +98,7 @@ class ClientAccessTest {
   @CsvSource({"2, 5000", "1, -1", "1, 0"})
   void s10ALeaseOfAnotherEpochOrThatIsOverOpensNothing(long of, long ends) {
     TestNode node = redundant().later(Duration.ofSeconds(5));
-    node.on(new Event.LeaseExtended(epoch(of), node.now() + ends * 1_000_000));
+    node.on(new Event.LeaseExtended(epoch(of), node.now().plus(Duration.ofMillis(ends))));
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
   }
 
@@ -119,7 +119,7 @@ class ClientAccessTest {
     TestNode node = alone().passes(Duration.ofSeconds(10));
     List<Effect.OpenClientAccess> orders = node.effects(Effect.OpenClientAccess.class);
     assertThat(orders).isNotEmpty();
-    assertThat(orders.getLast().until()).isGreaterThan(node.now());
+    assertThat(orders.getLast().until().since(node.now())).isPositive();
     assertThat(node.effects()).hasSameSizeAs(orders);
   }
 

@@ -59,7 +59,7 @@ class CommandPolicyTest {
             new Effect.Reply(
                 REPLY_ID,
                 new Answer.Accepted("pg-master is handing over to pg-slave; epoch 1 ends")),
-            new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER.toNanos()));
+            new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER));
     assertThat(node.phase(HandingOver.class).target()).contains(SLAVE);
   }
 

@@ -92,7 +92,7 @@ class DemotionPolicyTest {
 
   /** How long it leaves the election to others, once its PostgreSQL has ended. */
   private static Duration timeout(TestNode node) {
-    return Duration.ofNanos(node.phase(Standby.class).candidateAt() - node.now());
+    return node.phase(Standby.class).candidateAt().since(node.now());
   }
 
   /** One epoch has one promotion. */

@@ -3,11 +3,13 @@ package dev.regent.node.core.decision;
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.RejoinAttempts;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.core.decision.state.SyncReplication;
 import dev.regent.node.core.decision.state.VoteRound;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -28,7 +30,7 @@ record Description(String kind, Map<String, String> details) {
       Pattern.compile("Optional\\[([^\\[\\]]*(?:\\[[^\\[\\]]*][^\\[\\]]*)*)]");
 
   /** The phase, and of the facts those that no row of its own tells. */
-  static Description of(State state, long now) {
+  static Description of(State state, Moment now) {
     Facts facts = state.facts();
     Map<String, String> details = new LinkedHashMap<>(phase(state.phase(), now));
     details.put("to stop", mark(facts.stopping()));
@@ -76,7 +78,7 @@ record Description(String kind, Map<String, String> details) {
     return holds ? "yes" : "";
   }
 
-  private static String rejoinAttempts(RejoinAttempts it, long now) {
+  private static String rejoinAttempts(RejoinAttempts it, Moment now) {
     return it.equals(RejoinAttempts.NONE)
         ? ""
         : "(%s%d clones, %d failed starts%s%s)"
@@ -84,11 +86,11 @@ record Description(String kind, Map<String, String> details) {
                 it.rewinds() > 0 ? "rewind tried, " : "",
                 it.clones(),
                 it.failedStarts(),
-                it.retryAt().map(then -> ", next in " + span(then - now)).orElse(""),
+                it.retryAt().map(then -> ", next in " + span(then.since(now))).orElse(""),
                 it.discardedBytes() > 0 ? ", gave up " + it.discardedBytes() + " bytes" : "");
   }
 
-  private static Map<String, String> phase(Phase phase, long now) {
+  private static Map<String, String> phase(Phase phase, Moment now) {
     return switch (phase) {
       case Phase.Starting p -> inTurn("answered by", names(p.known().keySet()));
       case Phase.Arbiter p -> inTurn();
@@ -142,7 +144,7 @@ record Description(String kind, Map<String, String> details) {
     };
   }
 
-  private static Map<String, String> standby(Phase.Standby p, long now) {
+  private static Map<String, String> standby(Phase.Standby p, Moment now) {
     return inTurn(
         "server", p.server(),
         "upstream", p.upstream().map(Object::toString).orElse(""),
@@ -152,7 +154,7 @@ record Description(String kind, Map<String, String> details) {
               case UNDER_WAY -> "yes";
               case FAILED -> "failed";
             },
-        "candidate in", p.candidateAt() > now ? span(p.candidateAt() - now) : "",
+        "candidate in", p.candidateAt().isAfter(now) ? span(p.candidateAt().since(now)) : "",
         "leaving the in-sync set", mark(p.leaving().isPresent()),
         "asked to become a candidate", mark(p.isCandidacyRequested(now)));
   }
@@ -169,7 +171,7 @@ record Description(String kind, Map<String, String> details) {
     return names(update.recordedBy());
   }
 
-  private static Map<String, String> primary(Phase.Primary p, long now) {
+  private static Map<String, String> primary(Phase.Primary p, Moment now) {
     SyncReplication replication = p.replication();
     return inTurn(
         "in force", p.committed(),
@@ -177,9 +179,9 @@ record Description(String kind, Map<String, String> details) {
         "re-election", p.renewal().map(it -> voteRound(it).toString()).orElse(""),
         "commits wait for", replication.syncStandbys(),
         "setting", replication.pending().map(Object::toString).orElse(""),
-        "again in", replication.again().map(then -> span(then - now)).orElse(""),
+        "again in", replication.again().map(then -> span(then.since(now))).orElse(""),
         "may show its data", mark(p.access().shown()),
-        "client access for", span(p.access().admittedUntil() - now));
+        "client access for", span(p.access().admittedUntil().since(now)));
   }
 
   /** Names and values in turn. */
@@ -191,12 +193,12 @@ record Description(String kind, Map<String, String> details) {
     return details;
   }
 
-  static String effect(Effect effect, long now) {
+  static String effect(Effect effect, Moment now) {
     String text =
         switch (effect) {
           case Effect.Ask ask -> "Ask%s %s".formatted(names(ask.to()), ask.request());
           case Effect.OpenClientAccess open ->
-              "OpenClientAccess[for %s]".formatted(span(open.until() - now));
+              "OpenClientAccess[for %s]".formatted(span(open.until().since(now)));
           case Effect.Log log ->
               "%s \"%s\"".formatted(log.warning() ? "Warn" : "Log", sorted(log.sentence()));
           case Effect.ToActuator instruction -> instruction.toString();
@@ -226,7 +228,7 @@ record Description(String kind, Map<String, String> details) {
             + sentence.substring(to + 1);
   }
 
-  private static String span(long nanos) {
-    return nanos / 1_000_000 + " ms";
+  private static String span(Duration duration) {
+    return duration.toMillis() + " ms";
   }
 }

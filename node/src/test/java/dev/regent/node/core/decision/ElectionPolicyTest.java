@@ -103,7 +103,7 @@ class ElectionPolicyTest {
   @ValueSource(longs = {300, 3000})
   void s3TheLeaseIsThePrimarysAsItsHeartbeatSaid(long lease) {
     long nanos = Duration.ofMillis(lease).toNanos();
-    TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), nanos));
+    TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), Duration.ofNanos(nanos)));
     node.passes(Duration.ofMillis(lease));
     assertThat(node.asked()).isEmpty();
     node.passes(Fixtures.TICK);
@@ -569,7 +569,7 @@ class ElectionPolicyTest {
 
   /** A candidate after three quarters of a lease of one second. */
   private static TestNode refusedByItself() {
-    TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), LEASE.toNanos()));
+    TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), LEASE));
     node.later(Duration.ofMillis(750)).on(MASTER_LOST);
     return node.refused(SLAVE, 1, PAIR, Refusal.REACHES_PRIMARY);
   }

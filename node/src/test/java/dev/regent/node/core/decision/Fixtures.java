@@ -108,7 +108,7 @@ public final class Fixtures {
 
   /** What the member's own witness reports of that member's heartbeat. */
   public static Event heartbeat(MemberId from, Epoch epoch) {
-    return new Event.HeartbeatHeard(from, epoch, LEASE.toNanos());
+    return new Event.HeartbeatHeard(from, epoch, LEASE);
   }
 
   static Copy copyOf(MemberId member) {

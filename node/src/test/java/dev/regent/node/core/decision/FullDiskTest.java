@@ -159,7 +159,7 @@ class FullDiskTest {
   }
 
   private static Event leased(TestNode node) {
-    return new Event.LeaseExtended(epoch(1), node.now() + Duration.ofMinutes(5).toNanos());
+    return new Event.LeaseExtended(epoch(1), node.now().plus(Duration.ofMinutes(5)));
   }
 
   private static Answer reported(TestNode standby) {
@@ -179,7 +179,7 @@ class FullDiskTest {
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.ReportStatus(), SLAVE));
     node.answered(SLAVE, reported(inSync()));
     assertThat(node.effects())
-        .containsExactly(new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER.toNanos()));
+        .containsExactly(new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER));
     node.on(new Event.Checkpointed(Optional.of("the checkpoint failed")));
     assertThat(node.effects())
         .contains(new Effect.BlockClientAccess(), new Effect.Demote(Fixtures.SLAVES));

@@ -86,7 +86,8 @@ class HandoverPolicyTest {
     TestNode node = asked(PAIR);
     assertThat(node.effects())
         .containsExactly(
-            new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER.toNanos() / 4));
+            new Effect.Checkpoint(
+                Optional.of(SLAVE), Duration.ofNanos(Fixtures.HANDOVER.toNanos() / 4)));
     assertThat(node.phase(HandingOver.class).target()).contains(SLAVE);
 
     node.on(CHECKPOINTED);
@@ -422,7 +423,7 @@ class HandoverPolicyTest {
     TestNode node = switching();
     assertThat(node.effects())
         .last()
-        .isEqualTo(new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER.toNanos()));
+        .isEqualTo(new Effect.Checkpoint(Optional.of(SLAVE), Fixtures.HANDOVER));
     node.on(CHECKPOINTED);
     assertHandsOver(node);
     node.on(new Event.ShutDown(END), TestNode.resigned(PAIR, toSlave()));

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Candidate;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
@@ -209,7 +210,7 @@ class PauseTest {
   @Test
   void anOrderThatIsRepeatedDoesNotBringItsTurnForward() {
     TestNode node = orphan(PAUSED).on(RESUME);
-    long candidateAt = node.phase(Standby.class).candidateAt();
+    Moment candidateAt = node.phase(Standby.class).candidateAt();
     node.later(Duration.ofMillis(100)).on(RESUME);
     assertThat(node.phase(Standby.class).candidateAt()).isEqualTo(candidateAt);
   }

@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.Demoting;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.values.Health;
@@ -343,7 +344,7 @@ class PrimaryPolicyTest {
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000")), new Event.Ticked());
     assertThat(node.asked()).as("S10 would have nothing to go on from").isEmpty();
 
-    long lease = node.now() + LEASE.toNanos() / 2;
+    Moment lease = node.now().plus(LEASE.dividedBy(2));
     node.on(new Event.LeaseExtended(epoch(1), lease));
     assertThat(node.asked())
         .containsExactly(

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Demoting;
 import dev.regent.node.core.decision.state.Phase.Primary;
@@ -162,7 +163,7 @@ class PromotionPolicyTest {
   }
 
   private static Event leaseOf(long epoch) {
-    return new Event.LeaseExtended(epoch(epoch), Long.MAX_VALUE);
+    return new Event.LeaseExtended(epoch(epoch), new Moment(Long.MAX_VALUE));
   }
 
   @Test

@@ -474,7 +474,9 @@ final class SampleStates {
   }
 
   private static void fromTheRest(Map<String, Event> all, TestNode node) {
-    all.put("a lease", new Event.LeaseExtended(epoch(1), node.leaseFromNow() + 1));
+    all.put(
+        "a lease",
+        new Event.LeaseExtended(epoch(1), node.leaseFromNow().plus(Duration.ofNanos(1))));
     all.put("a heartbeat was refused, promise 3", refusedHeartbeat());
     all.put("arbiter is silent", new Event.WitnessesHeard(Set.of(MASTER, SLAVE), Set.of(ARBITER)));
     all.put("arbiter lags", new Event.WitnessBehind(ARBITER, 1));

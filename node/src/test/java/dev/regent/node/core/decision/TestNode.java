@@ -6,6 +6,7 @@ import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Pace;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.ServerState;
@@ -33,7 +34,7 @@ import java.util.Set;
 public final class TestNode {
   private final Rules rules;
   private State state;
-  private long now = 1_000_000_000_000_000L;
+  private Moment now = new Moment(1_000_000_000_000_000L);
   private List<Effect> effects = List.of();
 
   private TestNode(Rules rules) {
@@ -155,7 +156,7 @@ public final class TestNode {
 
   /** Moves the clock and lets nothing else happen. */
   public TestNode later(Duration by) {
-    now += by.toNanos();
+    now = now.plus(by);
     return this;
   }
 
@@ -174,8 +175,8 @@ public final class TestNode {
   /** Lets so much time pass, tick by tick; these events come with every tick. */
   TestNode passes(Duration time, Event... alongside) {
     List<Effect> all = new ArrayList<>();
-    long end = now + time.toNanos();
-    while (now < end) {
+    Moment end = now.plus(time);
+    while (now.isBefore(end)) {
       later(Fixtures.TICK);
       on(alongside);
       all.addAll(effects);
@@ -235,12 +236,12 @@ public final class TestNode {
     return this;
   }
 
-  public long now() {
+  public Moment now() {
     return now;
   }
 
-  public long leaseFromNow() {
-    return now + rules.lease();
+  public Moment leaseFromNow() {
+    return now.plus(rules.lease());
   }
 
   public long round() {

@@ -114,8 +114,7 @@ class UpgradePolicyTest {
   @Test
   void s15ClientsAreServedWhileTheUpgradeIsPrepared() {
     TestNode node = preparing();
-    assertThat(node.effects())
-        .contains(new Effect.PrepareUpgrade(18, SLAVE, Fixtures.HANDOVER.toNanos()));
+    assertThat(node.effects()).contains(new Effect.PrepareUpgrade(18, SLAVE, Fixtures.HANDOVER));
     assertThat(node.effects(Effect.BlockClientAccess.class)).isEmpty();
     node.on(new Event.Checkpointed(Optional.of("there is no PostgreSQL 18")));
     assertThat(node.phase()).isInstanceOf(Primary.class);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
@@ -43,9 +44,11 @@ class VoterPolicyTest {
 
   private static Optional<Voters> next(
       Rules rules, String now, String answering, String silent, MemberId soleVoter) {
-    Facts facts = Facts.none(0).learn(new Event.WitnessesHeard(some(answering), some(silent)), 0);
+    Facts facts =
+        Facts.none(new Moment(0))
+            .learn(new Event.WitnessesHeard(some(answering), some(silent)), new Moment(0));
     return VoterPolicy.next(
-        Voters.of(members(now)), soleVoter, new DecisionContext(rules, facts, 0));
+        Voters.of(members(now)), soleVoter, new DecisionContext(rules, facts, new Moment(0)));
   }
 
   @ParameterizedTest(name = "of {0}, {1} answer and {2} are silent => {3}")

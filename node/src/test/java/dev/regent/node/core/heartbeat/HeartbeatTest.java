@@ -66,7 +66,7 @@ class HeartbeatTest {
     acknowledge(envelope, MessagingFixture.ARBITER, 1);
     Event.LeaseExtended lease = coordinator.expectMessageClass(Event.LeaseExtended.class);
     assertThat(lease.epoch()).isEqualTo(EPOCH);
-    assertThat(lease.until() - LEASE.toNanos()).isBetween(before, sent);
+    assertThat(lease.until().nanos() - LEASE.toNanos()).isBetween(before, sent);
   }
 
   @Test
@@ -132,7 +132,7 @@ class HeartbeatTest {
     stage.answer(first, MessagingFixture.SLAVE, refused()); // Comes after all of them.
     Event event = coordinator.receiveMessage();
     if (event instanceof Event.LeaseExtended lease) {
-      assertThat(lease.until() - LEASE.toNanos()).isLessThan(sent);
+      assertThat(lease.until().nanos() - LEASE.toNanos()).isLessThan(sent);
       event = coordinator.receiveMessage();
     }
     assertThat(event).isInstanceOf(Event.HeartbeatRefused.class);

@@ -3,6 +3,7 @@ package dev.regent.node.observation.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.http.MetricsRoutes;
 import dev.regent.node.http.Observations;
 import dev.regent.node.http.Pages;
@@ -29,7 +30,7 @@ class MetricsTest {
 
   @Test
   void a_primary_in_numbers() throws Exception {
-    tally.count(new Event.LeaseExtended(new Epoch(2), 1_000_000_000L), 2_000_000L);
+    tally.count(new Event.LeaseExtended(new Epoch(2), new Moment(1_000_000_000L)), 2_000_000L);
     tally.count(
         new Change(
             Change.Kind.FAILOVER,

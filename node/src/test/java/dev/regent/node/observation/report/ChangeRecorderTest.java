@@ -304,7 +304,7 @@ class ChangeRecorderTest {
     Watched on(Event event) {
       State before = node.state();
       node.on(event);
-      changes.addAll(recorder.decided(before, event, node.state(), node.now()));
+      changes.addAll(recorder.decided(before, event, node.state(), node.now().nanos()));
       return this;
     }
 

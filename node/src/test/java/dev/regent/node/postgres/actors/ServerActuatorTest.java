@@ -11,6 +11,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +87,7 @@ class ServerActuatorTest {
     stop.complete(Optional.of(END));
     coordinator.expectMessage(new Event.Stopped(Optional.of(END)));
     order(new Effect.Start());
-    order(new Effect.Checkpoint(Optional.empty(), 0));
+    order(new Effect.Checkpoint(Optional.empty(), Duration.ZERO));
     called("checkpoint");
     coordinator.expectMessage(new Event.Checkpointed(Optional.empty()));
     kill.complete(null);
@@ -105,7 +106,7 @@ class ServerActuatorTest {
     shutDown.get(10, TimeUnit.SECONDS).accept(END);
     coordinator.expectMessage(new Event.ShutDown(END));
     order(new Effect.Start());
-    order(new Effect.Checkpoint(Optional.empty(), 0));
+    order(new Effect.Checkpoint(Optional.empty(), Duration.ZERO));
     called("checkpoint");
     coordinator.expectMessage(new Event.Checkpointed(Optional.empty()));
     stop.complete(Optional.of(END));
@@ -127,7 +128,7 @@ class ServerActuatorTest {
     stop.complete(Optional.empty());
     coordinator.expectMessage(new Event.Stopped(Optional.empty()));
     coordinator.expectMessage(new Event.Stopped(Optional.empty()));
-    order(new Effect.Checkpoint(Optional.empty(), 0));
+    order(new Effect.Checkpoint(Optional.empty(), Duration.ZERO));
     called("checkpoint");
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.simulation.exhaustive;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.witness.StillWitness;
 import dev.regent.node.simulation.exhaustive.Host.Firewall;
 import dev.regent.node.simulation.exhaustive.Host.Folder;
@@ -53,7 +54,7 @@ final class Machines {
 
   void obey(int who, Effect.ToFence effect) {
     switch (effect) {
-      case Effect.OpenClientAccess(long until) -> {
+      case Effect.OpenClientAccess(Moment(long until)) -> {
         play.firewall(who, it -> it.until(until > play.now() ? until : 0));
         play.soon(who, new Event.ClientAccessChanged(until > play.now()));
       }

@@ -2,6 +2,7 @@ package dev.regent.node.simulation.exhaustive;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.witness.SimulatedWitness.OnDisk;
 import dev.regent.node.core.witness.StillWitness;
 import dev.regent.node.simulation.exhaustive.Cluster.Message;
@@ -10,6 +11,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -122,7 +124,8 @@ final class Messages {
   void heartbeat(int who, int to) {
     Effect.SendHeartbeats heartbeat = play.host(who).up().heartbeat().orElseThrow();
     Request.Heartbeat request =
-        new Request.Heartbeat(heartbeat.epoch(), heartbeat.revision(), 0, play.rules(who).lease());
+        new Request.Heartbeat(
+            heartbeat.epoch(), heartbeat.revision(), 0, play.rules(who).lease().toNanos());
     List<MemberId> acknowledged = new ArrayList<>();
     for (int each : new int[] {who, to}) {
       Optional<Answer> answer = answer(who, each, request);
@@ -140,8 +143,8 @@ final class Messages {
         heartbeat.voters().hasMajority(acknowledged)
             || (!acknowledged.isEmpty() && !play.keeps(ShellClause.S10_A_MAJORITY_ACKNOWLEDGES));
     if (enough) {
-      long until = play.now() + play.rules(who).lease();
-      play.soon(who, new Event.LeaseExtended(heartbeat.epoch(), until));
+      long until = play.now() + play.rules(who).lease().toNanos();
+      play.soon(who, new Event.LeaseExtended(heartbeat.epoch(), new Moment(until)));
     }
   }
 
@@ -179,13 +182,15 @@ final class Messages {
             sender,
             request,
             play.now(),
-            play.rules(to).lease());
+            play.rules(to).lease().toNanos());
     if (!said.mind().equals(host.up().mind())) {
       play.node(to, it -> it.mind(said.mind()));
     }
     write(to, said.record());
     if (said.answer() instanceof Answer.HeartbeatAcked acked) {
-      play.tell(to, new Event.HeartbeatHeard(sender, acked.epoch(), said.record().lease()));
+      play.tell(
+          to,
+          new Event.HeartbeatHeard(sender, acked.epoch(), Duration.ofNanos(said.record().lease())));
     }
     return Optional.of(
         said.answer() instanceof Answer.Known known

@@ -1,6 +1,7 @@
 package dev.regent.node.simulation.exhaustive;
 
 import dev.regent.node.core.decision.MemberLists;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.simulation.Mutation;
@@ -84,7 +85,7 @@ public final class Scenario {
 
   /** What a node begins with: one object for each time, as {@link MemoizedCore} needs it. */
   State begun(long now) {
-    return begun.computeIfAbsent(now, State::initial);
+    return begun.computeIfAbsent(now, it -> State.initial(new Moment(it)));
   }
 
   /** So many faults of these kinds, so many writes, and so many times that a lease passes. */

@@ -1,7 +1,9 @@
 package dev.regent.node.simulation.member;
 
+import dev.regent.node.core.decision.FailoverPolicy;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.core.decision.state.Transition;
@@ -22,6 +24,9 @@ public interface Environment {
   /** The decision: the production one, or one with a broken clause. */
   @FunctionalInterface
   interface Core {
+    Core PRODUCTION =
+        (rules, state, event, now) -> FailoverPolicy.decide(rules, state, event, new Moment(now));
+
     Transition decide(Rules rules, State state, Event event, long now);
   }
 

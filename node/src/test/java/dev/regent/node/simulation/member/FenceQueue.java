@@ -2,6 +2,7 @@ package dev.regent.node.simulation.member;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.simulation.engine.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,7 +45,8 @@ final class FenceQueue {
       return;
     }
     switch (effect) {
-      case Effect.OpenClientAccess(long until) -> beginLease(until, open -> opened(until, open));
+      case Effect.OpenClientAccess(Moment(long until)) ->
+          beginLease(until, open -> opened(until, open));
       case Effect.BlockClientAccess close ->
           apply(
               () -> {

@@ -2,6 +2,7 @@ package dev.regent.node.simulation.member;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.heartbeat.SimulatedHeartbeat;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.messages.Answer;
@@ -79,7 +80,8 @@ final class Heartbeats {
   private void send(Effect.SendHeartbeats now, Set<MemberId> recipients) {
     long sequence = heartbeat.send(node.now());
     Request.Heartbeat request =
-        new Request.Heartbeat(now.epoch(), now.revision(), sequence, node.member().rules().lease());
+        new Request.Heartbeat(
+            now.epoch(), now.revision(), sequence, node.member().rules().lease().toNanos());
     for (MemberId to : recipients) {
       node.environment().post(node, to, request, answer -> came(to, answer));
     }
@@ -98,7 +100,8 @@ final class Heartbeats {
           var epoch = effect.epoch();
           heartbeat
               .acknowledged(acked.sequence(), from, voters(from, effect), node.now())
-              .ifPresent(until -> node.tell(new Event.LeaseExtended(epoch, until(until))));
+              .ifPresent(
+                  until -> node.tell(new Event.LeaseExtended(epoch, new Moment(until(until)))));
           heartbeat.news(node.now()).ifPresent(node::tell);
         }
       }
@@ -119,6 +122,6 @@ final class Heartbeats {
   private long until(long earned) {
     return node.environment().keeps(ShellClause.S10_LEASE_FROM_SENDING)
         ? earned
-        : node.now() + node.member().rules().lease();
+        : node.now() + node.member().rules().lease().toNanos();
   }
 }

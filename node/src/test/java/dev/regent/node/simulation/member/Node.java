@@ -2,6 +2,7 @@ package dev.regent.node.simulation.member;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Pace;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.core.decision.state.Transition;
@@ -55,7 +56,7 @@ public final class Node {
     this.member = member;
     this.environment = environment;
     this.scheduler = environment.scheduler();
-    this.state = State.initial(now());
+    this.state = State.initial(new Moment(now()));
     this.currentMembers = member.rules().memberList();
     boolean holdsData = member.server().hasDirectory();
     toAdopt = member.server().toAdopt();
@@ -131,7 +132,7 @@ public final class Node {
     Transition transition = environment.core().decide(member.rules(), state, event, now());
     state = transition.next();
     environment.decided(this, event, transition);
-    at(Pace.of(member.rules(), state, now()));
+    at(Pace.of(member.rules(), state, new Moment(now())));
     for (Effect effect : transition.effects()) {
       if (!(effect instanceof Effect.Log)) {
         lastEffectAt = Math.max(lastEffectAt, scheduler.now()) + scheduler.between(0, 20_000);
@@ -210,7 +211,9 @@ public final class Node {
       case Request.ExecuteCommand asked ->
           throw new IllegalStateException("no decision's: " + asked);
       case Request.ReportStatus asked ->
-          reply.accept(new Answer.StatusReported(StatusBuilder.of(member.rules(), state, now())));
+          reply.accept(
+              new Answer.StatusReported(
+                  StatusBuilder.of(member.rules(), state, new Moment(now()))));
       case Request.ToWitness question ->
           witness.asked(
               from,

@@ -7,6 +7,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class WitnessQueue {
         new SimulatedWitness(
             node.member().me(),
             holdsData,
-            node.member().rules().lease(),
+            node.member().rules().lease().toNanos(),
             node.environment().ballot(),
             node.member().record(),
             node.now());
@@ -109,7 +110,8 @@ final class WitnessQueue {
         () -> {
           reply.accept(outcome.answer());
           if (outcome.answer() instanceof Answer.HeartbeatAcked acked) {
-            node.tell(new Event.HeartbeatHeard(from, acked.epoch(), outcome.lease()));
+            node.tell(
+                new Event.HeartbeatHeard(from, acked.epoch(), Duration.ofNanos(outcome.lease())));
           }
         };
     if (request instanceof Request.Resign && !from.equals(node.member().me())) {

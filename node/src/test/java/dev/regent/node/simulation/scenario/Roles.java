@@ -71,7 +71,7 @@ record Roles(Member primary, Member standby, Member witness, List<Member> rest) 
   }
 
   long lease() {
-    return primary.rules().lease();
+    return primary.rules().lease().toNanos();
   }
 
   /** Whether the in-sync set in force names a copy of that member. */

@@ -10,8 +10,8 @@ package dev.regent.node.core.decision.state;
  * @param admittedUntil the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
-public record ClientAccess(boolean shown, long lease, long admittedUntil, boolean open) {
-  public static ClientAccess blocked(long now) {
+public record ClientAccess(boolean shown, Moment lease, Moment admittedUntil, boolean open) {
+  public static ClientAccess blocked(Moment now) {
     return new ClientAccess(false, now, now, false);
   }
 
@@ -19,11 +19,11 @@ public record ClientAccess(boolean shown, long lease, long admittedUntil, boolea
     return new ClientAccess(true, lease, admittedUntil, open);
   }
 
-  public ClientAccess lease(long until) {
-    return new ClientAccess(shown, Math.max(lease, until), admittedUntil, open);
+  public ClientAccess lease(Moment until) {
+    return new ClientAccess(shown, Moment.later(lease, until), admittedUntil, open);
   }
 
-  public ClientAccess admittedUntil(long until) {
+  public ClientAccess admittedUntil(Moment until) {
     return new ClientAccess(shown, lease, until, open);
   }
 

@@ -15,7 +15,11 @@ import java.util.Set;
  * majority is enough even when the voters change. Only one revision is proposed at a time.
  */
 public record ClusterStateUpdate(
-    ClusterState clusterState, long round, Set<MemberId> recordedBy, long begunAt, long askedAt) {
+    ClusterState clusterState,
+    long round,
+    Set<MemberId> recordedBy,
+    Moment begunAt,
+    Moment askedAt) {
   public ClusterStateUpdate {
     recordedBy = Set.copyOf(recordedBy);
   }
@@ -39,7 +43,7 @@ public record ClusterStateUpdate(
   }
 
   /** Returns an update that is already complete, for a revision that is in force. */
-  public static ClusterStateUpdate inForce(ClusterState committed, long now) {
+  public static ClusterStateUpdate inForce(ClusterState committed, Moment now) {
     return new ClusterStateUpdate(committed, 0, Set.copyOf(committed.voters().members()), now, now);
   }
 
@@ -70,7 +74,7 @@ public record ClusterStateUpdate(
    * request has replaced it.
    */
   public ClusterStateUpdate again(DecisionContext context) {
-    boolean due = context.now() - askedAt > context.rules().lease();
+    boolean due = askedAt.isOlderThan(context.rules().lease(), context.now());
     Set<MemberId> missing = recordedBy.isEmpty() ? own(context) : context.rules().others();
     missing.removeAll(recordedBy);
     if (isCommitted() || missing.isEmpty() || !due) {
@@ -89,7 +93,7 @@ public record ClusterStateUpdate(
    * full. No other witness has seen it then, so the previous revision stays in force.
    */
   public boolean isStuck(DecisionContext context) {
-    return recordedBy.isEmpty() && context.now() - begunAt > context.rules().lease();
+    return recordedBy.isEmpty() && begunAt.isOlderThan(context.rules().lease(), context.now());
   }
 
   public boolean isCommitted() {

@@ -1,5 +1,8 @@
 package dev.regent.node.core.decision.state;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * Counts consecutive crashes of PostgreSQL. The server is normally restarted at once, because there
  * may be no other member that can take over. After many crashes the restart is delayed, because
@@ -9,19 +12,18 @@ package dev.regent.node.core.decision.state;
  *     attempt
  * @param at the time of the last crash
  */
-public record Crashes(int inARow, long at) {
-  public static final Crashes NONE = new Crashes(0, 0);
+public record Crashes(int inARow, Optional<Moment> at) {
+  public static final Crashes NONE = new Crashes(0, Optional.empty());
 
   /** After this time without a crash, counting starts again. */
-  private static final long RESET_NANOS = 600_000_000_000L;
+  private static final Duration RESET_AFTER = Duration.ofMinutes(10);
 
-  private static final long SECOND = 1_000_000_000;
   private static final int CRASHES_PER_SECOND_OF_DELAY = 100;
   private static final long LONGEST_DELAY_SECONDS = 30;
 
-  public Crashes another(long now) {
-    boolean again = inARow > 0 && now - at < RESET_NANOS;
-    return new Crashes(again ? inARow + 1 : 1, now);
+  public Crashes another(Moment now) {
+    boolean again = isRecent(RESET_AFTER, now);
+    return new Crashes(again ? inARow + 1 : 1, Optional.of(now));
   }
 
   /** The delay before the next restart: 1 s for every hundred crashes, at most 30 s. */
@@ -29,7 +31,11 @@ public record Crashes(int inARow, long at) {
     return Math.min(LONGEST_DELAY_SECONDS, inARow / CRASHES_PER_SECOND_OF_DELAY);
   }
 
-  public boolean isRestartDelayed(long now) {
-    return now - at < delaySeconds() * SECOND;
+  public boolean isRestartDelayed(Moment now) {
+    return isRecent(Duration.ofSeconds(delaySeconds()), now);
+  }
+
+  private boolean isRecent(Duration age, Moment now) {
+    return at.filter(last -> last.isNewerThan(age, now)).isPresent();
   }
 }

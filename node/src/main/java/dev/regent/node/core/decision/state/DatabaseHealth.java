@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param since when its probes began to fail; empty while they succeed
  * @param last when a probe last failed
- * @param watched how long the probes have been failing without interruption, in nanoseconds
+ * @param watched how long the probes have been failing without interruption
  * @param stopped whether its processes are suspended
  * @param exited whether it exited although this member had not told it to stop
  * @param killed whether this member's fence killed it
@@ -18,25 +18,26 @@ import java.util.Optional;
  */
 @RecordBuilder
 public record DatabaseHealth(
-    Optional<Long> since,
-    long last,
-    long watched,
+    Optional<Moment> since,
+    Optional<Moment> last,
+    Duration watched,
     boolean stopped,
     String reason,
     boolean exited,
     boolean killed,
     Crashes crashes) {
   public static final DatabaseHealth NONE =
-      new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, Crashes.NONE);
+      new DatabaseHealth(
+          Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, Crashes.NONE);
 
   /**
    * The most that the gap between two failed probes counts toward the timeout. A longer gap means
    * that this node itself was suspended or got no CPU time, so the state of PostgreSQL during the
    * gap is unknown.
    */
-  private static final long LONGEST_GAP_NANOS = 4_000_000_000L;
+  private static final Duration LONGEST_GAP = Duration.ofSeconds(4);
 
-  public DatabaseHealth probed(Health probed, long now) {
+  public DatabaseHealth probed(Health probed, Moment now) {
     return switch (probed) {
       case Health.Well well -> healthy();
       case Health.Busy busy -> healthy(); // PostgreSQL answered with a reason, so it is alive.
@@ -45,12 +46,12 @@ public record DatabaseHealth(
     };
   }
 
-  private DatabaseHealth unhealthy(String why, boolean suspended, long now) {
-    long gap = since.isPresent() ? Math.min(now - last, LONGEST_GAP_NANOS) : 0;
+  private DatabaseHealth unhealthy(String why, boolean suspended, Moment now) {
+    Duration gap = Durations.min(last.map(now::since).orElse(Duration.ZERO), LONGEST_GAP);
     return DatabaseHealthBuilder.from(this)
         .since(since.or(() -> Optional.of(now)))
-        .last(now)
-        .watched(watched + gap)
+        .last(Optional.of(now))
+        .watched(watched.plus(gap))
         .stopped(suspended)
         .reason(why)
         .build();
@@ -61,10 +62,10 @@ public record DatabaseHealth(
    * probes have failed for the timeout.
    */
   public boolean isFatalAfter(Duration timeout) {
-    return stopped || watched > timeout.toNanos();
+    return stopped || watched.compareTo(timeout) > 0;
   }
 
-  public DatabaseHealth seenExiting(long now) {
+  public DatabaseHealth seenExiting(Moment now) {
     return DatabaseHealthBuilder.from(this).exited(true).crashes(crashes.another(now)).build();
   }
 
@@ -80,8 +81,8 @@ public record DatabaseHealth(
   private DatabaseHealth healthy() {
     return DatabaseHealthBuilder.from(this)
         .since(Optional.empty())
-        .last(0)
-        .watched(0)
+        .last(Optional.empty())
+        .watched(Duration.ZERO)
         .stopped(false)
         .reason("")
         .build();
@@ -89,7 +90,8 @@ public record DatabaseHealth(
 
   /** Describes a newly started server; only the count of crashes is kept. */
   public DatabaseHealth started() {
-    return new DatabaseHealth(Optional.empty(), 0, 0, false, "", false, false, crashes);
+    return new DatabaseHealth(
+        Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, crashes);
   }
 
   /** Whether PostgreSQL exited unexpectedly: neither this member nor its fence stopped it. */

@@ -15,11 +15,11 @@ import java.util.Set;
 /** Collects the effects of one decision, and holds the facts and the time that it depends on. */
 public final class DecisionContext {
   private final Rules rules;
-  private final long now;
+  private final Moment now;
   private final List<Effect> effects = new ArrayList<>();
   private Facts facts;
 
-  public DecisionContext(Rules rules, Facts facts, long now) {
+  public DecisionContext(Rules rules, Facts facts, Moment now) {
     this.rules = rules;
     this.facts = facts;
     this.now = now;
@@ -33,7 +33,7 @@ public final class DecisionContext {
     return facts;
   }
 
-  public long now() {
+  public Moment now() {
     return now;
   }
 

@@ -69,8 +69,8 @@ public sealed interface Effect {
   /** An instruction to the fence. */
   sealed interface ToFence extends ToDatabase {}
 
-  /** Admits clients until this time, in monotonic nanoseconds. */
-  record OpenClientAccess(long until) implements ToFence {}
+  /** Admits clients until this time. */
+  record OpenClientAccess(Moment until) implements ToFence {}
 
   record BlockClientAccess() implements ToFence {}
 
@@ -114,17 +114,18 @@ public sealed interface Effect {
   record Promote(Epoch epoch, int timeline) implements ToServer {}
 
   /**
-   * Prepares a handover. It waits at most {@code patience} nanoseconds until the successor has the
-   * replication slots that must survive the handover. It also runs checkpoints until few dirty
-   * buffers are left, so that the shutdown is short.
+   * Prepares a handover. It waits at most {@code patience} until the successor has the replication
+   * slots that must survive the handover. It also runs checkpoints until few dirty buffers are
+   * left, so that the shutdown is short.
    */
-  record Checkpoint(Optional<MemberId> successor, long patience) implements ToLifecycle {}
+  record Checkpoint(Optional<MemberId> successor, Duration patience) implements ToLifecycle {}
 
   /**
    * Prepares an upgrade to this major version while clients are still served. It creates an empty
    * database with the new version, and then does the same as {@link Checkpoint}.
    */
-  record PrepareUpgrade(int version, MemberId successor, long patience) implements ToLifecycle {}
+  record PrepareUpgrade(int version, MemberId successor, Duration patience)
+      implements ToLifecycle {}
 
   /** Shuts PostgreSQL down cleanly, after it has sent its WAL to the standbys. */
   record Stop() implements ToLifecycle {}

@@ -15,6 +15,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ public sealed interface Event {
   /**
    * This member's witness acknowledged a primary's heartbeat, and granted a lease of this length.
    */
-  record HeartbeatHeard(MemberId from, Epoch epoch, long leaseNanos) implements FromMembers {}
+  record HeartbeatHeard(MemberId from, Epoch epoch, Duration lease) implements FromMembers {}
 
   /**
    * This member's witness has written to disk that the member has detached from the old primary for
@@ -81,7 +82,7 @@ public sealed interface Event {
   // From the heartbeat.
 
   /** A majority acknowledged a heartbeat, which extends the lease to this time. */
-  record LeaseExtended(Epoch epoch, long until) implements FromMembers {}
+  record LeaseExtended(Epoch epoch, Moment until) implements FromMembers {}
 
   /** A witness refused a heartbeat. */
   record HeartbeatRefused(

@@ -41,13 +41,13 @@ public record Facts(
     FenceReport fence,
     Poolers poolers,
     Optional<Rules.Commits> commits,
-    Optional<Long> stoppingSince,
+    Optional<Moment> stoppingSince,
     SiteCheck siteCheck,
     long round) {
 
   /** Whether the fence admits clients, and since when. */
-  public record FenceReport(boolean open, long since) {
-    public FenceReport moved(boolean isOpen, long now) {
+  public record FenceReport(boolean open, Moment since) {
+    public FenceReport moved(boolean isOpen, Moment now) {
       return isOpen == open ? this : new FenceReport(isOpen, now);
     }
   }
@@ -58,7 +58,7 @@ public record Facts(
    * @param completeAt when this standby was last seen to have all of the primary's WAL; empty if
    *     that never happened
    */
-  public record Source(Epoch epoch, Position end, Optional<Long> completeAt) {}
+  public record Source(Epoch epoch, Position end, Optional<Moment> completeAt) {}
 
   /**
    * The state of this member's data directory, and its WAL position at the last check.
@@ -84,7 +84,7 @@ public record Facts(
       boolean readers,
       RejoinAttempts rejoinAttempts,
       Optional<String> shortage,
-      long shortageSince,
+      Moment shortageSince,
       Optional<Source> source,
       Lsn replayed,
       ReplicationView.Remote remote) {
@@ -124,7 +124,7 @@ public record Facts(
       return DataBuilder.from(this).source(Optional.of(from)).build();
     }
 
-    public Data shortage(Optional<String> why, long now) {
+    public Data shortage(Optional<String> why, Moment now) {
       return DataBuilder.from(this)
           .shortage(why)
           .shortageSince(shortage.isPresent() ? shortageSince : now)
@@ -161,7 +161,7 @@ public record Facts(
     return clusterState().filter(this::isNamedIn).isPresent();
   }
 
-  public static Facts none(long now) {
+  public static Facts none(Moment now) {
     return new Facts(
         WitnessKnowledge.none(now),
         Set.of(),
@@ -189,7 +189,7 @@ public record Facts(
   }
 
   /** Adds what the event reports. */
-  public Facts learn(Event event, long now) {
+  public Facts learn(Event event, Moment now) {
     return switch (event) {
       case Event.FromMembers told -> learn(told, now);
       case Event.FromDatabase seen -> learn(seen, now);
@@ -203,7 +203,7 @@ public record Facts(
     };
   }
 
-  private Facts learn(Event.FromMembers event, long now) {
+  private Facts learn(Event.FromMembers event, Moment now) {
     return switch (event) {
       case Event.WitnessReported e ->
           with(
@@ -211,7 +211,7 @@ public record Facts(
                   .merge(e.promise(), e.clusterState(), e.resignation(), now)
                   .witnessed(e.detached()));
       case Event.HeartbeatHeard e ->
-          isOfThePrimary(e) ? with(witnesses.heard(e.epoch(), e.leaseNanos(), now)) : this;
+          isOfThePrimary(e) ? with(witnesses.heard(e.epoch(), e.lease(), now)) : this;
       case Event.HeartbeatRefused e ->
           with(witnesses.merge(e.promise(), e.clusterState(), e.resignation(), now));
       case Event.Answered e -> learn(e.answer(), now);
@@ -226,7 +226,7 @@ public record Facts(
     };
   }
 
-  private Facts learn(Answer answer, long now) {
+  private Facts learn(Answer answer, Moment now) {
     return switch (answer) {
       case Answer.VoteGranted a ->
           with(witnesses.merge(Epoch.NONE, a.clusterState(), a.resignation(), now));
@@ -239,7 +239,7 @@ public record Facts(
     };
   }
 
-  private Facts learn(Event.FromDatabase event, long now) {
+  private Facts learn(Event.FromDatabase event, Moment now) {
     return switch (event) {
       case Event.DirectoryFound e -> with(data.of(e.directory()));
       case Event.DirectoryMade e ->
@@ -282,8 +282,8 @@ public record Facts(
   }
 
   /** Whether more than {@code timeout} has passed since the node was asked to stop. */
-  public boolean isLate(Duration timeout, long now) {
-    return stoppingSince.filter(since -> now - since > timeout.toNanos()).isPresent();
+  public boolean isLate(Duration timeout, Moment now) {
+    return stoppingSince.filter(since -> since.isOlderThan(timeout, now)).isPresent();
   }
 
   public Optional<ClusterState> clusterState() {
@@ -353,7 +353,7 @@ public record Facts(
         .syncStandbys(data.syncStandbys());
   }
 
-  private Data seen(ReplicationView view, long now) {
+  private Data seen(ReplicationView view, Moment now) {
     RejoinAttempts rejoinAttempts =
         view.receiving() ? data.rejoinAttempts().reset() : data.rejoinAttempts();
     Data next =
@@ -366,14 +366,14 @@ public record Facts(
       return next;
     }
     Epoch epoch = clusterState().get().epoch();
-    Optional<Long> completeAt =
+    Optional<Moment> completeAt =
         view.sourceEnd().isAfter(view.lsn())
             ? data.source().filter(it -> it.epoch().equals(epoch)).flatMap(Source::completeAt)
             : Optional.of(now);
     return next.receivesOf(new Source(epoch, end, completeAt));
   }
 
-  private Data failed(Event.Failed event, long now) {
+  private Data failed(Event.Failed event, Moment now) {
     return switch (event.operation()) {
       case SET_SYNC_STANDBYS -> data.syncStandbys(Optional.empty());
       case START ->

@@ -27,22 +27,22 @@ public enum Pace {
    */
   RESTING(Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-  private static final long SHORTEST_LEASE_NANOS = 900_000_000;
+  private static final Duration SHORTEST_LEASE = Duration.ofMillis(900);
 
   /** How long a new primary watches for the first write after it has admitted clients. */
-  public static final long FIRST_WRITE_NANOS = 2_000_000_000L;
+  public static final Duration FIRST_WRITE_PERIOD = Duration.ofSeconds(2);
 
   /**
    * Polling slows down after this time without a primary. Frequent polls have not helped by then,
    * and may be delaying the election on a busy machine.
    */
-  private static final long SLOW_DOWN_NANOS = 5_000_000_000L;
+  private static final Duration SLOW_DOWN_AFTER = Duration.ofSeconds(5);
 
   /**
    * How long after a resignation the old primary's last WAL is expected. After this time the WAL
    * may never arrive.
    */
-  private static final long ARRIVAL_NANOS = 1_000_000_000;
+  private static final Duration ARRIVAL_TIME = Duration.ofSeconds(1);
 
   private final Duration deadlines;
   private final Duration replication;
@@ -63,7 +63,7 @@ public enum Pace {
   }
 
   /** The pace that a member in this state needs. */
-  public static Pace of(Rules configured, State state, long now) {
+  public static Pace of(Rules configured, State state, Moment now) {
     Facts facts = state.facts();
     if (isLongWithoutPrimary(state, now, configured.lease())) {
       return CALM;
@@ -71,7 +71,7 @@ public enum Pace {
     boolean vacant = facts.clusterState().filter(it -> facts.hasResigned(it.epoch())).isPresent();
     if (state.phase() instanceof Phase.Promoting
         || (vacant && state.phase() instanceof Phase.Candidate)) {
-      boolean fresh = now - facts.witnesses().resignedAt() < ARRIVAL_NANOS;
+      boolean fresh = facts.witnesses().resignedAt().isNewerThan(ARRIVAL_TIME, now);
       return !lacksWal(facts) ? BUSY : fresh ? EAGER : BRISK;
     }
     Rules rules = configured.of(facts.clusterState());
@@ -79,7 +79,7 @@ public enum Pace {
         facts.stopping()
             || facts.health().since().isPresent()
             // With a shorter lease, the lease could expire between two checks at the calm pace.
-            || rules.lease() < SHORTEST_LEASE_NANOS;
+            || rules.lease().compareTo(SHORTEST_LEASE) < 0;
     if (state.phase() instanceof Phase.Arbiter && !troubled) {
       return RESTING;
     }
@@ -96,9 +96,9 @@ public enum Pace {
     return calm ? CALM : BRISK;
   }
 
-  private static boolean isLongWithoutPrimary(State state, long now, long lease) {
+  private static boolean isLongWithoutPrimary(State state, Moment now, Duration lease) {
     return (state.phase() instanceof Standby || state.phase() instanceof Phase.Candidate)
-        && now - state.facts().witnesses().leaseEnd(lease) > SLOW_DOWN_NANOS;
+        && state.facts().witnesses().leaseEnd(lease).isOlderThan(SLOW_DOWN_AFTER, now);
   }
 
   private static boolean lacksWal(Facts facts) {
@@ -114,7 +114,7 @@ public enum Pace {
    * Whether the standby streams, and received a heartbeat so recently that it will not suspect the
    * primary soon.
    */
-  private static boolean isCalm(Standby standby, Facts facts, long now) {
+  private static boolean isCalm(Standby standby, Facts facts, Moment now) {
     return standby.server() == ServerState.RUNNING
         && standby.upstreamChange() == Phase.UpstreamChange.DONE
         && standby.upstream().isPresent()
@@ -129,8 +129,8 @@ public enum Pace {
   }
 
   /** Whether clients have just been admitted. Their first write is the last stage of a failover. */
-  private static boolean isNew(Facts facts, long now) {
-    return now - facts.fence().since() < FIRST_WRITE_NANOS;
+  private static boolean isNew(Facts facts, Moment now) {
+    return facts.fence().since().isNewerThan(FIRST_WRITE_PERIOD, now);
   }
 
   /** Whether every standby that is eligible for the in-sync set is in it and keeps up. */

@@ -7,6 +7,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -40,13 +41,14 @@ public sealed interface Phase {
   sealed interface WithoutServer extends Phase {}
 
   /** The member has just started, and asks the others what they know. */
-  record Starting(Map<MemberId, Answer.Known> known, long askedAt) implements WithoutServer {
+  record Starting(Map<MemberId, Answer.Known> known, Optional<Moment> askedAt)
+      implements WithoutServer {
     public Starting {
       known = Map.copyOf(known);
     }
 
-    public static Starting begin(long now) {
-      return new Starting(Map.of(), now - 1_000_000_000_000L);
+    public static Starting begin() {
+      return new Starting(Map.of(), Optional.empty());
     }
 
     public Starting withAnswer(MemberId from, Answer.Known answer) {
@@ -55,8 +57,8 @@ public sealed interface Phase {
       return new Starting(all, askedAt);
     }
 
-    public Starting asked(long now) {
-      return new Starting(known, now);
+    public Starting asked(Moment now) {
+      return new Starting(known, Optional.of(now));
     }
   }
 
@@ -65,7 +67,7 @@ public sealed interface Phase {
    *
    * @param inquiring whether it has queried the other members since it last received a heartbeat
    */
-  record Arbiter(long inquiredAt, boolean inquiring) implements WithoutServer {}
+  record Arbiter(Moment inquiredAt, boolean inquiring) implements WithoutServer {}
 
   /** The state of the local PostgreSQL of a member that is not the primary. */
   enum ServerState {
@@ -98,7 +100,7 @@ public sealed interface Phase {
    * @param byOperator true if the request came from an operator, false if it came from another
    *     member
    */
-  record CandidacyRequest(long until, boolean byOperator) {}
+  record CandidacyRequest(Moment until, boolean byOperator) {}
 
   /**
    * A standby. It follows the primary named in the cluster state, or has no upstream.
@@ -114,10 +116,10 @@ public sealed interface Phase {
       ServerState server,
       Optional<MemberId> upstream,
       UpstreamChange upstreamChange,
-      long since,
-      long candidateAt,
-      long inquiredAt,
-      Optional<Long> leaving,
+      Moment since,
+      Moment candidateAt,
+      Moment inquiredAt,
+      Optional<Moment> leaving,
       Optional<CandidacyRequest> candidacyRequest)
       implements InRecovery {
 
@@ -126,7 +128,7 @@ public sealed interface Phase {
       return server == ServerState.RUNNING;
     }
 
-    public static Standby begin(ServerState server, long now, long candidateAt) {
+    public static Standby begin(ServerState server, Moment now, Moment candidateAt) {
       return new Standby(
           server,
           Optional.empty(),
@@ -138,7 +140,7 @@ public sealed interface Phase {
           Optional.empty());
     }
 
-    public Standby server(ServerState next, long now) {
+    public Standby server(ServerState next, Moment now) {
       return StandbyBuilder.from(this)
           .server(next)
           .upstream(Optional.empty())
@@ -147,7 +149,7 @@ public sealed interface Phase {
           .build();
     }
 
-    public Standby movingTo(MemberId primary, long now) {
+    public Standby movingTo(MemberId primary, Moment now) {
       return StandbyBuilder.from(this)
           .upstream(Optional.of(primary))
           .upstreamChange(UpstreamChange.UNDER_WAY)
@@ -155,7 +157,7 @@ public sealed interface Phase {
           .build();
     }
 
-    public Standby moved(boolean done, long now) {
+    public Standby moved(boolean done, Moment now) {
       return StandbyBuilder.from(this)
           .upstream(done ? upstream : Optional.empty())
           .upstreamChange(done ? UpstreamChange.DONE : UpstreamChange.FAILED)
@@ -168,7 +170,7 @@ public sealed interface Phase {
     }
 
     /** Describes the standby without an upstream. */
-    public Standby withoutUpstream(long now) {
+    public Standby withoutUpstream(Moment now) {
       return StandbyBuilder.from(this)
           .upstream(Optional.empty())
           .upstreamChange(UpstreamChange.DONE)
@@ -176,15 +178,15 @@ public sealed interface Phase {
           .build();
     }
 
-    public Standby candidateAt(long then) {
+    public Standby candidateAt(Moment then) {
       return StandbyBuilder.from(this).candidateAt(then).build();
     }
 
-    public Standby inquiredAt(long now) {
+    public Standby inquiredAt(Moment now) {
       return StandbyBuilder.from(this).inquiredAt(now).build();
     }
 
-    public Standby leavingSince(long now) {
+    public Standby leavingSince(Moment now) {
       return StandbyBuilder.from(this).leaving(Optional.of(now)).build();
     }
 
@@ -194,7 +196,7 @@ public sealed interface Phase {
     }
 
     /** Describes the standby after a request to become a candidate. */
-    public Standby candidacyRequest(long from, CandidacyRequest next) {
+    public Standby candidacyRequest(Moment from, CandidacyRequest next) {
       return StandbyBuilder.from(this)
           .candidateAt(from)
           .candidacyRequest(Optional.of(next))
@@ -205,8 +207,8 @@ public sealed interface Phase {
       return StandbyBuilder.from(this).candidacyRequest(Optional.empty()).build();
     }
 
-    public boolean isCandidacyRequested(long now) {
-      return candidacyRequest.filter(it -> now < it.until()).isPresent();
+    public boolean isCandidacyRequested(Moment now) {
+      return candidacyRequest.filter(it -> now.isBefore(it.until())).isPresent();
     }
   }
 
@@ -225,7 +227,7 @@ public sealed interface Phase {
    * This member cannot follow the primary with its current data. PostgreSQL is stopped, and then
    * the data directory is rewound or replaced.
    */
-  record Rejoining(RejoinStep step, long since) implements WithoutServer {}
+  record Rejoining(RejoinStep step, Moment since) implements WithoutServer {}
 
   /** A standby that collects votes. */
   record Candidate(Standby base, VoteRound voteRound) implements InRecovery {}
@@ -244,7 +246,7 @@ public sealed interface Phase {
       long round,
       Optional<Position> own,
       Map<MemberId, Answer.Detached> detachedStandbys,
-      long until)
+      Moment until)
       implements InRecovery {
     public Elected {
       detachedStandbys = Map.copyOf(detachedStandbys);
@@ -273,7 +275,7 @@ public sealed interface Phase {
       long replyId,
       Optional<Position> position,
       boolean requested,
-      long until)
+      Moment until)
       implements InRecovery {}
 
   enum PromotionStep {
@@ -354,14 +356,14 @@ public sealed interface Phase {
       Optional<VoteRound> renewal,
       SyncReplication replication,
       ClientAccess access,
-      long votersSince)
+      Moment votersSince)
       implements Writable, Serving {
     @Override
     public ClusterState clusterState() {
       return update.map(ClusterStateUpdate::clusterState).orElse(committed);
     }
 
-    public Primary committed(ClusterState clusterState, long now) {
+    public Primary committed(ClusterState clusterState, Moment now) {
       boolean same = clusterState.voters().equals(committed.voters());
       return PrimaryBuilder.from(this)
           .committed(clusterState)
@@ -402,7 +404,7 @@ public sealed interface Phase {
    *
    * @param limit how long clients may be blocked, in nanoseconds
    */
-  record UpgradeRequest(int version, long limit) {}
+  record UpgradeRequest(int version, Duration limit) {}
 
   enum UpgradeStep {
     /** {@code pg_upgrade} runs. */
@@ -440,7 +442,7 @@ public sealed interface Phase {
       ClusterStateUpdate update,
       Optional<Event.Directory> made,
       Optional<VoteRound> votes,
-      long until)
+      Moment until)
       implements Writable, WithoutServer {
     @Override
     public ClusterState clusterState() {
@@ -482,8 +484,9 @@ public sealed interface Phase {
    * @param before the state of the primary, which is still updated until the shutdown of PostgreSQL
    *     begins
    * @param server the operation of PostgreSQL that the handover is waiting for
-   * @param until the deadline of the current wait
-   * @param poolersUntil the deadline for poolers to pause; 0 if they have not been asked to pause
+   * @param until the deadline of the current wait; empty if it has none
+   * @param poolersUntil the deadline for poolers to pause; empty if they have not been asked to
+   *     pause
    * @param upgrade the upgrade for which PostgreSQL is stopped; the target takes over only if it
    *     fails
    */
@@ -495,8 +498,8 @@ public sealed interface Phase {
       Optional<MemberId> target,
       Set<MemberId> notified,
       long round,
-      long until,
-      long poolersUntil,
+      Optional<Moment> until,
+      Optional<Moment> poolersUntil,
       Optional<UpgradeRequest> upgrade)
       implements Serving {
 
@@ -520,8 +523,8 @@ public sealed interface Phase {
           target,
           Set.of(),
           0,
-          0,
-          0,
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -550,11 +553,19 @@ public sealed interface Phase {
       return HandingOverBuilder.from(this).step(next).round(asked).build();
     }
 
-    public HandingOver until(long then) {
-      return HandingOverBuilder.from(this).until(then).build();
+    public HandingOver until(Moment then) {
+      return HandingOverBuilder.from(this).until(Optional.of(then)).build();
     }
 
-    public HandingOver poolersUntil(long then) {
+    public HandingOver withoutDeadline() {
+      return HandingOverBuilder.from(this).until(Optional.empty()).build();
+    }
+
+    public boolean isOverdue(Moment now) {
+      return until.filter(now::isAfter).isPresent();
+    }
+
+    public HandingOver poolersUntil(Optional<Moment> then) {
       return HandingOverBuilder.from(this).poolersUntil(then).build();
     }
 
@@ -562,7 +573,7 @@ public sealed interface Phase {
      * Whether poolers should queue their clients. Clients that connect directly are still served.
      */
     public boolean asksPoolersToPause() {
-      return poolersUntil > 0;
+      return poolersUntil.isPresent();
     }
 
     public HandingOver target(Optional<MemberId> next) {
@@ -592,7 +603,8 @@ public sealed interface Phase {
    * @param alone whether no other member can be elected meanwhile (S11)
    * @param ended whether PostgreSQL has ended, and this member's witness is recording the
    *     resignation
-   * @param until when a stopping node gives up waiting for its witness to record the resignation
+   * @param until when a stopping node gives up waiting for its witness to record the resignation;
+   *     empty before PostgreSQL has ended
    */
   record Demoting(
       DemotionReason reason,
@@ -600,7 +612,7 @@ public sealed interface Phase {
       boolean alone,
       boolean ended,
       long round,
-      long until)
+      Optional<Moment> until)
       implements WithoutServer {}
 
   /** PostgreSQL is being stopped, and then the node. */

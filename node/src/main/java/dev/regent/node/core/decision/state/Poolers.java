@@ -13,12 +13,12 @@ import java.util.Map;
 public record Poolers(Map<String, Seen> seen) {
   public static final Poolers NONE = new Poolers(Map.of());
 
-  private static final long GONE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final Duration GONE_AFTER = Duration.ofSeconds(2);
 
   /** The last request of a pooler. */
-  public record Seen(long at, boolean paused) {
-    boolean isGone(long now) {
-      return now - at > GONE_NANOS;
+  public record Seen(Moment at, boolean paused) {
+    boolean isGone(Moment now) {
+      return at.isOlderThan(GONE_AFTER, now);
     }
   }
 
@@ -26,7 +26,7 @@ public record Poolers(Map<String, Seen> seen) {
     seen = Map.copyOf(seen);
   }
 
-  Poolers seen(String pooler, boolean paused, long now) {
+  Poolers seen(String pooler, boolean paused, Moment now) {
     Map<String, Seen> next = new HashMap<>(seen);
     next.values().removeIf(it -> it.isGone(now));
     next.put(pooler, new Seen(now, paused));
@@ -34,7 +34,7 @@ public record Poolers(Map<String, Seen> seen) {
   }
 
   /** Whether any pooler still sends transactions to this member. */
-  public boolean areOpen(long now) {
+  public boolean areOpen(Moment now) {
     return seen.values().stream().anyMatch(it -> !it.paused() && !it.isGone(now));
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.core.decision.state;
 
 import dev.regent.node.core.values.ProcessFailure;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -31,7 +32,7 @@ public record RejoinAttempts(
     int failedStarts,
     Optional<ProcessFailure> lastError,
     Optional<String> failure,
-    Optional<Long> retryAt,
+    Optional<Moment> retryAt,
     long discardedBytes,
     Optional<String> kept) {
   public static final RejoinAttempts NONE =
@@ -47,15 +48,15 @@ public record RejoinAttempts(
           0,
           Optional.empty());
 
-  private static final long FIRST_BACKOFF_NANOS = 1_000_000_000L;
+  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
 
   /**
    * The longest delay between two attempts. Each clone forces a checkpoint on the primary, and by
    * default the primary runs a checkpoint about this often anyway.
    */
-  private static final long MAX_BACKOFF_NANOS = 300_000_000_000L;
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
-  private static final long MAX_START_DELAY_NANOS = 10_000_000_000L;
+  private static final Duration MAX_START_DELAY = Duration.ofSeconds(10);
 
   /** After this many failed starts, a problem with the data is considered permanent. */
   private static final int FAILED_STARTS_BEFORE_CLONE = 3;
@@ -87,7 +88,7 @@ public record RejoinAttempts(
    * Notes that a rewind or clone has completed. If the member still cannot follow after a rewind,
    * it is cloned at once. If it still cannot follow after a clone, the next clone is delayed.
    */
-  public RejoinAttempts completed(long now) {
+  public RejoinAttempts completed(Moment now) {
     return RejoinAttemptsBuilder.from(this)
         .rewinds(rewinds == 0 ? 0 : MAX_REWINDS)
         .failedStarts(0)
@@ -98,7 +99,7 @@ public record RejoinAttempts(
         .build();
   }
 
-  public RejoinAttempts failed(String reason, long now) {
+  public RejoinAttempts failed(String reason, Moment now) {
     return RejoinAttemptsBuilder.from(this)
         .failure(Optional.of(reason))
         .retryAt(backoff(Math.max(clones, rewinds), now))
@@ -148,8 +149,8 @@ public record RejoinAttempts(
     return RejoinAttemptsBuilder.from(this).kept(reason).build();
   }
 
-  public boolean isDue(long now) {
-    return retryAt.filter(then -> now - then < 0).isEmpty();
+  public boolean isDue(Moment now) {
+    return retryAt.filter(now::isBefore).isEmpty();
   }
 
   /**
@@ -171,10 +172,9 @@ public record RejoinAttempts(
   }
 
   /** How long to wait before the next start. */
-  public long startDelay() {
-    long doubled =
-        FIRST_BACKOFF_NANOS << Math.clamp(failedStarts - (long) FAILED_STARTS_BEFORE_CLONE, 0, 10);
-    return Math.min(MAX_START_DELAY_NANOS, doubled);
+  public Duration startDelay() {
+    return Durations.backoff(
+        FIRST_BACKOFF, failedStarts - FAILED_STARTS_BEFORE_CLONE, MAX_START_DELAY);
   }
 
   /**
@@ -185,10 +185,10 @@ public record RejoinAttempts(
     return clones == 0;
   }
 
-  private static Optional<Long> backoff(int attempts, long now) {
-    long doubled = FIRST_BACKOFF_NANOS << Math.clamp(attempts - 1L, 0, 10);
+  private static Optional<Moment> backoff(int attempts, Moment now) {
+
     return attempts == 0
         ? Optional.empty()
-        : Optional.of(now + Math.min(MAX_BACKOFF_NANOS, doubled));
+        : Optional.of(now.plus(Durations.backoff(FIRST_BACKOFF, attempts - 1, MAX_BACKOFF)));
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision.state;
 
+import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -19,6 +20,9 @@ import java.util.Set;
  * from {@code me}, the rules are the same on every member.
  */
 public final class Rules {
+  /** Detaching normally takes milliseconds. Several leases leave time for a busy machine. */
+  private static final int DETACH_LEASES = 5;
+
   /**
    * How many promotions the history in the cluster state holds. They take about 20 kB and are sent
    * with every vote. A standby that has missed more promotions than this must be cloned.
@@ -238,8 +242,22 @@ public final class Rules {
     return memberList.contains(me);
   }
 
-  /** The lease in nanoseconds. */
-  public long lease() {
-    return timing.lease().toNanos();
+  public Duration lease() {
+    return timing.lease();
+  }
+
+  /**
+   * How long an election may wait for standbys to detach before the candidate and the standbys give
+   * up.
+   */
+  public Duration detachTimeout() {
+    return Durations.times(DETACH_LEASES, lease());
+  }
+
+  /**
+   * Returns how long a witness refuses to vote for another member after it has granted this lease.
+   */
+  public static Duration hold(Duration lease) {
+    return Duration.ofNanos(Request.Heartbeat.hold(lease.toNanos()));
   }
 }

@@ -6,6 +6,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,19 +24,18 @@ import java.util.Optional;
  * @param polledAt the time of the last poll
  */
 public record Standbys(
-    Map<Copy, StandbyProgress> standbys, Map<MemberId, Long> leaving, Lsn lsn, long polledAt) {
-  public static final Standbys NONE = new Standbys(Map.of(), Map.of(), Lsn.ZERO, 0);
+    Map<Copy, StandbyProgress> standbys, Map<MemberId, Moment> leaving, Lsn lsn, Moment polledAt) {
 
   /**
    * The longest time for which a standby that was removed from the in-sync set cannot rejoin it.
    */
-  private static final long LONGEST_BACKOFF_NANOS = 30_000_000_000L;
+  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
 
   /**
    * How long a standby cannot rejoin the in-sync set after its first removal. The time doubles with
    * each further removal.
    */
-  private static final long FIRST_BACKOFF_NANOS = 500_000_000L;
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
 
   /**
    * With synchronous commits, a standby may join the in-sync set if it lags by at most this factor
@@ -47,13 +47,13 @@ public record Standbys(
    * A request to leave the in-sync set expires after this time, so that a standby that is still
    * streaming can rejoin.
    */
-  private static final long LEAVING_NANOS = 5_000_000_000L;
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * After this time without another removal from the in-sync set, a standby's earlier removals no
    * longer increase its delay.
    */
-  private static final long PENALTY_NANOS = 60_000_000_000L;
+  private static final Duration PENALTY_PERIOD = Duration.ofMinutes(1);
 
   /**
    * The replication progress of one standby.
@@ -70,13 +70,13 @@ public record Standbys(
       boolean streaming,
       Lsn confirmed,
       Lsn replayed,
-      long seenAt,
+      Moment seenAt,
       Lsn target,
-      Optional<Long> lateSince,
+      Optional<Moment> lateSince,
       int drops,
-      long outUntil) {
+      Moment outUntil) {
 
-    public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, long now) {
+    public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, Moment now) {
       boolean caughtUp = session.confirmed().compareTo(target) >= 0;
       return StandbyProgressBuilder.from(this)
           .streaming(session.isStreaming())
@@ -92,25 +92,25 @@ public record Standbys(
      * Marks the standby as disconnected. The timeout starts now, because the previous poll may be
      * old.
      */
-    public StandbyProgress gone(long now) {
+    public StandbyProgress gone(Moment now) {
       return StandbyProgressBuilder.from(this)
           .streaming(false)
           .seenAt(streaming ? now : seenAt)
           .build();
     }
 
-    public StandbyProgress restartDeadlines(Lsn next, long now) {
+    public StandbyProgress restartDeadlines(Lsn next, Moment now) {
       return StandbyProgressBuilder.from(this)
-          .seenAt(Math.max(seenAt, now))
+          .seenAt(Moment.later(seenAt, now))
           .target(next)
           .lateSince(Optional.empty())
           .build();
     }
 
-    public StandbyProgress dropped(long now) {
-      int times = now - outUntil > PENALTY_NANOS ? 0 : drops;
-      long backoff = Math.min(LONGEST_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << Math.min(times, 10));
-      return StandbyProgressBuilder.from(this).drops(times + 1).outUntil(now + backoff).build();
+    public StandbyProgress dropped(Moment now) {
+      int times = outUntil.isOlderThan(PENALTY_PERIOD, now) ? 0 : drops;
+      Duration backoff = Durations.backoff(FIRST_BACKOFF, times, LONGEST_BACKOFF);
+      return StandbyProgressBuilder.from(this).drops(times + 1).outUntil(now.plus(backoff)).build();
     }
   }
 
@@ -124,9 +124,9 @@ public record Standbys(
    * Each standby has {@code Rules.Timing.dropAfter} to connect, which is as long as a commit may
    * wait for it.
    */
-  public static Standbys expecting(List<Copy> copies, Rules rules, long now) {
+  public static Standbys expecting(List<Copy> copies, Rules rules, Moment now) {
     Rules.Timing timing = rules.timing();
-    long seen = now + timing.dropAfter().minus(timing.goneAfter()).toNanos();
+    Moment seen = now.plus(timing.dropAfter().minus(timing.goneAfter()));
     Map<Copy, StandbyProgress> expected = new HashMap<>();
     copies.forEach(
         copy ->
@@ -138,11 +138,11 @@ public record Standbys(
   }
 
   /** Adds what {@code pg_stat_replication} shows. */
-  public Standbys seen(ReplicationView view, Rules rules, long now) {
+  public Standbys seen(ReplicationView view, Rules rules, Moment now) {
     Map<Copy, StandbyProgress> next = new HashMap<>();
     standbys.forEach((copy, standby) -> next.put(copy, standby.gone(now)));
     Lsn at = view.lsn();
-    Map<MemberId, Long> stillLeaving = new HashMap<>();
+    Map<MemberId, Moment> stillLeaving = new HashMap<>();
     for (ReplicationView.Standby session : view.standbys()) {
       copyOf(session.applicationName(), rules)
           .ifPresent(
@@ -156,8 +156,8 @@ public record Standbys(
                         new StandbyProgress(
                             false, Lsn.ZERO, Lsn.ZERO, now, at, Optional.empty(), 0, now));
                 next.put(copy, before.seen(seen, at, now));
-                Long since = leaving.get(copy.member());
-                if (since != null && now - since < LEAVING_NANOS) {
+                Moment since = leaving.get(copy.member());
+                if (since != null && since.isNewerThan(LEAVE_TIMEOUT, now)) {
                   stillLeaving.put(copy.member(), since);
                 }
               });
@@ -165,14 +165,14 @@ public record Standbys(
     return new Standbys(next, stillLeaving, at, now);
   }
 
-  public Standbys leaving(MemberId member, long now) {
-    Map<MemberId, Long> all = new HashMap<>(leaving);
+  public Standbys leaving(MemberId member, Moment now) {
+    Map<MemberId, Moment> all = new HashMap<>(leaving);
     all.put(member, now);
     return new Standbys(standbys, all, lsn, polledAt);
   }
 
   /** Restarts the deadlines of these copies, because commits begin to wait for them now. */
-  public Standbys restartDeadlines(List<Copy> copies, Lsn target, long now) {
+  public Standbys restartDeadlines(List<Copy> copies, Lsn target, Moment now) {
     Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
     copies.forEach(
         copy ->
@@ -180,7 +180,7 @@ public record Standbys(
     return new Standbys(next, leaving, lsn, polledAt);
   }
 
-  public Standbys dropped(Copy copy, long now) {
+  public Standbys dropped(Copy copy, Moment now) {
     Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
     next.computeIfPresent(copy, (same, standby) -> standby.dropped(now));
     return new Standbys(next, leaving, lsn, polledAt);
@@ -246,7 +246,7 @@ public record Standbys(
     if (!it.streaming() && hasBeenReplaced(copy)) {
       return Optional.of("its data directory was replaced");
     }
-    if (!it.streaming() && polledAt - it.seenAt() > timing.goneAfter().toNanos()) {
+    if (!it.streaming() && it.seenAt().isOlderThan(timing.goneAfter(), polledAt)) {
       return Optional.of("its replication connection is gone");
     }
     if (isOverdue(it, timing)) {
@@ -272,7 +272,7 @@ public record Standbys(
    * The standbys that should be in the in-sync set: its current standbys that have no {@code
    * fault}, and other standbys that are fit to join.
    */
-  public List<Copy> wanted(InSyncSet inSync, Rules rules, long now) {
+  public List<Copy> wanted(InSyncSet inSync, Rules rules, Moment now) {
     List<Copy> wanted = new ArrayList<>();
     standbys.forEach(
         (copy, it) -> {
@@ -286,7 +286,7 @@ public record Standbys(
 
   private boolean isOverdue(StandbyProgress it, Rules.Timing timing) {
     return it.lateSince()
-        .filter(since -> polledAt - since > timing.dropAfter().toNanos())
+        .filter(since -> since.isOlderThan(timing.dropAfter(), polledAt))
         .isPresent();
   }
 
@@ -294,11 +294,11 @@ public record Standbys(
    * Whether a standby may join the in-sync set. A standby that was removed for not confirming an
    * LSN must confirm that LSN first, or it would be removed again at once.
    */
-  private boolean isFitToJoin(Copy copy, StandbyProgress it, Rules rules, long now) {
+  private boolean isFitToJoin(Copy copy, StandbyProgress it, Rules rules, Moment now) {
     return it.streaming()
         && !isOverdue(it, rules.timing())
         && rules.promotable().contains(copy.member())
-        && now >= it.outUntil()
+        && !now.isBefore(it.outUntil())
         && !leaving.containsKey(copy.member())
         && lsn.bytesAfter(it.confirmed()) <= lagToJoin(rules.commits());
   }

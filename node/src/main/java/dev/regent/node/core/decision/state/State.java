@@ -4,7 +4,7 @@ package dev.regent.node.core.decision.state;
 public record State(Facts facts, Phase phase) {
 
   /** A member that has just started and knows nothing. */
-  public static State initial(long now) {
-    return new State(Facts.none(now), Phase.Starting.begin(now));
+  public static State initial(Moment now) {
+    return new State(Facts.none(now), Phase.Starting.begin());
   }
 }

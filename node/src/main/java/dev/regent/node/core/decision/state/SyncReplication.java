@@ -17,11 +17,11 @@ public record SyncReplication(
     InSyncSet syncStandbys,
     Optional<InSyncSet> pending,
     Optional<Lsn> effectiveAfter,
-    Optional<Long> again,
+    Optional<Moment> again,
     Standbys standbys) {
 
   /** Returns the initial state for a new primary, whose in-sync standbys have not connected yet. */
-  public static SyncReplication unknown(InSyncSet list, Rules rules, long now) {
+  public static SyncReplication unknown(InSyncSet list, Rules rules, Moment now) {
     return new SyncReplication(
         list,
         Optional.empty(),
@@ -40,7 +40,7 @@ public record SyncReplication(
         list, Optional.empty(), Optional.of(after), Optional.empty(), standbys);
   }
 
-  public SyncReplication withRetryAt(long then) {
+  public SyncReplication withRetryAt(Moment then) {
     return new SyncReplication(syncStandbys, pending, effectiveAfter, Optional.of(then), standbys);
   }
 

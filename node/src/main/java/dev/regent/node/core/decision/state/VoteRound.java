@@ -8,6 +8,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,8 +32,8 @@ public record VoteRound(
     long round,
     Map<MemberId, Answer.VoteGranted> granted,
     Map<MemberId, Refusal> refusals,
-    long askedAt,
-    long until) {
+    Moment askedAt,
+    Moment until) {
 
   public enum Stage {
     /**
@@ -48,21 +49,21 @@ public record VoteRound(
   }
 
   /** How long one stage may take. Votes take milliseconds if a majority is reachable. */
-  private static final long STAGE_NANOS = 400_000_000;
+  private static final Duration STAGE_TIMEOUT = Duration.ofMillis(400);
 
   /**
    * How long a candidate waits for answers if no witness has refused. A shared arbiter answers late
    * when many clusters ask at once, and starting a new round would discard the late answer.
    */
-  private static final long BUSY_NANOS = 3_000_000_000L;
+  private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final long LONGEST_STAGE_NANOS = 10_000_000_000L;
+  private static final Duration MAX_STAGE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The delay before a witness that refused is asked again. The delay is short, because the witness
    * will vote as soon as the old primary's lease expires.
    */
-  private static final long RETRY_NANOS = 25_000_000;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
   public VoteRound {
     granted = Map.copyOf(granted);
@@ -76,7 +77,11 @@ public record VoteRound(
   public static VoteRound begin(ClusterState known, DecisionContext context) {
     boolean vacant =
         context.facts().hasResigned(known.epoch())
-            && context.now() - context.facts().witnesses().resignedAt() < context.rules().lease();
+            && context
+                .facts()
+                .witnesses()
+                .resignedAt()
+                .isNewerThan(context.rules().lease(), context.now());
     if (vacant) {
       return promise(context.facts().witnesses().promise().next(), context);
     }
@@ -143,7 +148,7 @@ public record VoteRound(
         Map.of(),
         Map.of(),
         context.now(),
-        context.now() + stageTimeout(context));
+        context.now().plus(stageTimeout(context)));
   }
 
   /**
@@ -151,9 +156,11 @@ public record VoteRound(
    * over at once, answers may be slower than any fixed timeout, and each new round would add to the
    * load.
    */
-  private static long stageTimeout(DecisionContext context) {
-    long vacant = context.now() - context.facts().witnesses().leaseEnd(context.rules().lease());
-    return Math.clamp(vacant / 2, STAGE_NANOS, LONGEST_STAGE_NANOS);
+  private static Duration stageTimeout(DecisionContext context) {
+    Duration vacant =
+        context.now().since(context.facts().witnesses().leaseEnd(context.rules().lease()));
+    return Durations.min(
+        Durations.max(Durations.fraction(vacant, 1, 2), STAGE_TIMEOUT), MAX_STAGE_TIMEOUT);
   }
 
   public VoteRound answered(Event.Answered event, DecisionContext context) {
@@ -184,7 +191,7 @@ public record VoteRound(
    * pre-vote makes no promises.
    */
   public VoteRound again(DecisionContext context) {
-    boolean due = mayAskAgain(context) && context.now() < until;
+    boolean due = mayAskAgain(context) && context.now().isBefore(until);
     if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
       return this;
     }
@@ -205,13 +212,13 @@ public record VoteRound(
   private boolean isHeld(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
     return refusals.get(context.me()) == Refusal.REACHES_PRIMARY
-        && context.now() - own.heardAt() < Request.Heartbeat.hold(own.lease())
+        && own.heardAt().isNewerThan(Rules.hold(own.lease()), context.now())
         && !context.facts().hasResigned(own.heardUnder());
   }
 
   /** Whether a witness that refused may answer differently by now. */
   public boolean mayAskAgain(DecisionContext context) {
-    return context.now() - askedAt > RETRY_NANOS;
+    return askedAt.isOlderThan(RETRY_DELAY, context.now());
   }
 
   private VoteRound next(DecisionContext context) {
@@ -239,7 +246,7 @@ public record VoteRound(
 
   /** Whether this round can no longer succeed, or has timed out. */
   public boolean hasFailed(DecisionContext context) {
-    return isLost(context) || (stage != Stage.ELECTED && context.now() > until);
+    return isLost(context) || (stage != Stage.ELECTED && context.now().isAfter(until));
   }
 
   /**
@@ -250,8 +257,8 @@ public record VoteRound(
   public boolean isAbandoned(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
     boolean unopposed =
-        refusals.isEmpty() && !own.promise().isAfter(epoch) && own.heardAt() - askedAt <= 0;
-    boolean mayBeBusy = unopposed && context.now() - askedAt < BUSY_NANOS;
+        refusals.isEmpty() && !own.promise().isAfter(epoch) && !own.heardAt().isAfter(askedAt);
+    boolean mayBeBusy = unopposed && askedAt.isNewerThan(BUSY_TIMEOUT, context.now());
     return mayBeBusy ? isLost(context) : hasFailed(context);
   }
 
@@ -265,7 +272,7 @@ public record VoteRound(
         // After a refusal, wait only briefly: the vote may be split, and the witnesses that have
         // not answered may be down.
         yield !hasMajority(left, context)
-            || (!refusals.isEmpty() && context.now() - askedAt > STAGE_NANOS);
+            || (!refusals.isEmpty() && askedAt.isOlderThan(STAGE_TIMEOUT, context.now()));
       }
       case ELECTED -> context.facts().witnesses().promise().isAfter(epoch);
     };

@@ -4,6 +4,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Resignation;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * @param heardAt when this member's witness last acknowledged a heartbeat of the primary named in
  *     the cluster state
  * @param heardUnder the epoch of that heartbeat
- * @param lease the lease that this heartbeat asked for, in nanoseconds
+ * @param lease the lease that this heartbeat asked for
  * @param resignedAt when this member learned of the newest resignation
  */
 @RecordBuilder
@@ -28,21 +29,29 @@ public record WitnessKnowledge(
     Optional<Resignation> resignation,
     Epoch detached,
     boolean witnessed,
-    long heardAt,
+    Moment heardAt,
     Epoch heardUnder,
-    long lease,
-    long resignedAt) {
+    Duration lease,
+    Moment resignedAt) {
 
-  public static WitnessKnowledge none(long now) {
+  public static WitnessKnowledge none(Moment now) {
     return new WitnessKnowledge(
-        Optional.empty(), Epoch.NONE, Optional.empty(), Epoch.NONE, false, now, Epoch.NONE, 0, now);
+        Optional.empty(),
+        Epoch.NONE,
+        Optional.empty(),
+        Epoch.NONE,
+        false,
+        now,
+        Epoch.NONE,
+        Duration.ZERO,
+        now);
   }
 
   public WitnessKnowledge merge(
       Epoch toldPromise,
       Optional<ClusterState> toldClusterState,
       Optional<Resignation> told,
-      long now) {
+      Moment now) {
     if (isForeign(toldClusterState)) {
       return this;
     }
@@ -75,7 +84,7 @@ public record WitnessKnowledge(
         .build();
   }
 
-  public WitnessKnowledge heard(Epoch epoch, long asked, long now) {
+  public WitnessKnowledge heard(Epoch epoch, Duration asked, Moment now) {
     return WitnessKnowledgeBuilder.from(this).heardAt(now).heardUnder(epoch).lease(asked).build();
   }
 
@@ -83,16 +92,16 @@ public record WitnessKnowledge(
    * Whether this member's witness has acknowledged a heartbeat of this cluster state's primary
    * within the last lease period.
    */
-  public boolean hears(ClusterState of, long now) {
-    return heardUnder.equals(of.epoch()) && now - heardAt < lease;
+  public boolean hears(ClusterState of, Moment now) {
+    return heardUnder.equals(of.epoch()) && heardAt.isNewerThan(lease, now);
   }
 
   /**
    * Like {@code hears}, but for the last half of a lease period. If the heartbeat is older, this
    * member may soon suspect that the primary has failed.
    */
-  public boolean hearsInTime(ClusterState of, long now) {
-    return hears(of, now + lease / 2);
+  public boolean hearsInTime(ClusterState of, Moment now) {
+    return hears(of, now.plus(Durations.fraction(lease, 1, 2)));
   }
 
   /**
@@ -101,8 +110,8 @@ public record WitnessKnowledge(
    * @param own this member's configured lease, which is assumed until the first heartbeat of the
    *     current epoch arrives
    */
-  public long leaseEnd(long own) {
+  public Moment leaseEnd(Duration own) {
     boolean isHeard = clusterState.filter(m -> m.epoch().equals(heardUnder)).isPresent();
-    return heardAt + (isHeard ? lease : own);
+    return heardAt.plus(isHeard ? lease : own);
   }
 }
