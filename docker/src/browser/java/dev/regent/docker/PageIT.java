@@ -31,7 +31,7 @@ final class PageIT {
       }""";
 
   @Test
-  void the_page_of_a_primary_that_dies_shows_who_took_over(Cluster cluster) {
+  void thePageOfAPrimaryThatDiesShowsWhoTookOver(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();

@@ -29,7 +29,7 @@ final class HostsIT {
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
 
   @Test
-  void aMemberOnEachHost_failsOver_besideAnotherCluster(Cluster cluster) {
+  void aMemberOnEachHostFailsOverBesideAnotherCluster(Cluster cluster) {
     cluster.down();
     Host.makeAll(ALL, cluster.image());
     List<Host> second = ALL.stream().map(each -> each.in("second", 8626)).toList();

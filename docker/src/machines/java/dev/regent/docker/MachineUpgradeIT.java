@@ -53,7 +53,7 @@ final class MachineUpgradeIT {
   }
 
   @Test
-  void applicationsWaitAtThePooler_andNothingFails() {
+  void applicationsWaitAtThePoolerAndNothingFails() {
     cluster.type("install/debian.md", "Create the cluster");
     cluster.awaitRedundant(FIRST, SECOND);
     cluster.type("applications/pgbouncer.md", "Install on an application server");

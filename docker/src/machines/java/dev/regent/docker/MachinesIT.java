@@ -46,7 +46,7 @@ final class MachinesIT {
 
   @Test
   @Order(1)
-  void existingDatabase_becomesACluster_asThePageSays() {
+  void existingDatabaseBecomesAClusterAsThePageSays() {
     FIRST.type("apt-get install postgresql-17 >/dev/null");
     FIRST.type(
         """
@@ -67,7 +67,7 @@ final class MachinesIT {
   /** Here by a configuration that is larger than its memory. */
   @Test
   @Order(2)
-  void nodeWithoutMemory_isStartedAgain_andSaysWhatHadIt() {
+  void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt() {
     ARBITER.type(
         """
         cp -p /etc/regent/application.conf .
@@ -96,7 +96,7 @@ final class MachinesIT {
   /** As docs/reference/security.md has it. */
   @Test
   @Order(2)
-  void superuserAndOtherUsers_canDoWhatTheyMay_andNoMore() {
+  void superuserAndOtherUsersCanDoWhatTheyMayAndNoMore() {
     assertThat(FIRST.type("nft list tables")).contains("regent_5432");
     assertThat(bySuperuser("nft list tables")).contains("Operation not permitted");
     assertThat(bySuperuser("cat /var/lib/regent/witness/operator.token")).hasSize(32);
@@ -127,7 +127,7 @@ final class MachinesIT {
   /** Restarting the primary would cause a switchover at a time that the operator did not choose. */
   @Test
   @Order(2)
-  void updateOfALibrary_restartsNoNode() {
+  void updateOfALibraryRestartsNoNode() {
     String process = "systemctl show --property=MainPID --value regent";
     String before = ARBITER.type(process);
     String said =
@@ -144,7 +144,7 @@ final class MachinesIT {
 
   @Test
   @Order(2)
-  void applicationsMachine_hasAPooler_asThePageSays() {
+  void applicationsMachineHasAPoolerAsThePageSays() {
     cluster.type("applications/pgbouncer.md", "Install on an application server");
     RemoteWriter.start(WEB, FIRST, POOLER).finish().assertNothingLost();
   }
@@ -152,7 +152,7 @@ final class MachinesIT {
   /** A second arbiter of the cluster, in a process for many, which goes to another machine. */
   @Test
   @Order(2)
-  void arbiterOfManyClusters_isAService_andMoves() {
+  void arbiterOfManyClustersIsAServiceAndMoves() {
     for (Machine each : List.of(WEB, THIRD)) {
       each.type(
           """
@@ -194,7 +194,7 @@ final class MachinesIT {
   /** Each node is restarted with it. Applications behind the pooler notice nothing. */
   @Test
   @Order(3)
-  void upgradeOfThePackage_losesNothing() {
+  void upgradeOfThePackageLosesNothing() {
     for (Machine each : List.of(FIRST, SECOND, ARBITER)) {
       each.type(
           """
@@ -226,7 +226,7 @@ final class MachinesIT {
 
   @Test
   @Order(4)
-  void eachReboot_losesNothing() {
+  void eachRebootLosesNothing() {
     RemoteWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
     for (Machine each : List.of(SECOND, FIRST)) {
       each.reboot();
@@ -245,7 +245,7 @@ final class MachinesIT {
   /** By each way to the primary, for three clients side by side. */
   @Test
   @Order(4)
-  void deathOfThePrimary_losesNothing() {
+  void deathOfThePrimaryLosesNothing() {
     Map<String, RemoteWriter> writers = new LinkedHashMap<>();
     writers.put("direct", RemoteWriter.start(WEB, FIRST, SECOND));
     writers.put("through the pooler", RemoteWriter.start(WEB, FIRST, POOLER));
@@ -273,7 +273,7 @@ final class MachinesIT {
 
   @Test
   @Order(5)
-  void deadMachine_isReplaced_asThePageSays() {
+  void deadMachineIsReplacedAsThePageSays() {
     SECOND.kill();
 
     cluster.type("administration/members.md", "Replace a failed server");
@@ -284,7 +284,7 @@ final class MachinesIT {
 
   @Test
   @Order(6)
-  void removalOfThePackage_givesPostgresqlBack_withEveryRow() {
+  void removalOfThePackageGivesPostgresqlBackWithEveryRow() {
     sql(FIRST, "insert into kept values (1001)");
 
     cluster.type("administration/uninstall.md", "Return to plain PostgreSQL");

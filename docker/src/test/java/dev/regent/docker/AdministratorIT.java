@@ -85,7 +85,7 @@ final class AdministratorIT {
   }
 
   @Test
-  void upkeep_makes_nobody_else_the_primary(Cluster cluster) {
+  void upkeepMakesNobodyElseThePrimary(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -96,7 +96,7 @@ final class AdministratorIT {
   }
 
   @Test
-  void roles_that_are_locked_out_stop_neither_the_primary_nor_its_successor(Cluster cluster) {
+  void rolesThatAreLockedOutStopNeitherThePrimaryNorItsSuccessor(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -118,7 +118,7 @@ final class AdministratorIT {
   /** Such a standby takes no sessions; it streams and can be promoted all the same. */
   @Test
   @Slow
-  void seventy_subtransactions_keep_no_standby_from_starting(Cluster cluster) {
+  void seventySubtransactionsKeepNoStandbyFromStarting(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -148,7 +148,7 @@ final class AdministratorIT {
 
   @Test
   @Slow
-  void leases_that_differ_make_no_second_primary(Cluster cluster) {
+  void leasesThatDifferMakeNoSecondPrimary(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -167,7 +167,7 @@ final class AdministratorIT {
 
   /** Regent must not touch a copy that an administrator made beside the data directory either. */
   @Test
-  void a_misspelt_setting_is_named_and_costs_neither_copy_nor_standby(Cluster cluster) {
+  void aMisspeltSettingIsNamedAndCostsNeitherCopyNorStandby(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -195,7 +195,7 @@ final class AdministratorIT {
    */
   @Test
   @Slow
-  void new_settings_and_leftovers_stand_in_the_way_of_no_handover(Cluster cluster) {
+  void newSettingsAndLeftoversStandInTheWayOfNoHandover(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -234,7 +234,7 @@ final class AdministratorIT {
 
   @Test
   @Slow
-  void neither_a_slow_archive_nor_a_silent_client_holds_up_a_handover(Cluster cluster) {
+  void neitherASlowArchiveNorASilentClientHoldsUpAHandover(Cluster cluster) {
     Report report =
         underLoad(
             cluster,
@@ -265,7 +265,7 @@ final class AdministratorIT {
 
   @Test
   @Slow
-  void a_copy_is_cloned_though_its_old_tablespace_is_still_there(Cluster cluster) {
+  void aCopyIsClonedThoughItsOldTablespaceIsStillThere(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -287,7 +287,7 @@ final class AdministratorIT {
   }
 
   @Test
-  void commits_that_do_not_wait_and_tables_without_wal_are_named(Cluster cluster) {
+  void commitsThatDoNotWaitAndTablesWithoutWalAreNamed(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member primary = cluster.primary();
     Member standby = primary.partner();

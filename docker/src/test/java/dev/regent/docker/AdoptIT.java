@@ -109,7 +109,7 @@ final class AdoptIT {
 
   @Test
   @Order(1)
-  void volumeOfAnOfficialImage_becomesRedundant_andFailsOver(Cluster cluster) {
+  void volumeOfAnOfficialImageBecomesRedundantAndFailsOver(Cluster cluster) {
     cluster.empty(REMOTE_APPLY);
     startFormer(cluster, "owner", "none");
 
@@ -131,7 +131,7 @@ final class AdoptIT {
 
   @Test
   @Order(2)
-  void backupAndDump_areMovedIn(Cluster cluster) throws IOException {
+  void backupAndDumpAreMovedIn(Cluster cluster) throws IOException {
     cluster.empty(REMOTE_APPLY).oneOff().onVolumeOf(PG_MASTER, BACKUP);
     Path folder = Output.folder("move-in");
     Files.writeString(folder.resolve("old.sql"), "create table dumped as select 1 as n;\n");
@@ -145,7 +145,7 @@ final class AdoptIT {
 
   @Test
   @Order(3)
-  void runningServer_isFollowedUntilItStops(Cluster cluster) {
+  void runningServerIsFollowedUntilItStops(Cluster cluster) {
     cluster.empty(REMOTE_APPLY).makeNetwork();
     startFormer(cluster, "postgres", Compose.NETWORK);
 
@@ -156,7 +156,7 @@ final class AdoptIT {
 
   @Test
   @Order(4)
-  void baseBackup_takesThePlaceOfAClone(Cluster cluster) {
+  void baseBackupTakesThePlaceOfAClone(Cluster cluster) {
     cluster.redundant(
         REMOTE_APPLY); // Its standby is not the first member, which accepts no backup.
     Member primary = cluster.primary();

@@ -39,7 +39,7 @@ final class BackupIT {
       """;
 
   @Test
-  void droppedTable_isBackAsOfTheSecondBefore_threeFailoversLater_andTheClusterGoesOn(
+  void droppedTableIsBackAsOfTheSecondBeforeThreeFailoversLaterAndTheClusterGoesOn(
       Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.spoil();

@@ -41,7 +41,7 @@ final class ClientsIT {
       done""";
 
   @Test
-  void primaryKilled_eachWritesAgainAsSoonAsTheNewOneLetsItIn(Cluster cluster) throws IOException {
+  void primaryKilledEachWritesAgainAsSoonAsTheNewOneLetsItIn(Cluster cluster) throws IOException {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();

@@ -18,7 +18,7 @@ final class DepartureIT {
 
   /** {primary, standby} | {arbiter}, then {primary} alone, which crashes and goes on. */
   @Test
-  void oneAfterAnother_theLastOneServes_andAllComeBack(Cluster cluster) {
+  void oneAfterAnotherTheLastOneServesAndAllComeBack(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
     Member last = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -43,7 +43,7 @@ final class DepartureIT {
    * that the others are off.
    */
   @Test
-  void majorityIsGone_standbyIsPromotedByForce_andTheOthersMayComeBack(Cluster cluster) {
+  void majorityIsGoneStandbyIsPromotedByForceAndTheOthersMayComeBack(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
     Member old = cluster.primary();
     Member successor = old.partner();

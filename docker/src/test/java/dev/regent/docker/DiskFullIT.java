@@ -21,7 +21,7 @@ final class DiskFullIT {
   private static final int MORE = 100;
 
   @Test
-  void standbysDiskFull_thePrimaryGoesOn_andItComesBackWhenThereIsRoom(Cluster cluster) {
+  void standbysDiskFullThePrimaryGoesOnAndItComesBackWhenThereIsRoom(Cluster cluster) {
     cluster.fresh(SMALL_DISK, REMOTE_APPLY);
     Status before = cluster.status();
     RunningWriter run = cluster.write().start();
@@ -57,10 +57,10 @@ final class DiskFullIT {
     assertThat(cluster.ask(PG_MASTER, "select count(*) from pg_replication_slots where active"))
         .as("the standby has its slot back")
         .isEqualTo("1");
-    primarysDiskFull_theStandbyWithRoomTakesOver(cluster);
+    primarysDiskFullTheStandbyWithRoomTakesOver(cluster);
   }
 
-  private static void primarysDiskFull_theStandbyWithRoomTakesOver(Cluster cluster) {
+  private static void primarysDiskFullTheStandbyWithRoomTakesOver(Cluster cluster) {
     cluster.exec(ARBITER, "regent", "switchover");
     cluster.awaitRedundant();
     RunningWriter run = cluster.write().start();

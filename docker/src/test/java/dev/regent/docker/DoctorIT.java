@@ -101,7 +101,7 @@ final class DoctorIT {
       List.of("does not answer", "voters, including itself", "does not answer the doctor");
 
   @Test
-  void findsEachFault_andNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
+  void findsEachFaultAndNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
     cluster.redundant(REMOTE_APPLY);
     cluster.exec(Member.ARBITER, "regent", "switchover"); // What it leaves behind is no fault.
     cluster.awaitRedundant();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @OnContainers
 final class FailoverIT {
   @Test
-  void primaryKilled_writesAreBackWithin3Seconds_andItReturnsAsStandby(Cluster cluster) {
+  void primaryKilledWritesAreBackWithin3SecondsAndItReturnsAsStandby(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -27,7 +27,7 @@ final class FailoverIT {
   }
 
   @Test
-  void postmasterKilled_nothingLost(Cluster cluster) {
+  void postmasterKilledNothingLost(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
 
@@ -41,7 +41,7 @@ final class FailoverIT {
   }
 
   @Test
-  void postmasterHangs_theOtherTakesOver(Cluster cluster) {
+  void postmasterHangsTheOtherTakesOver(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -56,7 +56,7 @@ final class FailoverIT {
   }
 
   @Test
-  void primaryFrozenFor10Seconds_onePrimaryThroughout(Cluster cluster) {
+  void primaryFrozenFor10SecondsOnePrimaryThroughout(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -73,7 +73,7 @@ final class FailoverIT {
   }
 
   @Test
-  void triggerFileBesideAHealthyPrimary_nothingHappens(Cluster cluster) {
+  void triggerFileBesideAHealthyPrimaryNothingHappens(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -91,7 +91,7 @@ final class FailoverIT {
   }
 
   @Test
-  void standbyAlone_isNotPromoted_whenItMissesRows(Cluster cluster) {
+  void standbyAloneIsNotPromotedWhenItMissesRows(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     Member standby = old.partner();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Order(Order.DEFAULT + 4) // Others cannot use the cluster that it leaves.
 final class GrowIT {
   @Test
-  void twoDatabasesBecomeThree_andMembersGo_underLoad(Cluster cluster) {
+  void twoDatabasesBecomeThreeAndMembersGoUnderLoad(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();

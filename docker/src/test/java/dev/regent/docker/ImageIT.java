@@ -31,7 +31,7 @@ final class ImageIT {
       """;
 
   @Test
-  void commandLine_explainsItself(Cluster cluster) {
+  void commandLineExplainsItself(Cluster cluster) {
     assertThat(says(cluster, "regent", "--help")).contains("node", "status", "url");
   }
 

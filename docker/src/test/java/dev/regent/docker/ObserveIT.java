@@ -44,7 +44,7 @@ final class ObserveIT {
           .build();
 
   @Test
-  void a_healthy_primary_always_says_so(Cluster cluster) {
+  void aHealthyPrimaryAlwaysSaysSo(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     Instant begin = Instant.now();
@@ -63,7 +63,7 @@ final class ObserveIT {
   }
 
   @Test
-  void a_failover_as_others_see_it(Cluster cluster) throws IOException {
+  void aFailoverAsOthersSeeIt(Cluster cluster) throws IOException {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.startBeside("haproxy", "haproxy");
     cluster.startBeside("observe", "prometheus");

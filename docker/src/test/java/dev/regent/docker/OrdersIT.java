@@ -18,7 +18,7 @@ final class OrdersIT {
   private static final Duration LONG = Duration.ofSeconds(5);
 
   @Test
-  void switchover_thereAndBack_nothingLost(Cluster cluster) throws IOException {
+  void switchoverThereAndBackNothingLost(Cluster cluster) throws IOException {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -53,7 +53,7 @@ final class OrdersIT {
    * The pause is in the cluster state: no restart ends it, and the primary goes on serving clients.
    */
   @Test
-  void pause_outlivesARestartOfEveryMember_andNobodyIsElectedUntilResumed(Cluster cluster) {
+  void pauseOutlivesARestartOfEveryMemberAndNobodyIsElectedUntilResumed(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -78,7 +78,7 @@ final class OrdersIT {
   }
 
   @Test
-  void pause_everyPostgresThatEndsIsLeftAsItIs_untilResumed(Cluster cluster) {
+  void pauseEveryPostgresThatEndsIsLeftAsItIsUntilResumed(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -109,7 +109,7 @@ final class OrdersIT {
    * A transaction timeout for clients that is shorter than the clone does not abort it.
    */
   @Test
-  void standbyClonedAnew_whileClientsWrite(Cluster cluster) {
+  void standbyClonedAnewWhileClientsWrite(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     ConfigurationFile.add("regent.postgres.settings.transaction_timeout = 1s\n");
     cluster.exec(Member.ARBITER, "regent", "reload");
@@ -137,7 +137,7 @@ final class OrdersIT {
 
   /** All passwords are rotated while clients write. No failover happens, and no stream is lost. */
   @Test
-  void passwords_renewedUnderLoad(Cluster cluster) {
+  void passwordsRenewedUnderLoad(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
     String stream = "select string_agg(pid::text, ',') from pg_stat_replication";

@@ -17,7 +17,7 @@ final class PartitionIT {
 
   /** {primary} | {standby, arbiter} => standby promoted, primary fenced. */
   @Test
-  void primaryCutFromBoth_isFencedBeforeTheOtherServes(Cluster cluster) {
+  void primaryCutFromBothIsFencedBeforeTheOtherServes(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -47,7 +47,7 @@ final class PartitionIT {
    * {primary, arbiter} | {arbiter, standby} => no promotion, standby removed from the in-sync set.
    */
   @Test
-  void databasesCutFromEachOther_nobodyIsPromoted(Cluster cluster) {
+  void databasesCutFromEachOtherNobodyIsPromoted(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -68,7 +68,7 @@ final class PartitionIT {
 
   /** {standby} | {primary, arbiter} => writes go on. */
   @Test
-  void standbyCutFromBoth_writesGoOn_andHealingDisturbsNobody(Cluster cluster) {
+  void standbyCutFromBothWritesGoOnAndHealingDisturbsNobody(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(names = {"REMOTE_APPLY", "OFF"})
 record PlannedStopIT(CommitLevel commits) {
   @Test
-  void test1_standbyStopped_nothingLost(Cluster cluster) {
+  void test1StandbyStoppedNothingLost(Cluster cluster) {
     cluster.redundant(commits);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -31,7 +31,7 @@ record PlannedStopIT(CommitLevel commits) {
   }
 
   @Test
-  void test2_primaryStopped_nothingLost(Cluster cluster) {
+  void test2PrimaryStoppedNothingLost(Cluster cluster) {
     cluster.redundant(commits);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();

@@ -28,7 +28,7 @@ final class PoolerIT {
   private static final Map<String, String> NOTHING_NEW = Map.of("timing.handover", "20s");
 
   @Test
-  void plannedChanges_noWriteFailsOrIsInDoubt(Cluster cluster) {
+  void plannedChangesNoWriteFailsOrIsInDoubt(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter run = cluster.write().through(ADDRESS).start();
@@ -56,7 +56,7 @@ final class PoolerIT {
 
   /** Beside a client whose driver knows both databases. */
   @Test
-  void primaryKilled_clientsGoOnWithTheNextOne(Cluster cluster) {
+  void primaryKilledClientsGoOnWithTheNextOne(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter pooled = cluster.write().through(ADDRESS).start();

@@ -23,7 +23,7 @@ final class QuorumIT {
   private static final int READERS = 3;
 
   @Test
-  void asynchronous_thenAny1_replicaKilled_primaryKilled_everybodyReturns(Cluster cluster) {
+  void asynchronousThenAny1ReplicaKilledPrimaryKilledEverybodyReturns(Cluster cluster) {
     cluster.fresh(QUORUM, OFF);
     assertThat(commits(cluster)).isEqualTo("off");
     readsMoveToTheStandbys(cluster);
@@ -32,7 +32,7 @@ final class QuorumIT {
     assertThat(standbys(cluster)).isEqualTo("2 quorum of ANY 1");
 
     twoDieOneAfterTheOther(cluster);
-    primaryDies_theRemainingStandbyFollowsTheNewOne(cluster);
+    primaryDiesTheRemainingStandbyFollowsTheNewOne(cluster);
   }
 
   /** No server is restarted, and no session ends. */
@@ -106,7 +106,7 @@ final class QuorumIT {
   }
 
   /** {primary} | {standby, standby, both arbiters} => one promoted, and the other follows it. */
-  private static void primaryDies_theRemainingStandbyFollowsTheNewOne(Cluster cluster) {
+  private static void primaryDiesTheRemainingStandbyFollowsTheNewOne(Cluster cluster) {
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
     Instant begin = Instant.now();

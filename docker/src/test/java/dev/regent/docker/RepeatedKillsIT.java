@@ -14,7 +14,7 @@ final class RepeatedKillsIT {
   private static final int KILLS = 20;
 
   @Test
-  void theNewPrimaryDuringTheReturnOfTheOld_itAloneMayServe_nothingLost(Cluster cluster) {
+  void theNewPrimaryDuringTheReturnOfTheOldItAloneMayServeNothingLost(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -32,7 +32,7 @@ final class RepeatedKillsIT {
 
   @Test
   @Slow
-  void onePrimaryAfterTheOther_nothingLost(Cluster cluster) {
+  void onePrimaryAfterTheOtherNothingLost(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
 

@@ -16,7 +16,7 @@ final class RepeatedStopsIT {
   private static final int STOPS = 20;
 
   @Test
-  void eachIsAHandover_nothingLost(Cluster cluster) {
+  void eachIsAHandoverNothingLost(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
 

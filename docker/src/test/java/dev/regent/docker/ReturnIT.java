@@ -15,7 +15,7 @@ final class ReturnIT {
   private static final int MISSED = 1100;
 
   @Test
-  void standbyThatMissedAGigabyte_streamsIt(Cluster cluster) {
+  void standbyThatMissedAGigabyteStreamsIt(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     Member standby = primary.partner();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Order(1) // It creates the cluster that the following classes share.
 final class StartIT {
   @Test
-  void freshEngine_becomesRedundant(Cluster cluster) {
+  void freshEngineBecomesRedundant(Cluster cluster) {
     Startup startup = cluster.fresh(REMOTE_APPLY);
 
     Output.measured("two databases, out of nothing", startup.redundant());
@@ -46,7 +46,7 @@ final class StartIT {
   }
 
   @Test
-  void commandLine_tellsTheStatusAndTheUrls(Cluster cluster) {
+  void commandLineTellsTheStatusAndTheUrls(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
 
     assertThat(cluster.exec(ARBITER, "regent", "status").output())
@@ -58,7 +58,7 @@ final class StartIT {
   }
 
   @Test
-  void arbiterStopped_writesGoOn(Cluster cluster) {
+  void arbiterStoppedWritesGoOn(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
     Status before = cluster.status();
@@ -74,7 +74,7 @@ final class StartIT {
 
   /** Here the cause is its configuration, which it reads again for a command. */
   @Test
-  void nodeWithoutMemory_isStartedAgain_andSaysWhatHadIt(Cluster cluster) {
+  void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Instant begin = Instant.now();
 
@@ -88,7 +88,7 @@ final class StartIT {
   }
 
   @Test
-  void allStoppedAndStarted_sameDataAndOnePrimary(Cluster cluster) {
+  void allStoppedAndStartedSameDataAndOnePrimary(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
     Report before = run.finish().assertNothingLost();

@@ -22,7 +22,7 @@ final class StrangersIT {
   private static final int MEBI = 1 << 20;
 
   @Test
-  void noiseAtEveryPort_disturbsNobody(Cluster cluster) {
+  void noiseAtEveryPortDisturbsNobody(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     List<Member> members = List.of(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
     List<Double> started = metrics(cluster, members, "process_start_time_seconds");
@@ -76,7 +76,7 @@ final class StrangersIT {
   }
 
   @Test
-  void theTokenInPlainText_ordersNothing(Cluster cluster) throws Exception {
+  void theTokenInPlainTextOrdersNothing(Cluster cluster) throws Exception {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     String token =
@@ -94,7 +94,7 @@ final class StrangersIT {
 
   /** A second cluster of the same name, on the same network, at an address of this one. */
   @Test
-  void aNamesakeWithAnotherAuthority_isNobodysWitness(Cluster cluster) {
+  void aNamesakeWithAnotherAuthorityIsNobodysWitness(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();

@@ -26,7 +26,7 @@ final class SubscriberIT {
 
   /** A subscription, and a program that captures changes by the replication protocol. */
   @Test
-  void readersOfChanges_throughSwitchoversAndKills_missNothing(Cluster cluster) {
+  void readersOfChangesThroughSwitchoversAndKillsMissNothing(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.spoil(); // Later tests have another wal_level.
     ConfigurationFile.add("regent.postgres.settings.wal_level = logical\n");
@@ -113,7 +113,7 @@ final class SubscriberIT {
 
   /** The cluster subscribes: what it has confirmed to the publisher is there for good. */
   @Test
-  void theClusterAsASubscriber_isolatedAndKilled_missesNothing(Cluster cluster) {
+  void theClusterAsASubscriberIsolatedAndKilledMissesNothing(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.spoil();
     try (Beside publisher = Beside.start(cluster, "publisher")) {

@@ -31,7 +31,7 @@ final class TwoSitesIT {
   private static final Member THERE = PG_SLAVE_NEW;
 
   @Test
-  void eachSiteDies_andComesBack(Cluster cluster) {
+  void eachSiteDiesAndComesBack(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY).addSite();
     types(cluster, PAGE.lines("Add a remote standby"));
     cluster.await(
@@ -45,16 +45,16 @@ final class TwoSitesIT {
               () -> FOLLOWS.matcher(cluster.tryExec(ARBITER, "regent", command).output()).find());
     }
 
-    theOtherSiteDies_andNobodyNotices(cluster);
-    aPlannedChangeThere_andBack_andAFailoverHere_loseNothing(cluster);
-    thisSiteDies_andTheOtherOneServes(cluster);
-    itComesBack_servesNobody_andTakesOverAgain(cluster);
+    theOtherSiteDiesAndNobodyNotices(cluster);
+    aPlannedChangeThereAndBackAndAFailoverHereLoseNothing(cluster);
+    thisSiteDiesAndTheOtherOneServes(cluster);
+    itComesBackServesNobodyAndTakesOverAgain(cluster);
 
     cluster.exec(ARBITER, "regent", "remove", THERE.service());
     cluster.removeSite();
   }
 
-  private static void theOtherSiteDies_andNobodyNotices(Cluster cluster) {
+  private static void theOtherSiteDiesAndNobodyNotices(Cluster cluster) {
     Status before = cluster.status();
     RunningWriter run = cluster.write().start();
     cluster.kill(THERE);
@@ -67,7 +67,7 @@ final class TwoSitesIT {
     assertThat(after.inSync()).as("who confirms commits").isEqualTo(before.inSync());
   }
 
-  private static void aPlannedChangeThere_andBack_andAFailoverHere_loseNothing(Cluster cluster) {
+  private static void aPlannedChangeThereAndBackAndAFailoverHereLoseNothing(Cluster cluster) {
     RunningWriter run = cluster.write().start();
     for (String line : PAGE.lines("Planned site switchover").lines().toList()) {
       types(cluster, line);
@@ -83,7 +83,7 @@ final class TwoSitesIT {
     cluster.await("both follow", now -> now.inSync().size() == 1 && follows(now, THERE));
   }
 
-  private static void thisSiteDies_andTheOtherOneServes(Cluster cluster) {
+  private static void thisSiteDiesAndTheOtherOneServes(Cluster cluster) {
     RunningWriter run = cluster.write().start();
     cluster.network().cut(THERE, HERE);
     run.goesOn(); // What is written now does not leave this site.
@@ -102,7 +102,7 @@ final class TwoSitesIT {
     assertThat(run.finish().json().path("lost").asLong()).as("rows that never left").isPositive();
   }
 
-  private static void itComesBack_servesNobody_andTakesOverAgain(Cluster cluster) {
+  private static void itComesBackServesNobodyAndTakesOverAgain(Cluster cluster) {
     RunningWriter run = cluster.write().start();
     Instant begin = Instant.now();
     types(cluster, PAGE.lines("Restart the lost site"));

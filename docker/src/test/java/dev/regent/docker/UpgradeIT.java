@@ -17,7 +17,7 @@ final class UpgradeIT {
       "readlink /proc/$(head -n 1 /var/lib/regent/data/postmaster.pid)/exe";
 
   @Test
-  void minorUpgrade_disturbsNobody_andIsInForceAfterARestart(Cluster cluster) {
+  void minorUpgradeDisturbsNobodyAndIsInForceAfterARestart(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();

@@ -48,8 +48,7 @@ final class WrongConfigurationIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
-  void mistake_oneLine_andNothingTouched(
-      String mistake, String line, String named, Cluster cluster) {
+  void mistakeOneLineAndNothingTouched(String mistake, String line, String named, Cluster cluster) {
     Program.Result result = cluster.oneOff().nodeWith(standby, line);
 
     assertThat(result.status()).as("%s: %s", mistake, result).isPositive();
@@ -60,7 +59,7 @@ final class WrongConfigurationIT {
 
   /** S13: never started, rewound or wiped. */
   @Test
-  void foreignDataDirectory_oneLine_andNothingTouched(Cluster cluster) {
+  void foreignDataDirectoryOneLineAndNothingTouched(Cluster cluster) {
     cluster
         .oneOff()
         .onVolumeOf(
@@ -85,7 +84,7 @@ final class WrongConfigurationIT {
    * reads it.
    */
   @Test
-  void profileAfterAStartWithoutIt_oneLine(Cluster cluster) {
+  void profileAfterAStartWithoutItOneLine(Cluster cluster) {
     Program.Result result = cluster.oneOff().run("quorum");
 
     assertThat(result.status()).as("%s", result).isEqualTo(1);

@@ -79,7 +79,7 @@ class FormerReleasesTest {
           history.jsonl | regent-format 2 0.3
           record.json   | {"format" : 9, "version" : "0.3"}
           """)
-  void whatALaterVersionLeftKeepsTheNodeFromStarting_andStaysAsItIs(
+  void whatALaterVersionLeftKeepsTheNodeFromStartingAndStaysAsItIs(
       String file, String text, @TempDir Path folder) throws IOException {
     CRC32C checksum = new CRC32C();
     checksum.update(text.getBytes(StandardCharsets.UTF_8));

@@ -101,7 +101,7 @@ final class AdministratorAtWorkIT {
           });
 
   @Test
-  void primaryServesAgain_whateverTheDatabasesContain(TestCluster trial) throws Exception {
+  void primaryServesAgainWhateverTheDatabasesContain(TestCluster trial) throws Exception {
     long seed = Long.getLong("administrator.seed", SOAK ? System.nanoTime() : SEED);
     SplittableRandom dice = new SplittableRandom(seed);
     long end = System.nanoTime() + WORK.toNanos();

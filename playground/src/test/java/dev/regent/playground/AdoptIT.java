@@ -23,7 +23,7 @@ final class AdoptIT {
   private static final String ROWS = "select count(*) from sale";
 
   @Test
-  void runningPrimaryAndItsStandby_becomeACluster_andFailOver(TestCluster trial) throws Exception {
+  void runningPrimaryAndItsStandbyBecomeAClusterAndFailOver(TestCluster trial) throws Exception {
     Member first = trial.cluster().member("pg-1");
     Member second = trial.cluster().member("pg-2");
     FormerServer primary = new FormerServer(trial.cluster(), first);

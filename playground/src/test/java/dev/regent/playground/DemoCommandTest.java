@@ -34,7 +34,7 @@ class DemoCommandTest {
         "--postgres=14",
         "--unknown"
       })
-  void wrongUsage_oneLineAndStatus2_nothingStarted(String argument) {
+  void wrongUsageOneLineAndStatus2NothingStarted(String argument) {
     assertThat(command.execute(argument)).isEqualTo(2);
     assertThat(err.toString()).contains(argument.replaceFirst(".*=", ""));
     assertThat(out.toString()).isEmpty();

@@ -41,7 +41,7 @@ final class DemoIT {
   }
 
   @Test
-  void keptClusterGoesOn_aSecondDemoEndsByCtrlC_besideIt() throws Exception {
+  void keptClusterGoesOnASecondDemoEndsByCtrlCBesideIt() throws Exception {
     Process kept = demo("kept", "--keep", "--json", "--commit", "off", "--fault", "stop");
     assertThat(ended(kept)).as(said("kept")).isZero();
     assertThat(said("kept")).contains("\"lost\" : 0");

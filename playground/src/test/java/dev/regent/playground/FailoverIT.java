@@ -20,7 +20,7 @@ final class FailoverIT {
   private static final int READERS = 3;
 
   @Test
-  void bootstrap_onePrimaryAndItsStandbyInSync(TestCluster trial) {
+  void bootstrapOnePrimaryAndItsStandbyInSync(TestCluster trial) {
     Status status = trial.redundant();
 
     assertThat(status.primariesServing()).isOne();
@@ -29,8 +29,8 @@ final class FailoverIT {
 
   /** While the standby is away, a switchover would lose what it lacks. */
   @Test
-  void standbyKilled_thePrimaryServesReadersToo_thenThePrimary_theStandbyTakesOver(
-      TestCluster trial) throws Exception {
+  void standbyKilledThePrimaryServesReadersTooThenThePrimaryTheStandbyTakesOver(TestCluster trial)
+      throws Exception {
     Status before = trial.redundant();
     Member primary = trial.primary();
     Member standby = trial.standby();
@@ -82,7 +82,7 @@ final class FailoverIT {
   }
 
   @Test
-  void postgresCrashed_thenNodeHung_itsGuardEndsPostgres_theOtherTakesOver(TestCluster trial)
+  void postgresCrashedThenNodeHungItsGuardEndsPostgresTheOtherTakesOver(TestCluster trial)
       throws InterruptedException {
     Status before = trial.redundant();
     try (Load load = trial.write()) {

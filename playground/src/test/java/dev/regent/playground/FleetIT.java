@@ -201,7 +201,7 @@ final class FleetIT {
   }
 
   @Test
-  void allPrimariesAreKilledAtOnce_theirArbitersElectSuccessors() throws Exception {
+  void allPrimariesAreKilledAtOnceTheirArbitersElectSuccessors() throws Exception {
     prepare();
     Arbiter arbiter = arbiter("arbiters-1");
     start(arbiter);

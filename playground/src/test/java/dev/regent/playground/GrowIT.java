@@ -25,7 +25,7 @@ final class GrowIT {
   private static final Logger LOG = LoggerFactory.getLogger(GrowIT.class);
 
   @Test
-  void addedUnderLoad_counts_failsOver_andAnotherIsRemoved_nothingLost(TestCluster trial)
+  void addedUnderLoadCountsFailsOverAndAnotherIsRemovedNothingLost(TestCluster trial)
       throws Exception {
     trial.redundant();
     Member third = trial.grow("pg-3");

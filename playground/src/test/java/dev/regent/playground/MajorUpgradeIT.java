@@ -22,7 +22,7 @@ final class MajorUpgradeIT {
   private static final Logger LOG = LoggerFactory.getLogger(MajorUpgradeIT.class);
 
   @Test
-  void whoeverDies_theClusterIsWhole_inOneVersionOrTheOther_andTheCommandGoesOn(TestCluster trial)
+  void whoeverDiesTheClusterIsWholeInOneVersionOrTheOtherAndTheCommandGoesOn(TestCluster trial)
       throws Exception {
     trial.redundant();
     int older = major(trial, trial.primary());

@@ -23,7 +23,7 @@ final class OrdersIT {
   private static final Logger LOG = LoggerFactory.getLogger(OrdersIT.class);
 
   @Test
-  void primaryStopped_handsOver_thenSwitchover_thereAndBack_nothingLost(TestCluster trial)
+  void primaryStoppedHandsOverThenSwitchoverThereAndBackNothingLost(TestCluster trial)
       throws Exception {
     Operator operator = new Operator(trial.cluster(), "arbiter");
     Status first = trial.redundant();
@@ -54,7 +54,7 @@ final class OrdersIT {
   }
 
   @Test
-  void theUrlThatIsPrinted_leadsToThePrimary_encrypted_andTheServerIsChecked(TestCluster trial)
+  void theUrlThatIsPrintedLeadsToThePrimaryEncryptedAndTheServerIsChecked(TestCluster trial)
       throws Exception {
     trial.redundant();
     String authority =
@@ -71,7 +71,7 @@ final class OrdersIT {
 
   /** A higher limit has to be the standby's before it is the primary's. */
   @Test
-  void settings_changeWhileClientsWrite_theRestByARestart_nothingLost(TestCluster trial)
+  void settingsChangeWhileClientsWriteTheRestByARestartNothingLost(TestCluster trial)
       throws Exception {
     trial.redundant();
     Operator operator = new Operator(trial.cluster(), "arbiter");
@@ -119,7 +119,7 @@ final class OrdersIT {
 
   /** S4: a standby has to note first that it confirms from memory. */
   @Test
-  void commitsRelyOnTheStandbysMemory_onceItIsBack_nothingLost(TestCluster trial) throws Exception {
+  void commitsRelyOnTheStandbysMemoryOnceItIsBackNothingLost(TestCluster trial) throws Exception {
     Operator operator = new Operator(trial.cluster(), "arbiter");
     Path file = trial.cluster().configuration();
     String before = Files.readString(file);
@@ -158,7 +158,7 @@ final class OrdersIT {
 
   /** The pause is in the cluster state: no restart ends it. */
   @Test
-  void pause_survivesARestartOfEveryNode_nobodyIsElected_untilResumed(TestCluster trial)
+  void pauseSurvivesARestartOfEveryNodeNobodyIsElectedUntilResumed(TestCluster trial)
       throws Exception {
     trial.redundant();
     Operator operator = new Operator(trial.cluster(), "arbiter");

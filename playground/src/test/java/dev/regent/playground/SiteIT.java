@@ -19,7 +19,7 @@ final class SiteIT {
   private static final String THERE = "pg-3";
 
   @Test
-  void takesOverAsPlanned_handsBack_andServesWhenTheFirstSiteIsGone(TestCluster trial)
+  void takesOverAsPlannedHandsBackAndServesWhenTheFirstSiteIsGone(TestCluster trial)
       throws Exception {
     trial.redundant();
     Member first = trial.primary();

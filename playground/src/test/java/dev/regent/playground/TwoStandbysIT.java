@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Slow
 final class TwoStandbysIT {
   @Test
-  void primaryKilled_oneTakesOver_theOtherFollows_theOldOneReturns(TestCluster trial) {
+  void primaryKilledOneTakesOverTheOtherFollowsTheOldOneReturns(TestCluster trial) {
     Status before = trial.redundant();
     Member old = trial.primary();
     try (Load load = trial.write()) {
@@ -40,7 +40,7 @@ final class TwoStandbysIT {
    * priority.
    */
   @Test
-  void postmasterKilled_ofEqualsThePreferredOneTakesOver(TestCluster trial) throws Exception {
+  void postmasterKilledOfEqualsThePreferredOneTakesOver(TestCluster trial) throws Exception {
     for (int round = 0; round < 2; round++) {
       Status before = trial.redundant();
       Member old = trial.primary();
@@ -59,7 +59,7 @@ final class TwoStandbysIT {
 
   /** A standby is cloned from a standby. */
   @Test
-  void standbyWithoutItsData_isClonedFromTheOtherOne_andFollowsThePrimary(TestCluster trial)
+  void standbyWithoutItsDataIsClonedFromTheOtherOneAndFollowsThePrimary(TestCluster trial)
       throws Exception {
     List<String> standbys = trial.redundant().inSync().stream().sorted().toList();
     Member lost = trial.cluster().member(standbys.getFirst());

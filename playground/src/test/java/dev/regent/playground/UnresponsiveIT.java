@@ -31,7 +31,7 @@ final class UnresponsiveIT {
           + " select pg_sleep(6); commit";
 
   @Test
-  void pause_whatTheGuardEndedIsStartedAgain(TestCluster trial) throws Exception {
+  void pauseWhatTheGuardEndedIsStartedAgain(TestCluster trial) throws Exception {
     Status before = trial.redundant();
     Member primary = trial.primary();
     Operator operator = new Operator(trial.cluster(), "arbiter");
@@ -50,8 +50,8 @@ final class UnresponsiveIT {
 
   /** Clients find no free connection, then no catalog, and then the processor was taken away. */
   @Test
-  void connectionsFull_catalogsLocked_everythingStandsStillForAMoment_goesOnAsBefore(
-      TestCluster trial) throws Exception {
+  void connectionsFullCatalogsLockedEverythingStandsStillForAMomentGoesOnAsBefore(TestCluster trial)
+      throws Exception {
     Status before = trial.redundant();
     List<Long> servers = postmasters(trial);
     Member primary = trial.primary();
@@ -94,7 +94,7 @@ final class UnresponsiveIT {
 
   /** With a stopped postmaster alone, open sessions still work. */
   @Test
-  void postgresStopped_theOtherTakesOver_thenOnlyItsPostmaster(TestCluster trial) {
+  void postgresStoppedTheOtherTakesOverThenOnlyItsPostmaster(TestCluster trial) {
     try (Load load = trial.write()) {
       replaced(trial, Member::suspendPostgres);
       replaced(trial, Member::suspendPostmaster);

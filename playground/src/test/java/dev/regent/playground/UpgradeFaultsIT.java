@@ -84,7 +84,7 @@ final class UpgradeFaultsIT {
   }
 
   @Test
-  void whoeverDiesAtWhicheverStep_theSameCommandGoesOn(TestCluster trial) throws Exception {
+  void whoeverDiesAtWhicheverStepTheSameCommandGoesOn(TestCluster trial) throws Exception {
     for (Step step : steps()) {
       for (Victim victim : Victim.values()) {
         if (step.isOfUpgrade()) {

@@ -12,7 +12,7 @@ class ManualPageTest {
   private final Map<String, String> pages = ManualPage.all(Regent.forHelp(Main.addOns()));
 
   @Test
-  void everyCommandHasOne_withItsOptions() {
+  void everyCommandHasOneWithItsOptions() {
     CommandLine regent = Regent.forHelp(Main.addOns());
     regent.getSubcommands().values().stream()
         .map(CommandLine::getCommandSpec)

@@ -51,7 +51,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void theWaitForIt_showsWhatItDoes() throws Exception {
+  void theWaitForItShowsWhatItDoes() throws Exception {
     member.after =
         List.of(
             row("10.0.0.9:1", ", \"phase\": \"no answer\""),

@@ -53,7 +53,7 @@ class RegentTest {
   }
 
   @Test
-  void url_for_the_proxy_waits_as_long_as_the_proxy_does() {
+  void urlForTheProxyWaitsAsLongAsTheProxyDoes() {
     assertThat(run("url", "--hosts", "proxy").out())
         .contains(
             "jdbc:postgresql://localhost:6433/app?tcpKeepAlive=true&sslResponseTimeout=35000&")
@@ -61,7 +61,7 @@ class RegentTest {
   }
 
   @Test
-  void url_for_programs_and_for_clients_outside() throws Exception {
+  void urlForProgramsAndForClientsOutside() throws Exception {
     var document = new ObjectMapper().readTree(run("url", "--json", "--hosts", "published").out());
 
     assertThat(document.get("jdbc").asText())
@@ -74,7 +74,7 @@ class RegentTest {
   }
 
   @Test
-  void url_for_clients_that_know_the_authority() {
+  void urlForClientsThatKnowTheAuthority() {
     assertThat(run("url", "--verify-full", "/home/me & you/authority.crt").out().lines())
         .filteredOn(line -> line.contains("://"))
         .hasSize(2)
@@ -97,7 +97,7 @@ class RegentTest {
         "prisma",
         "rails"
       })
-  void url_for_a_library(String library) {
+  void urlForALibrary(String library) {
     assertThat(run("url", "--for", library, "--user", "me").out())
         .containsPattern("127\\.0\\.0\\.1.*127\\.0\\.0\\.2")
         .contains("me")
@@ -109,12 +109,12 @@ class RegentTest {
   }
 
   @Test
-  void url_for_a_library_that_is_unknown() {
+  void urlForALibraryThatIsUnknown() {
     assertThat(run("url", "--for", "odbc").status()).isEqualTo(2);
   }
 
   @Test
-  void url_without_tls() {
+  void urlWithoutTls() {
     config = ConfigFactory.parseString("regent.tls.enabled = false").withFallback(config);
 
     assertThat(run("url").out()).doesNotContain("ssl");
@@ -123,18 +123,18 @@ class RegentTest {
   }
 
   @Test
-  void an_address_of_ipv6_has_brackets() {
+  void anAddressOfIpv6HasBrackets() {
     assertThat(MemberRow.address("fd00::1", 5432)).isEqualTo("[fd00::1]:5432");
   }
 
   @Test
-  void node_runs_with_the_settings_and_gives_its_status() {
+  void nodeRunsWithTheSettingsAndGivesItsStatus() {
     assertThat(run("node").status()).isEqualTo(7);
     assertThat(started).containsExactly(Statuses.settings(NOBODYS));
   }
 
   @Test
-  void a_wrong_configuration_is_one_line_and_nothing_starts() {
+  void aWrongConfigurationIsOneLineAndNothingStarts() {
     config = ConfigFactory.parseString("regent.member = q").withFallback(config);
 
     for (String command : List.of("node", "reload", "url")) {
@@ -150,7 +150,7 @@ class RegentTest {
   }
 
   @Test
-  void a_mistake_in_the_configuration_hides_no_cluster() throws Exception {
+  void aMistakeInTheConfigurationHidesNoCluster() throws Exception {
     try (FakeMember member =
         FakeMember.telling(200, Statuses.document(Statuses.primary(true)).toString())) {
       config =
@@ -168,7 +168,7 @@ class RegentTest {
   }
 
   @Test
-  void an_io_error_is_one_line_without_a_class_name() {
+  void anIoErrorIsOneLineWithoutAClassName() {
     node =
         (settings, written) -> {
           throw new AccessDeniedException("/data");
@@ -178,7 +178,7 @@ class RegentTest {
   }
 
   @Test
-  void what_the_node_itself_finds_wrong_is_one_line_too() {
+  void whatTheNodeItselfFindsWrongIsOneLineToo() {
     node =
         (settings, written) -> {
           throw new SettingsException("not\n  mine");
@@ -189,7 +189,7 @@ class RegentTest {
   }
 
   @Test
-  void wrong_usage() {
+  void wrongUsage() {
     assertThat(run("stauts").status()).isEqualTo(2);
     assertThat(run().status()).isEqualTo(2);
     assertThat(run("url", "--hosts", "nowhere").status()).isEqualTo(2);
@@ -198,14 +198,14 @@ class RegentTest {
   }
 
   @Test
-  void help_and_version() {
+  void helpAndVersion() {
     assertThat(run("--help").out()).contains("status", "url", "node", "REGENT_MEMBER");
     assertThat(run("status", "--help").out()).contains("--member", "Exit status");
     assertThat(run("--version").out()).startsWith("regent ");
   }
 
   @Test
-  void status_of_this_member() throws Exception {
+  void statusOfThisMember() throws Exception {
     try (FakeMember member =
         FakeMember.telling(200, Statuses.document(Statuses.primary(true)).toString())) {
       config = Statuses.config(member.port());
@@ -219,7 +219,7 @@ class RegentTest {
   }
 
   @Test
-  void status_for_programs_is_the_answer_as_it_is() throws Exception {
+  void statusForProgramsIsTheAnswerAsItIs() throws Exception {
     String answer = Statuses.document(Statuses.primary(false), Statuses.arbiter()).toPrettyString();
     try (FakeMember member = FakeMember.telling(200, answer)) {
       config = Statuses.config(member.port());
@@ -233,7 +233,7 @@ class RegentTest {
   }
 
   @Test
-  void status_of_another_member_when_this_one_is_down() throws Exception {
+  void statusOfAnotherMemberWhenThisOneIsDown() throws Exception {
     try (FakeMember member =
         FakeMember.telling(200, Statuses.document(Statuses.primary(true)).toString())) {
       config =
@@ -246,7 +246,7 @@ class RegentTest {
   }
 
   @Test
-  void status_when_nobody_answers() throws Exception {
+  void statusWhenNobodyAnswers() throws Exception {
     try (FakeMember member = FakeMember.telling(503, "{}")) {
       config = Statuses.config(member.port());
 
@@ -263,7 +263,7 @@ class RegentTest {
   }
 
   @Test
-  void adopt_declines_what_is_no_database_to_adopt(@TempDir Path folder) throws Exception {
+  void adoptDeclinesWhatIsNoDatabaseToAdopt(@TempDir Path folder) throws Exception {
     try (FakeMember member = FakeMember.telling(503, "{}")) { // Its node does not run.
       config = Statuses.config(member.port());
     }
@@ -285,7 +285,7 @@ class RegentTest {
   }
 
   @Test
-  void adopt_is_for_a_data_member_whose_node_does_not_run() throws Exception {
+  void adoptIsForADataMemberWhoseNodeDoesNotRun() throws Exception {
     config = ConfigFactory.parseString("regent.member = a").withFallback(config);
     assertThat(run("adopt"))
         .isEqualTo(new TypedCommand(1, "", "regent: a is an arbiter and has no database\n"));
@@ -301,7 +301,7 @@ class RegentTest {
   }
 
   @Test
-  void adopt_for_programs(@TempDir Path folder) throws Exception {
+  void adoptForPrograms(@TempDir Path folder) throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     new AdoptionMark(data).set();
     config =
@@ -320,7 +320,7 @@ class RegentTest {
   }
 
   @Test
-  void certificates_for_programs(@TempDir Path folder) throws Exception {
+  void certificatesForPrograms(@TempDir Path folder) throws Exception {
     TypedCommand run =
         run(
             "certificates",
@@ -337,7 +337,7 @@ class RegentTest {
 
   /** But those that go on until they are interrupted, what picocli brings along, and the script. */
   @Test
-  void every_command_speaks_to_programs() {
+  void everyCommandSpeaksToPrograms() {
     assertThat(Regent.commandLine(node, Main.addOns(), () -> config).getSubcommands())
         .allSatisfy(
             (name, command) ->

@@ -20,7 +20,7 @@ class ShortCommandsTest {
   private final ShortCommands commands = new ShortCommands(Main.addOns(), SettingsReader::loadOwn);
 
   @Test
-  void saysWhatTheCommandPrints_andItsExitStatus() throws Exception {
+  void saysWhatTheCommandPrintsAndItsExitStatus() throws Exception {
     assertThat(run(false, "url", "--help")).get().asString().startsWith("out Usage: regent url");
     assertThat(run(false, "url", "--help")).get().asString().endsWith("\nexit 0\n");
     assertThat(run(false, "url", "--nonsense"))

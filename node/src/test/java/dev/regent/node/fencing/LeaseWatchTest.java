@@ -30,7 +30,7 @@ class LeaseWatchTest {
 
   /** A machine that was paused briefly need not lose its PostgreSQL. */
   @Test
-  void renewalEndsASuspension_silenceIsDueForTheKill() {
+  void renewalEndsASuspensionSilenceIsDueForTheKill() {
     LeaseWatch suspended = LeaseWatch.until(100).suspend(100);
     long patience = LeaseWatch.KILL_DELAY.toNanos();
     assertThat(suspended.isDue(99 + patience)).isFalse();

@@ -47,7 +47,7 @@ class VirtualAddressIT {
   }
 
   @Test
-  void clientsFindTheNewMachineAtOnce_andAFrozenOneLosesTheAddress() throws Exception {
+  void clientsFindTheNewMachineAtOnceAndAFrozenOneLosesTheAddress() throws Exception {
     type("ip route add %s dev rg-out".formatted(ADDRESS));
     type("ip neigh replace %s lladdr %s dev rg-out nud reachable".formatted(ADDRESS, FORMER));
     Thread.sleep(1100); // As long as a neighbour believes what it has just heard.

@@ -30,7 +30,7 @@ class ApiDocumentTest {
   ApiDocumentTest() throws IOException {}
 
   @Test
-  void everyRouteIsInIt_andNothingElse() throws IOException {
+  void everyRouteIsInItAndNothingElse() throws IOException {
     Set<String> routes = new TreeSet<>();
     HealthPolicy.PATHS.forEach(check -> routes.add("/" + check));
     try (Stream<Path> files = Files.walk(ROUTES)) {
@@ -57,7 +57,7 @@ class ApiDocumentTest {
   }
 
   @Test
-  void theStatus_ofWhoAnswers_andOfWhoDoesNot() {
+  void theStatusOfWhoAnswersAndOfWhoDoesNot() {
     document.describes(
         Statuses.document(Statuses.primary(true), Statuses.standby(Statuses.COPY_OF_S)), "Status");
     document.describes(Statuses.document(), "Status");

@@ -37,7 +37,7 @@ class AuthorizationTest {
   }
 
   @Test
-  void an_order_needs_the_token_and_a_connection_that_nobody_listens_to() throws Exception {
+  void anOrderNeedsTheTokenAndAConnectionThatNobodyListensTo() throws Exception {
     for (HttpMethod order : ORDERS) {
       assertThat(ask(Reading.OPEN, order, here, SHOWN)).isEqualTo(200);
       assertThat(ask(Reading.OPEN, order, encrypted, SHOWN)).isEqualTo(200);
@@ -50,7 +50,7 @@ class AuthorizationTest {
   }
 
   @Test
-  void reading_is_for_everybody_unless_it_needs_the_token_too() throws Exception {
+  void readingIsForEverybodyUnlessItNeedsTheTokenToo() throws Exception {
     assertThat(ask(Reading.OPEN, HttpMethods.GET, plain, "")).isEqualTo(200);
     assertThat(ask(Reading.TOKEN, HttpMethods.GET, plain, SHOWN)).isEqualTo(403);
     assertThat(ask(Reading.TOKEN, HttpMethods.GET, encrypted, "")).isEqualTo(401);
@@ -60,7 +60,7 @@ class AuthorizationTest {
 
   /** A browser asks whether it may send the token before it does. */
   @Test
-  void a_preflight_needs_no_token() throws Exception {
+  void aPreflightNeedsNoToken() throws Exception {
     assertThat(ask(Reading.TOKEN, HttpMethods.OPTIONS, encrypted, "")).isEqualTo(200);
   }
 

@@ -79,12 +79,12 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void the_same_port_in_plain_text() throws Exception {
+  void theSamePortInPlainText() throws Exception {
     assertThat(pages.get("/").body()).isEqualTo("read");
   }
 
   @Test
-  void the_token_over_tls() throws Exception {
+  void theTokenOverTls() throws Exception {
     SSLContext anybody = trusting(authority);
 
     assertThat(order(anybody, "").statusCode()).isEqualTo(401);
@@ -92,7 +92,7 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void a_certificate_in_place_of_the_token() throws Exception {
+  void aCertificateInPlaceOfTheToken() throws Exception {
     assertThat(order(tls(authority, "s").context(), "").body())
         .isEqualTo("certificate of s, from 127.0.0.1");
     assertThat(order(tls(authority, "removed").context(), "").statusCode()).isEqualTo(401);
@@ -100,7 +100,7 @@ class EncryptedPagesTest {
 
   /** A browser presents its certificate regardless of which site triggered the request. */
   @Test
-  void a_site_in_another_tab_gives_no_orders() throws Exception {
+  void aSiteInAnotherTabGivesNoOrders() throws Exception {
     SSLContext browser = tls(authority, "s").context();
     String own = "https://127.0.0.1:" + pages.port();
 
@@ -126,7 +126,7 @@ class EncryptedPagesTest {
           GET,     no-cors,  script, Accept,                         */*
           GET,     navigate, object, Accept,                         text/html
           """)
-  void another_site_learns_nothing(
+  void anotherSiteLearnsNothing(
       String method, String mode, String destination, String header, String value)
       throws Exception {
     HttpRequest.Builder request =
@@ -150,7 +150,7 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void an_operators_certificate_is_no_members_even_with_a_members_name() throws Exception {
+  void anOperatorsCertificateIsNoMembersEvenWithAMembersName() throws Exception {
     Path to = folder.resolve("operator");
     authority.issueOperator(to, new MemberId("s"), Instant.now());
     CredentialsFolder own = CredentialsFolder.open(to);
@@ -162,7 +162,7 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void a_certificate_of_another_cluster() throws Exception {
+  void aCertificateOfAnotherCluster() throws Exception {
     Authority another = Authority.in(folder.resolve("another"), Instant.now());
 
     assertThatExceptionOfType(IOException.class)

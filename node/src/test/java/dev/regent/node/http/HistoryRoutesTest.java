@@ -41,7 +41,7 @@ class HistoryRoutesTest {
   }
 
   @Test
-  void what_happened_and_what_happens() throws Exception {
+  void whatHappenedAndWhatHappens() throws Exception {
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of("open", true)));
     try (Pages pages = Pages.open(new HistoryRoutes(history).routes())) {
       JsonNode all = new ObjectMapper().readTree(pages.get("/regent/history").body());
@@ -64,7 +64,7 @@ class HistoryRoutesTest {
   }
 
   @Test
-  void only_some_follow_at_a_time() throws Exception {
+  void onlySomeFollowAtATime() throws Exception {
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of("open", true)));
     try (Pages pages = Pages.open(new HistoryRoutes(history).routes())) {
       List<Socket> followers = new ArrayList<>();

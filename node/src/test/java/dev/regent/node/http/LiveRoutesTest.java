@@ -52,7 +52,7 @@ class LiveRoutesTest {
   }
 
   @Test
-  void all_viewers_see_the_same_and_nobody_is_asked_without_one() throws Exception {
+  void allViewersSeeTheSameAndNobodyIsAskedWithoutOne() throws Exception {
     assertThat(asked).hasValue(0);
     try (BufferedReader one = view();
         BufferedReader other = view()) {
@@ -68,7 +68,7 @@ class LiveRoutesTest {
   }
 
   @Test
-  void an_answer_that_comes_late_is_not_shown_after_a_newer_one() throws Exception {
+  void anAnswerThatComesLateIsNotShownAfterANewerOne() throws Exception {
     first = new CompletableFuture<>();
     try (BufferedReader viewer = view()) {
       assertThat(next(viewer)).isEqualTo(2);
@@ -79,7 +79,7 @@ class LiveRoutesTest {
 
   /** A client with one IPv6 address has 2^64 of them, and may use all at once. */
   @Test
-  void one_network_does_not_take_all_streams() throws Exception {
+  void oneNetworkDoesNotTakeAllStreams() throws Exception {
     CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
     Function<HttpRequest, CompletionStage<HttpResponse>> live =
         new LiveRoutes(() -> status).routes().handler(pages.system());

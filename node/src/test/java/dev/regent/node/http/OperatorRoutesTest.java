@@ -53,7 +53,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void an_accepted_order() throws Exception {
+  void anAcceptedOrder() throws Exception {
     HttpResponse<String> response =
         give("Bearer open-sesame", "{\"order\": \"switch-over\", \"to\": \"s\"}");
 
@@ -65,7 +65,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void a_declined_order() throws Exception {
+  void aDeclinedOrder() throws Exception {
     answer = CompletableFuture.completedFuture(new Answer.Declined("s is gone", true));
 
     HttpResponse<String> response = give("Bearer open-sesame", "{\"order\": \"switch-over\"}");
@@ -75,7 +75,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void each_order_is_recorded_once_however_often_it_is_repeated() throws Exception {
+  void eachOrderIsRecordedOnceHoweverOftenItIsRepeated() throws Exception {
     for (String order : List.of("pause", "pause", "resume", "pause")) {
       give("Bearer open-sesame", "{\"order\": \"%s\"}".formatted(order));
     }
@@ -90,7 +90,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void nobody_without_the_token_gives_orders() throws Exception {
+  void nobodyWithoutTheTokenGivesOrders() throws Exception {
     for (String shown : List.of("", "Bearer ", "Bearer open", "open-sesame")) {
       assertThat(give(shown, "{\"order\": \"switch-over\"}").statusCode()).isEqualTo(401);
     }
@@ -99,7 +99,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void what_is_not_understood_is_not_done() throws Exception {
+  void whatIsNotUnderstoodIsNotDone() throws Exception {
     for (String text :
         List.of("", "{}", "nonsense", "{\"order\": \"switch-over\", \"to\": \"S!\"}")) {
       assertThat(give("Bearer open-sesame", text).statusCode()).as(text).isEqualTo(400);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RingRoutesTest {
 
   @Test
-  void the_port_outlives_the_ring() throws Exception {
+  void thePortOutlivesTheRing() throws Exception {
     RingRoutes ring = new RingRoutes();
     try (Pages pages = Pages.open(ring.routes())) {
       assertThat(pages.get("/cluster/members").statusCode()).isEqualTo(503);

@@ -39,7 +39,7 @@ class StatusRoutesTest {
   }
 
   @Test
-  void status_is_the_document() throws Exception {
+  void statusIsTheDocument() throws Exception {
     HttpResponse<String> response = get("/regent/status");
 
     assertThat(response.statusCode()).isEqualTo(200);
@@ -50,21 +50,21 @@ class StatusRoutesTest {
   }
 
   @Test
-  void status_that_cannot_be_told_is_unavailable() throws Exception {
+  void statusThatCannotBeToldIsUnavailable() throws Exception {
     answers = CompletableFuture.failedFuture(new IllegalStateException("no coordinator"));
 
     assertThat(get("/regent/status").statusCode()).isEqualTo(503);
   }
 
   @Test
-  void a_source_that_never_answers_does_not_hang_the_page() throws Exception {
+  void aSourceThatNeverAnswersDoesNotHangThePage() throws Exception {
     answers = new CompletableFuture<>();
 
     assertThat(get("/regent/status").statusCode()).isEqualTo(503);
   }
 
   @Test
-  void nothing_can_be_changed() throws Exception {
+  void nothingCanBeChanged() throws Exception {
     HttpResponse<String> response =
         pages.send("/regent/status", request -> request.PUT(BodyPublishers.ofString("")));
 

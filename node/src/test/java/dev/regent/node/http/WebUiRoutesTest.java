@@ -32,7 +32,7 @@ class WebUiRoutesTest {
   }
 
   @Test
-  void a_browser_gets_the_page_and_all_of_its_files() throws Exception {
+  void aBrowserGetsThePageAndAllOfItsFiles() throws Exception {
     HttpResponse<String> page =
         pages.send("/", request -> request.header("Accept", "text/html,*/*;q=0.8"));
 
@@ -47,12 +47,12 @@ class WebUiRoutesTest {
   }
 
   @Test
-  void a_load_balancer_gets_its_health_check() throws Exception {
+  void aLoadBalancerGetsItsHealthCheck() throws Exception {
     assertThat(pages.get("/").body()).isEqualTo("a health check");
   }
 
   @Test
-  void nothing_else_is_served() throws Exception {
+  void nothingElseIsServed() throws Exception {
     assertThat(pages.get("/page/..%2Freference.conf").body()).isEqualTo("a health check");
     assertThat(pages.get("/page/nothing.js").body()).isEqualTo("a health check");
   }

@@ -107,7 +107,7 @@ class JdbcPostgresIT {
 
   /** S7: clients of a new primary wait for this, however much there is to be written. */
   @Test
-  void commitsWaitForANewListAtOnce_withoutACheckpoint() throws Exception {
+  void commitsWaitForANewListAtOnceWithoutACheckpoint() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.app("create table t (n int)");
       one.checkpoint();
@@ -130,7 +130,7 @@ class JdbcPostgresIT {
 
   /** Else a healthy standby would be dropped from the set whenever the writing stops there. */
   @Test
-  void atRestAStandbyConfirmsTheFlushedWal_thoughItEndsWithinARecord() throws Exception {
+  void atRestAStandbyConfirmsTheFlushedWalThoughItEndsWithinARecord() throws Exception {
     try (TestMember one = TestMember.remoteApplying("one", folder).asFirstPrimary();
         TestMember two = TestMember.remoteApplying("two", folder).asStandbyOf(one)) {
       String name = two.copy().applicationName();

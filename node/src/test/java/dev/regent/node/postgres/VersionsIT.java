@@ -51,7 +51,7 @@ class VersionsIT {
   }
 
   @Test
-  void runsWithItsOwnVersion_whereAnotherIsConfigured() throws Exception {
+  void runsWithItsOwnVersionWhereAnotherIsConfigured() throws Exception {
     try (TestMember one = TestMember.ofVersion(17, "one", folder).asFirstPrimary()) {
       one.ask("stop", one.postgres.stop());
       one.postgres = one.with(Binaries.of(18));

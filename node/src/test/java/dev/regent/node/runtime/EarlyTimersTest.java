@@ -48,7 +48,7 @@ class EarlyTimersTest {
   }
 
   @Test
-  void tasksOfOneMomentShareATimer_andOneThatFailsStopsNoOther() {
+  void tasksOfOneMomentShareATimerAndOneThatFailsStopsNoOther() {
     thread.setRemoveOnCancelPolicy(true);
     timers.schedule(
         MINUTE,

@@ -56,7 +56,7 @@ class LogQueueTest {
   }
 
   @Test
-  void aLineNamesItsCluster_thoughAnActorHasEmptiedTheMdc() throws Exception {
+  void aLineNamesItsClusterThoughAnActorHasEmptiedTheMdc() throws Exception {
     LoggerContext context = new LoggerContext();
     context.setMDCAdapter(MDC.getMDCAdapter());
     JoranConfigurator configurator = new JoranConfigurator();

@@ -26,7 +26,7 @@ class ConfigurationPageTest {
       Pattern.compile("(?m)^\\| `(regent\\.[^`]+)` \\| `([^`]+)` \\| \\S.*\\|$");
 
   @Test
-  void everyKeyIsOnThePage_withItsDefault() throws IOException {
+  void everyKeyIsOnThePageWithItsDefault() throws IOException {
     Map<String, String> page =
         ROW.matcher(Files.readString(PAGE))
             .results()

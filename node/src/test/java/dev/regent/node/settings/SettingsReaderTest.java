@@ -42,7 +42,7 @@ class SettingsReaderTest {
       """;
 
   @Test
-  void the_defaults() {
+  void theDefaults() {
     NodeSettings settings = read(THREE);
 
     assertThat(settings)
@@ -99,7 +99,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void every_setting_is_taken_over() {
+  void everySettingIsTakenOver() {
     NodeSettings settings =
         read(
             """
@@ -220,7 +220,7 @@ class SettingsReaderTest {
           members = []                          | regent.members = [] (application.conf:7): a list of {name, role, host} is expected, the same on every member
           members = 3                           | regent.members = 3 (application.conf:7): a list [{…}, {…}] is expected
           """)
-  void one_mistake_one_sentence(String setting, String sentence) {
+  void oneMistakeOneSentence(String setting, String sentence) {
     assertThat(complaint(THREE + "regent." + setting)).isEqualTo(sentence);
   }
 
@@ -246,7 +246,7 @@ class SettingsReaderTest {
           {name = a, role = data, host = h, site = b}          | regent: in site b, where the cluster is created, only one member has role = data, so the primary would have no standby: configure at least two; regent: in site b, where the cluster is created, with 1 member(s), one failure leaves no majority: configure at least 3, one of which may be an arbiter
           {name = a, role = data, host = h, ring-port = 7355}  | regent: h:7355 is used twice: as port of a and as ring-port of a
           """)
-  void one_mistake_in_a_member(String member, String sentence) {
+  void oneMistakeInAMember(String member, String sentence) {
     String config =
         "regent.member = b, regent.members = [\n"
             + member
@@ -260,7 +260,7 @@ class SettingsReaderTest {
     "[fd00:84::11], fd00:84::11",
     "Pg-1.Example.com, Pg-1.Example.com"
   })
-  void hosts_that_members_can_have(String written, String host) {
+  void hostsThatMembersCanHave(String written, String host) {
     Member member =
         SettingsReader.configured(
             "{\"name\": \"a\", \"role\": \"data\", \"host\": \"%s\"}".formatted(written));
@@ -281,13 +281,13 @@ class SettingsReaderTest {
           shared_buffers = 1 GB                         | 1 GB
           shared_preload_libraries = "a, b"             | a, b
           """)
-  void quotes_mean_what_they_mean_in_postgresql_conf(String setting, String value) {
+  void quotesMeanWhatTheyMeanInPostgresqlConf(String setting, String value) {
     assertThat(read(THREE + "regent.postgres.settings." + setting).postgres().own())
         .containsValue(value);
   }
 
   @Test
-  void two_with_data_and_a_third_are_the_least() {
+  void twoWithDataAndAThirdAreTheLeast() {
     String data = "regent.member = a, regent.members = [{name = a, role = data, host = a}";
     String arbiters =
         ", {name = x, role = arbiter, host = x}, {name = y, role = arbiter, host = y}";
@@ -316,7 +316,7 @@ class SettingsReaderTest {
     "timing.heartbeat-interval = 330ms, 330, 990, 10000",
     "postgres.probe-deadline = 6s, 250, 900, 12000",
   })
-  void defaults_follow_what_is_set(String setting, long heartbeat, long lease, long unresponsive) {
+  void defaultsFollowWhatIsSet(String setting, long heartbeat, long lease, long unresponsive) {
     Timing timing = read(THREE + "regent." + setting).timing();
 
     assertThat(timing.heartbeatInterval()).isEqualTo(Duration.ofMillis(heartbeat));
@@ -325,7 +325,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void a_former_key_is_read_as_todays() {
+  void aFormerKeyIsReadAsTodays() {
     Config former = config(THREE + "regent.replication.never-alone = true");
 
     assertThat(SettingsReader.read(former).replication().strict()).isTrue();
@@ -341,7 +341,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void settings_of_postgresql_that_stay_regents_are_left_out() {
+  void settingsOfPostgresqlThatStayRegentsAreLeftOut() {
     PostgresSettings postgres =
         read(THREE
                 + "regent.postgres.settings {LC_messages = de_DE.UTF-8, ssl = off, ssl_cert_file = /mine, jit = off}")
@@ -357,8 +357,7 @@ class SettingsReaderTest {
 
   /** The image has the folder above; a Compose file with certificates mounts the folder itself. */
   @Test
-  void only_where_nothing_mentions_certificates_members_do_without(@TempDir Path folder)
-      throws Exception {
+  void onlyWhereNothingMentionsCertificatesMembersDoWithout(@TempDir Path folder) throws Exception {
     Path certificates = folder.resolve("tls");
     String place = "regent.tls.folder = \"%s\"\n".formatted(certificates);
     Config unmentioned =
@@ -384,7 +383,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void without_a_firewall_nobody_passes_at_the_start() {
+  void withoutAFirewallNobodyPassesAtTheStart() {
     NodeSettings settings = read(THREE + "regent.fence.kind = process");
 
     assertThat(settings.fence())
@@ -393,7 +392,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void all_mistakes_are_told_in_one_line() {
+  void allMistakesAreToldInOneLine() {
     assertThat(complaint(THREE + "regent.timing.lease = soon\nregent.fence.knd = nftables"))
         .isEqualTo(
             "regent.timing.lease = \"soon\" (application.conf:7): a duration of at least 1ms is"
@@ -402,19 +401,19 @@ class SettingsReaderTest {
   }
 
   @Test
-  void commands_see_the_settings_that_the_node_sees() {
+  void commandsSeeTheSettingsThatTheNodeSees() {
     assertThat(SettingsReader.loadOwn().getConfig("regent"))
         .isEqualTo(SettingsReader.load().getConfig("regent"));
   }
 
   @Test
-  void where_clients_outside_reach_a_member() {
+  void whereClientsOutsideReachAMember() {
     assertThat(SettingsReader.published(config(THREE)))
         .isEqualTo(Map.of(new MemberId("pg-master"), "localhost:15432"));
   }
 
   @Test
-  void the_deployment_of_this_repository_is_accepted() {
+  void theDeploymentOfThisRepositoryIsAccepted() {
     Config deployment = ConfigFactory.parseFile(new File("../application.conf"));
 
     NodeSettings settings = read(deployment.withFallback(member("pg-master")));
@@ -424,7 +423,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void the_training_run_of_the_image_is_accepted() {
+  void theTrainingRunOfTheImageIsAccepted() {
     Config training = ConfigFactory.parseFile(new File("../docker/training.conf"));
 
     assertThat(read(training.withFallback(member("arbiter"))).me().role()).isEqualTo(Role.ARBITER);

@@ -18,7 +18,7 @@ class GrowthTest {
   private static final int RUNS = 11;
 
   @Test
-  void aFailoverAmongTwentyFive_takesAsLongAsAmongThree() {
+  void aFailoverAmongTwentyFiveTakesAsLongAsAmongThree() {
     long three = median(3);
     for (int members : new int[] {5, 9, 25}) {
       assertThat(median(members)).as("%d members", members).isCloseTo(three, withinPercentage(20));

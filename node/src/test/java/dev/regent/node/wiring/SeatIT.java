@@ -210,7 +210,7 @@ class SeatIT {
 
   /** The ports of all clusters belong to one actor system, which outlives each of them. */
   @Test
-  void eachClusterAnswersAtItsOwnHttpPort_untilItGoes() throws Exception {
+  void eachClusterAnswersAtItsOwnHttpPortUntilItGoes() throws Exception {
     ClusterFile going = open("going", false);
     ClusterFile staying = open("staying", false);
     await(() -> status(going).contains("\"going\""));

@@ -14,7 +14,7 @@ class MemberTest {
   @TempDir Path folder;
 
   @Test
-  void lastWords_theEndOfTheLog() throws IOException {
+  void lastWordsTheEndOfTheLog() throws IOException {
     Member member = new Member(MemberAddress.of(1, 0).getFirst(), folder, List.of());
     assertThat(member.logTail()).as("it never ran").isEmpty();
 

@@ -22,7 +22,7 @@ class StateFolderTest {
   }
 
   @Test
-  void inUse_whileItsProcessHoldsIt() {
+  void inUseWhileItsProcessHoldsIt() {
     try (StateFolder.Claim first = state.create();
         StateFolder.Claim second = state.create()) {
       assertThat(state.all()).containsExactly(first.folder(), second.folder());
@@ -35,7 +35,7 @@ class StateFolderTest {
   }
 
   @Test
-  void removed_withAllThatIsInIt_linksAreNotFollowed() throws IOException {
+  void removedWithAllThatIsInItLinksAreNotFollowed() throws IOException {
     Path precious = Files.writeString(temporary.resolve("precious"), "x");
     Path playground = claimed();
     Files.writeString(Files.createDirectories(playground.resolve("a/b")).resolve("c"), "d");
@@ -48,7 +48,7 @@ class StateFolderTest {
   }
 
   @Test
-  void whatIsNotAPlayground_staysWhereItIs() throws IOException {
+  void whatIsNotAPlaygroundStaysWhereItIs() throws IOException {
     Path stranger = Files.createDirectory(state.root().resolve("7"));
     Path elsewhere = Files.createDirectory(temporary.resolve("elsewhere"));
     Files.createFile(elsewhere.resolve("demo.lock"));
@@ -61,7 +61,7 @@ class StateFolderTest {
   }
 
   @Test
-  void aLinkOrAFolderThatOthersWriteInto_isRefused() throws IOException {
+  void aLinkOrAFolderThatOthersWriteIntoIsRefused() throws IOException {
     Path target = Files.createDirectory(temporary.resolve("target"));
     Path other = Files.createDirectory(temporary.resolve("other"));
     Files.createSymbolicLink(other.resolve(state.root().getFileName()), target);

@@ -19,7 +19,7 @@ class StatusTest {
           .toList();
 
   @Test
-  void eachMembersOwnStatus_andTheNewestClusterState() {
+  void eachMembersOwnStatusAndTheNewestClusterState() {
     Status status = primary(3, true).and(standby(2, true));
 
     assertThat(status.epoch()).isEqualTo(3);

@@ -14,7 +14,7 @@ class EmbeddedServerTest {
   @TempDir Path folder;
 
   @Test
-  void unpacksOnce_underItsVersion_andRuns() throws IOException {
+  void unpacksOnceUnderItsVersionAndRuns() throws IOException {
     PostgresBinaries first = PostgresBinaries.embedded(folder::resolve);
     PostgresBinaries again = PostgresBinaries.embedded(folder::resolve);
 

@@ -15,7 +15,7 @@ class LogTailTest {
   @TempDir Path folder;
 
   @Test
-  void wholeLinesOnly_eachOnce() throws IOException {
+  void wholeLinesOnlyEachOnce() throws IOException {
     Path file = folder.resolve("log");
     LogTail tail = new LogTail(file);
 

@@ -11,7 +11,7 @@ class ScreenTest {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
 
   @Test
-  void afterAnIncident_timeRunsFromThere() {
+  void afterAnIncidentTimeRunsFromThere() {
     Screen screen = screen(false);
     screen.incident("struck");
     screen.at(System.currentTimeMillis() + 60_000, "pg-2", "elected", Screen.Tone.QUIET);

@@ -57,7 +57,7 @@ class LoadRunTest {
   }
 
   @Test
-  void whoCannotBegin_saysWhatTheServerSaid() throws IOException {
+  void whoCannotBeginSaysWhatTheServerSaid() throws IOException {
     servers.set(MASTER, PRIMARY);
     servers.tableRefused = "permission denied for schema public";
     try (LedgerFile ledger = ledger()) {

@@ -62,7 +62,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aStandbyThatDiesIsLeftForThePrimary_oneReadFailed() {
+  void aStandbyThatDiesIsLeftForThePrimaryOneReadFailed() {
     servers.set(MASTER, PRIMARY);
     servers.set(SLAVE, STANDBY);
     spawn(42);
@@ -96,7 +96,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aLookThatFindsNoStandbyLeavesNoSessionBehind_andIsRepeated() {
+  void aLookThatFindsNoStandbyLeavesNoSessionBehindAndIsRepeated() {
     servers.set(MASTER, PRIMARY);
     spawn(42);
     served();

@@ -138,7 +138,7 @@ class ClusterFolderTest {
 
   /** It may come from a customer. */
   @Test
-  void aBundleBringsMembersAndCertificates_andNothingElse() throws IOException {
+  void aBundleBringsMembersAndCertificatesAndNothingElse() throws IOException {
     ClusterFile acme = bundle(files(8000)).unpack(folder, null);
 
     assertThat(acme.name()).isEqualTo("acme");

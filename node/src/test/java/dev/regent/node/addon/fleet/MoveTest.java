@@ -104,7 +104,7 @@ class MoveTest {
   }
 
   @Test
-  void theRecordMoves_andNothingStays() throws Exception {
+  void theRecordMovesAndNothingStays() throws Exception {
     assertThat(move(arrivals(there))).isEmpty();
 
     hasMoved();
@@ -188,7 +188,7 @@ class MoveTest {
   }
 
   @Test
-  void interruptedAnywhere_itGoesOn_andThereAreNeverTwoArbiters() throws Exception {
+  void interruptedAnywhereItGoesOnAndThereAreNeverTwoArbiters() throws Exception {
     for (int at = 0; at < 4; at++) {
       for (boolean after : new boolean[] {false, true}) {
         Breaking breaking = new Breaking(arrivals(there), at, after);
@@ -236,7 +236,7 @@ class MoveTest {
   }
 
   @Test
-  void aRecordWithoutItsJournalStays_andItsClusterIsNotAsked() throws Exception {
+  void aRecordWithoutItsJournalStaysAndItsClusterIsNotAsked() throws Exception {
     Records.keepInJournal(here.home("acme").resolve("witness"), path.resolve("lost"));
 
     assertThatThrownBy(() -> move(arrivals(there)))

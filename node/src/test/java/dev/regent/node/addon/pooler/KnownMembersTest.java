@@ -14,7 +14,7 @@ class KnownMembersTest {
   private static final Endpoint ALIAS = Endpoint.parse("db.example:15432:17626");
 
   @Test
-  void newMembersAreAsked_andRemovedOnesAreNot() {
+  void newMembersAreAskedAndRemovedOnesAreNot() {
     KnownMembers known = KnownMembers.of(List.of(FIRST, SECOND)).withOwnAddress(SECOND, SECOND);
     assertThat(known.watched()).containsExactly(FIRST, SECOND);
     assertThat(known.withReported(List.of(FIRST, SECOND, THIRD)).watched())
@@ -24,7 +24,7 @@ class KnownMembersTest {
 
   /** Otherwise a pooler outside the members' network would lose them. */
   @Test
-  void aMemberIsAskedOnce_byTheOperatorsAddress() {
+  void aMemberIsAskedOnceByTheOperatorsAddress() {
     KnownMembers known = KnownMembers.of(List.of(FIRST, ALIAS)).withOwnAddress(ALIAS, SECOND);
     assertThat(known.withReported(List.of(FIRST, SECOND)).watched()).containsExactly(FIRST, ALIAS);
     assertThat(known.withReported(List.of(FIRST, THIRD)).watched()).containsExactly(FIRST, THIRD);

@@ -14,7 +14,7 @@ class PoolerRoutesTest {
   private final List<String> seen = new CopyOnWriteArrayList<>();
 
   @Test
-  void aPoolerHearsWhetherToPause_andThePrimaryWhetherItHas() throws Exception {
+  void aPoolerHearsWhetherToPauseAndThePrimaryWhetherItHas() throws Exception {
     PoolerRoutes routes =
         new PoolerRoutes(
             () -> admits,

@@ -28,7 +28,7 @@ class RouteTest {
   }
 
   @Test
-  void clientsWaitWhileNobodyAdmitsThem_forTenSecondsAtMost() {
+  void clientsWaitWhileNobodyAdmitsThemForTenSecondsAtMost() {
     Route waiting = begun.next(Set.of(), false, NOW + Duration.ofSeconds(10).toNanos());
     assertThat(waiting.paused()).isTrue();
     Route late = waiting.next(Set.of(), false, NOW + Duration.ofSeconds(11).toNanos());
@@ -38,7 +38,7 @@ class RouteTest {
   }
 
   @Test
-  void anUpgradeTakesAsLongAsItTakes_andThenATakeoverHasTenSeconds() {
+  void anUpgradeTakesAsLongAsItTakesAndThenATakeoverHasTenSeconds() {
     long minute = Duration.ofMinutes(1).toNanos();
     Route upgrading = begun.next(Set.of(), true, NOW + minute);
     assertThat(upgrading.paused()).isTrue();

@@ -17,7 +17,7 @@ class PauseCommandTest {
 
   /** {both databases ended} => a standby accepts it, but the old primary is primary again first. */
   @Test
-  void anOrderWhoseTakerIsNotElected_isGivenAgain(@TempDir Path folder) throws Exception {
+  void anOrderWhoseTakerIsNotElectedIsGivenAgain(@TempDir Path folder) throws Exception {
     AtomicInteger orders = new AtomicInteger();
     try (FakeMember member = FakeMember.start()) {
       member.answers(

@@ -55,7 +55,7 @@ class PromoteCommandTest {
   }
 
   @Test
-  void strict_itIsDoneWithClientsBlocked_andSaysSo() throws Exception {
+  void strictItIsDoneWithClientsBlockedAndSaysSo() throws Exception {
     TypedCommand run =
         promoting(
             "regent.replication.strict = true", "\"primary\", \"ready\": false", "--off", "s,a");

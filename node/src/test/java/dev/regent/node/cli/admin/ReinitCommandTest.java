@@ -35,7 +35,7 @@ class ReinitCommandTest {
   }
 
   @Test
-  void showsEachStep_untilTheNewCopyFollows() {
+  void showsEachStepUntilTheNewCopyFollows() {
     member.after =
         List.of(
             row("none", "cloning", "s_1"),
@@ -66,7 +66,7 @@ class ReinitCommandTest {
   }
 
   @Test
-  void aCloneThatFailed_isNoSuccess() {
+  void aCloneThatFailedIsNoSuccess() {
     member.after = List.of(row("none", "cloning", "s_1"), OLD);
     TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
     assertThat(run)
@@ -78,7 +78,7 @@ class ReinitCommandTest {
   }
 
   @Test
-  void whatIsDeclined_andWhoIsNoMember() {
+  void whatIsDeclinedAndWhoIsNoMember() {
     member.answer = "{\"accepted\": false, \"reason\": \"nobody but s could take over from p\"}";
     assertThat(member.types(folder, "reinit", "s", "--yes"))
         .isEqualTo(new TypedCommand(1, "", "regent: nobody but s could take over from p\n"));
@@ -87,7 +87,7 @@ class ReinitCommandTest {
   }
 
   @Test
-  void nobodyCanConfirmIt_nothingIsOrdered() {
+  void nobodyCanConfirmItNothingIsOrdered() {
     InputStream terminal = System.in;
     System.setIn(InputStream.nullInputStream());
     try {

@@ -38,7 +38,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void whatSeveralFindIsSaidOnce_andWhoeverIsSilentIsNamed() {
+  void whatSeveralFindIsSaidOnceAndWhoeverIsSilentIsNamed() {
     answers(FOUND);
 
     TypedCommand doctor = doctor(NOBODYS);
@@ -52,7 +52,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void whereAllAnswerAndFindNothing_itSucceeds() {
+  void whereAllAnswerAndFindNothingItSucceeds() {
     answers();
 
     TypedCommand doctor = doctor(other.port());

@@ -37,7 +37,7 @@ class HistoryClientTest {
   }
 
   @Test
-  void one_time_line_of_all_members_and_whoever_is_away() throws Exception {
+  void oneTimeLineOfAllMembersAndWhoeverIsAway() throws Exception {
     History one = history("pg-1");
     History two = history("pg-2");
     try (Pages first = Pages.open(new HistoryRoutes(one).routes());
@@ -94,7 +94,7 @@ class HistoryClientTest {
   }
 
   @Test
-  void a_failover_opens_into_its_stages() throws Exception {
+  void aFailoverOpensIntoItsStages() throws Exception {
     History history = history("pg-2");
     BlockingQueue<String> added = new LinkedBlockingQueue<>();
     history.followNew(entry -> added.add(entry.json()));

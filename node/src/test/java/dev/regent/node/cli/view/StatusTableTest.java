@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class StatusTableTest {
 
   @Test
-  void readers_of_changes_are_listed_with_what_becomes_of_them() {
+  void readersOfChangesAreListedWithWhatBecomesOfThem() {
     MemberStatus primary =
         MemberStatusBuilder.from(Statuses.primary(true))
             .slots(
@@ -47,7 +47,7 @@ class StatusTableTest {
   }
 
   @Test
-  void everybody_answers() {
+  void everybodyAnswers() {
     String table =
         new StatusTable(
                 Statuses.status(
@@ -75,7 +75,7 @@ class StatusTableTest {
   }
 
   @Test
-  void another_site_has_its_lag() {
+  void anotherSiteHasItsLag() {
     ClusterStatus one =
         Statuses.status(Statuses.primary(true), Statuses.standby(COPY_OF_S), Statuses.arbiter());
     List<MemberRow> members =
@@ -92,7 +92,7 @@ class StatusTableTest {
   }
 
   @Test
-  void nobody_but_a_lone_standby_answers() {
+  void nobodyButALoneStandbyAnswers() {
     String table =
         new StatusTable(Statuses.status(Statuses.standby("00000000000000cc")), false).render();
 
@@ -105,7 +105,7 @@ class StatusTableTest {
   }
 
   @Test
-  void what_an_operator_must_see_to_has_a_line_of_its_own() {
+  void whatAnOperatorMustSeeToHasALineOfItsOwn() {
     MemberStatus troubled =
         Statuses.arbiter()
             .withFindings(
@@ -116,7 +116,7 @@ class StatusTableTest {
   }
 
   @Test
-  void of_two_that_know_of_a_backup_the_newest_counts() {
+  void ofTwoThatKnowOfABackupTheNewestCounts() {
     MemberStatus former =
         MemberStatusBuilder.from(Statuses.standby(COPY_OF_S))
             .lastBackup("2026-12-13T15:04:05Z")
@@ -127,13 +127,13 @@ class StatusTableTest {
   }
 
   @Test
-  void no_primary_was_elected_yet() {
+  void noPrimaryWasElectedYet() {
     assertThat(new StatusTable(Statuses.status(), false).render())
         .contains("no primary has been elected yet");
   }
 
   @Test
-  void colours_change_nothing_else() {
+  void coloursChangeNothingElse() {
     var document = Statuses.status(Statuses.primary(false), Statuses.arbiter());
     String coloured = new StatusTable(document, true).render();
 

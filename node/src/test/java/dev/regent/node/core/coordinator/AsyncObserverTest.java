@@ -21,7 +21,7 @@ class AsyncObserverTest {
       new AsyncObserver((before, event, after, now) -> seen.add(now), tasks::add, lateTasks::add);
 
   @Test
-  void decisions_are_told_later_and_in_order() {
+  void decisionsAreToldLaterAndInOrder() {
     decide(1, 2, 3);
     assertThat(seen).isEmpty();
     assertThat(tasks).hasSize(1);
@@ -35,7 +35,7 @@ class AsyncObserverTest {
   }
 
   @Test
-  void what_was_told_already_is_not_told_again() {
+  void whatWasToldAlreadyIsNotToldAgain() {
     decide(1, 2);
     observer.tell();
     tasks.remove().run();
@@ -44,7 +44,7 @@ class AsyncObserverTest {
   }
 
   @Test
-  void what_changes_nothing_can_wait() {
+  void whatChangesNothingCanWait() {
     observer.decided(STATE, new Event.Ticked(), STATE, 1);
     observer.decided(STATE, new Event.Ticked(), STATE, 2);
     assertThat(tasks).isEmpty();
@@ -61,7 +61,7 @@ class AsyncObserverTest {
   }
 
   @Test
-  void an_observer_that_hangs_costs_little_memory() {
+  void anObserverThatHangsCostsLittleMemory() {
     for (long now = 0; now < 20_000; now++) {
       decide(now);
     }

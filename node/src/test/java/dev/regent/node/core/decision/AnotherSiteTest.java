@@ -136,7 +136,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void whoReplaysLaterThereLosesNothing_andTakesOverOnceItHasReplayed() {
+  void whoReplaysLaterThereLosesNothingAndTakesOverOnceItHasReplayed() {
     ReplicationView.Standby late =
         new ReplicationView.Standby(
             THIRDS.applicationName(), "streaming", lsn("0/1000"), lsn("0/6000000"), lsn("0/1000"));

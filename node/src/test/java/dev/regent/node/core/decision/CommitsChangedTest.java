@@ -39,7 +39,7 @@ class CommitsChangedTest {
   }
 
   @Test
-  void s6MoreConfirmations_theListBeforeTheClusterState() {
+  void s6MoreConfirmationsTheListBeforeTheClusterState() {
     InSyncSet both = set(2, SLAVES, THIRDS);
     TestNode node = withTwoStandbys(1).on(commits(2, false, false));
     assertThat(node.effects()).containsExactly(new Effect.SetSyncStandbys(both));
@@ -50,7 +50,7 @@ class CommitsChangedTest {
   }
 
   @Test
-  void s6FewerConfirmations_theClusterStateBeforeTheList() {
+  void s6FewerConfirmationsTheClusterStateBeforeTheList() {
     InSyncSet any = set(1, SLAVES, THIRDS);
     TestNode node = withTwoStandbys(2).on(commits(1, false, false));
     assertThat(node.effects(Effect.SetSyncStandbys.class)).isEmpty();
@@ -62,7 +62,7 @@ class CommitsChangedTest {
   }
 
   @Test
-  void aLaggardStays_onceCommitsWaitForIt() {
+  void aLaggardStaysOnceCommitsWaitForIt() {
     Event lags = primarySees("0/7000000", streaming(SLAVES, "0/6000000"));
     TestNode waiting =
         TestNode.primary(Fixtures.asynchronousPair(MASTER), clusterState(1, 4, MASTER, ONLY_SLAVE))

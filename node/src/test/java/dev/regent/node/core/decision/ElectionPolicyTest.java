@@ -137,7 +137,7 @@ class ElectionPolicyTest {
 
   /** Long without a primary, silent witnesses are given seconds: they may be busy. */
   @Test
-  void aSplitVoteIsBegunAnewSoon_howeverLongThereHasBeenNoPrimary() {
+  void aSplitVoteIsBegunAnewSoonHoweverLongThereHasBeenNoPrimary() {
     TestNode node = slaveOfThree(TRIO).later(Duration.ofMinutes(1)).on(MASTER_LOST);
     node.granted(SLAVE, 2, TRIO).granted(THIRD, 2, TRIO).granted(SLAVE, 2, TRIO);
     node.passes(Duration.ofSeconds(1));

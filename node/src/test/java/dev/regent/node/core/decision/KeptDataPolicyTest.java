@@ -89,7 +89,7 @@ class KeptDataPolicyTest {
   }
 
   @Test
-  void s16AKeptCopyLeavesThePrimaryAndItsReaders_evenIfItIsInSync() {
+  void s16AKeptCopyLeavesThePrimaryAndItsReadersEvenIfItIsInSync() {
     ClusterState state = after(REVERTED).withInSync(ONLY_SLAVE);
     TestNode node = standby(state, "0/6000000").knows(new Event.ReaderAccessChanged(true));
     assertThat(node.on(heartbeat(state)).effects())

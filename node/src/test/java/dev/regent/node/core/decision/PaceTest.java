@@ -68,7 +68,7 @@ class PaceTest {
 
   /** Clients wait for the successor, and for the last of the old primary's WAL before all else. */
   @Test
-  void successorLooksAtItsWalOftenWhenItLacksTheEnd_andHardlyEverBeforeAndAfter() {
+  void successorLooksAtItsWalOftenWhenItLacksTheEndAndHardlyEverBeforeAndAfter() {
     standby.knows(
         Fixtures.standbySees(at(2, "0/6FFFFFF"), true),
         TestNode.resigned(REDUNDANT, Resignation.ahead(epoch(1), MASTER, SLAVE)));

@@ -43,7 +43,7 @@ class PoolerPauseTest {
   }
 
   @Test
-  void aPoolerIsAskedAfterTheCheckpoint_andClientsAreServedUntilItHasPaused() {
+  void aPoolerIsAskedAfterTheCheckpointAndClientsAreServedUntilItHasPaused() {
     TestNode node = primary().on(OPEN, STOP);
     assertThat(asksToPause(node)).isFalse();
     node.on(CHECKPOINTED);

@@ -57,7 +57,7 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void s4WithAnotherCopyItIsNoCandidate_inTheSetOrAlone() {
+  void s4WithAnotherCopyItIsNoCandidateInTheSetOrAlone() {
     assertThat(stands(TestNode.displaced(PAIR))).isFalse();
     assertThat(stands(TestNode.displaced(ALONE))).isFalse();
   }
@@ -160,7 +160,7 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void anotherCopyIsPromotedByForceOnly_andSaysWhatIsLost() {
+  void anotherCopyIsPromotedByForceOnlyAndSaysWhatIsLost() {
     TestNode node = TestNode.displaced(PAIR).later(LONG).on(forced(SLAVE));
     assertThat(answer(node))
         .isInstanceOfSatisfying(

@@ -40,7 +40,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void theOnlyOneThatCouldTakeOver_staysAsItIs() {
+  void theOnlyOneThatCouldTakeOverStaysAsItIs() {
     TestNode node = slave(clusterState(1, 4, MASTER, ONLY_SLAVE)).on(ordered(false));
     assertThat(node.effects())
         .containsExactly(
@@ -48,7 +48,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void whomCommitsWaitFor_leavesFirst_andIsClonedWhenThatIsRecorded() {
+  void whomCommitsWaitForLeavesFirstAndIsClonedWhenThatIsRecorded() {
     TestNode node = slave(clusterState(1, 4, MASTER, ONLY_SLAVE)).on(ordered(true));
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
     assertThat(node.effects())
@@ -62,7 +62,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void onWhichCommitsCountByNow_goesOnAsItIs() {
+  void onWhichCommitsCountByNowGoesOnAsItIs() {
     TestNode node =
         slave(clusterState(1, 4, MASTER, NOBODY))
             .on(
@@ -75,7 +75,7 @@ class ReinitializeTest {
 
   /** Else an operator who tries again and again has it wait for minutes. */
   @Test
-  void copiesThatFailedBefore_delayNothing() {
+  void copiesThatFailedBeforeDelayNothing() {
     TestNode node = slave(clusterState(1, 4, MASTER, NOBODY));
     for (int attempt = 0; attempt < 8; attempt++) {
       node.on(
@@ -90,14 +90,14 @@ class ReinitializeTest {
   }
 
   @Test
-  void whereAnotherCouldTakeOver_nobodyHasToForceIt() {
+  void whereAnotherCouldTakeOverNobodyHasToForceIt() {
     ClusterState both = amongThree(1, 4, MASTER, Fixtures.set(1, SLAVES, THIRDS));
     TestNode node = TestNode.standby(Fixtures.trio(SLAVE, 1), both).on(ordered(false));
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
   }
 
   @Test
-  void duringAPause_andOnThePrimary_nothingIsCloned() {
+  void duringAPauseAndOnThePrimaryNothingIsCloned() {
     ClusterState paused = clusterState(1, 4, MASTER, NOBODY).withPaused(true);
     assertThat(slave(paused).on(ordered(true)).effects())
         .containsExactly(declined("the cluster is paused: run regent resume first", false));

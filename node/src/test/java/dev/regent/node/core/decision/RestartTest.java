@@ -33,7 +33,7 @@ class RestartTest {
   }
 
   @Test
-  void noCommitWaitsForIt_thenItStops_andStartsAgain() {
+  void noCommitWaitsForItThenItStopsAndStartsAgain() {
     TestNode node = standby().on(ORDER);
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
     assertThat(node.effects()).doesNotContain(new Effect.Stop());

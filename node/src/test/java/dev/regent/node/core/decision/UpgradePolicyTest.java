@@ -280,7 +280,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15TheLossCountsFromTheUpgrade_notFromTheLatestPromotion() {
+  void s15TheLossCountsFromTheUpgradeNotFromTheLatestPromotion() {
     ClusterState now =
         after()
             .succeededBy(epoch(3), SLAVE, NOBODY)

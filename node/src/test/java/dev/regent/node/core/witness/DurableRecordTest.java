@@ -93,7 +93,7 @@ class DurableRecordTest {
   }
 
   @Test
-  void manyRecordsShareOneWrite_andEachIsInItsOwnFileSecondsLater() throws IOException {
+  void manyRecordsShareOneWriteAndEachIsInItsOwnFileSecondsLater() throws IOException {
     List<DurableRecord> all = IntStream.range(0, 50).mapToObj(i -> running("c" + i)).toList();
     List<CompletableFuture<Void>> written =
         IntStream.range(0, 50).mapToObj(i -> all.get(i).write(promise(i))).toList();
@@ -110,7 +110,7 @@ class DurableRecordTest {
   }
 
   @Test
-  void s2AfterACrashAnEntryWaitsForItsCluster_underWhateverName() throws IOException {
+  void s2AfterACrashAnEntryWaitsForItsClusterUnderWhateverName() throws IOException {
     done(running("acme").write(NEW));
     startProcess();
     done(running("other").write(NEW));
@@ -161,7 +161,7 @@ class DurableRecordTest {
   }
 
   @Test
-  void s2AnEndInOrderLeavesAFileThatEveryVersionReads_andNothingIsWrittenAfterIt() {
+  void s2AnEndInOrderLeavesAFileThatEveryVersionReadsAndNothingIsWrittenAfterIt() {
     DurableRecord record = running("acme");
     var unused = record.write(NEW);
     done(record.close());
@@ -224,7 +224,7 @@ class DurableRecordTest {
   }
 
   @Test
-  void aJournalStaysWhileItIsRecent_orARecordNeedsIt() throws IOException {
+  void aJournalStaysWhileItIsRecentOrARecordNeedsIt() throws IOException {
     done(running("acme").write(NEW));
     Path needed = Files.setLastModifiedTime(journalFile(), FileTime.fromMillis(0));
     startProcess();
@@ -284,7 +284,7 @@ class DurableRecordTest {
   }
 
   @Test
-  void aClusterWhoseOwnFileCannotBeWrittenLosesNothing_andHearsOfItAtItsNextWrite()
+  void aClusterWhoseOwnFileCannotBeWrittenLosesNothingAndHearsOfItAtItsNextWrite()
       throws IOException {
     DurableRecord record = running("acme");
     Files.createDirectories(path.resolve("acme/record.json.tmp/x"));

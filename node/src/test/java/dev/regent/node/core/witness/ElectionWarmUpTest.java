@@ -19,7 +19,7 @@ class ElectionWarmUpTest {
   }
 
   @Test
-  void eachElectionIsWon_noneIsPlayedTwice_andNothingIsLeft() throws IOException {
+  void eachElectionIsWonNoneIsPlayedTwiceAndNothingIsLeft() throws IOException {
     ElectionWarmUp practice = new ElectionWarmUp(scratch);
     practice.upTo(5, kit.system());
     practice.upTo(25, kit.system());

@@ -68,7 +68,7 @@ class HealthRoutesTest {
     "/readiness?lag=1MB&mode=write, 200, 503, 200, 200, 503",
     "/replica?lag=1MB&mode=write, 503, 503, 200, 503, 503",
   })
-  void a_check_answers_as_Patroni_does(
+  void aCheckAnswersAsPatroniDoes(
       String check, int serving, int cutOff, int inSync, int lagging, int arbiter)
       throws Exception {
     assertThat(codes(check)).containsExactly(serving, cutOff, inSync, lagging, arbiter);
@@ -90,7 +90,7 @@ class HealthRoutesTest {
   }
 
   @Test
-  void a_standby_that_receives_nothing_does_not_know_its_lag() throws Exception {
+  void aStandbyThatReceivesNothingDoesNotKnowItsLag() throws Exception {
     member = Observations.cutOff();
 
     assertThat(pages.get("/replica").statusCode()).isEqualTo(200);
@@ -100,7 +100,7 @@ class HealthRoutesTest {
   }
 
   @Test
-  void a_load_balancer_asks_by_HEAD_or_OPTIONS_and_gets_no_body() throws Exception {
+  void aLoadBalancerAsksByHEADOrOPTIONSAndGetsNoBody() throws Exception {
     member = Observations.primary(true);
     for (String method : List.of("HEAD", "OPTIONS")) {
       assertThat(ask(method, "/primary"))
@@ -115,7 +115,7 @@ class HealthRoutesTest {
   }
 
   @Test
-  void nothing_can_be_posted() throws Exception {
+  void nothingCanBePosted() throws Exception {
     assertThat(
             pages
                 .send("/primary", request -> request.POST(BodyPublishers.ofString("")))
@@ -124,7 +124,7 @@ class HealthRoutesTest {
   }
 
   @Test
-  void alive_and_ready_are_for_whoever_runs_the_node() throws Exception {
+  void aliveAndReadyAreForWhoeverRunsTheNode() throws Exception {
     member = Observations.primary(false);
     assertThat(pages.get("/alive").statusCode()).isEqualTo(200);
     assertThat(pages.get("/startup").statusCode()).as("its former name").isEqualTo(200);

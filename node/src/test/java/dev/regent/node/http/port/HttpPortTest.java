@@ -56,7 +56,7 @@ class HttpPortTest {
   }
 
   @Test
-  void a_thousand_idle_connections() throws Exception {
+  void aThousandIdleConnections() throws Exception {
     List<Socket> idle = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       idle.add(connect());
@@ -74,7 +74,7 @@ class HttpPortTest {
   }
 
   @Test
-  void a_client_that_sends_a_letter_now_and_then() throws Exception {
+  void aClientThatSendsALetterNowAndThen() throws Exception {
     try (Socket slow = connect()) {
       long begin = System.nanoTime();
       try {
@@ -92,7 +92,7 @@ class HttpPortTest {
   }
 
   @Test
-  void a_body_without_an_end() throws Exception {
+  void aBodyWithoutAnEnd() throws Exception {
     for (String header : List.of("Content-Length: 9999999999", "Transfer-Encoding: chunked")) {
       try (Socket large = connect()) {
         byte[] chunk =
@@ -119,7 +119,7 @@ class HttpPortTest {
   }
 
   @Test
-  void random_bytes() throws Exception {
+  void randomBytes() throws Exception {
     Random random = new Random(15);
     for (int i = 0; i < 2000; i++) {
       byte[] noise = new byte[random.nextInt(5000)];

@@ -24,7 +24,7 @@ class RequestRouterTest {
   private final AtomicInteger rejected = new AtomicInteger();
 
   @Test
-  void a_stranger_is_refused_and_counted() {
+  void aStrangerIsRefusedAndCounted() {
     try (MessagingFixture stage = new MessagingFixture()) {
       TestProbe<Witness.Command> witness = stage.probe(Witness.Command.class);
       TestProbe<Reply> replies = stage.probe(Reply.class);
@@ -40,7 +40,7 @@ class RequestRouterTest {
   }
 
   @Test
-  void an_arbiter_that_claims_to_be_a_candidate_is_refused() {
+  void anArbiterThatClaimsToBeACandidateIsRefused() {
     try (MessagingFixture stage = new MessagingFixture()) {
       TestProbe<Witness.Command> witness = stage.probe(Witness.Command.class);
       TestProbe<Reply> replies = stage.probe(Reply.class);

@@ -72,7 +72,7 @@ class ActorSystemsIT extends ControlSystems {
   }
 
   @Test
-  void strangersThatSayNothing_keepNobodyOut() throws Exception {
+  void strangersThatSayNothingKeepNobodyOut() throws Exception {
     Member called = member("called");
     Member caller = member("caller");
     MemberList all = new MemberList(List.of(called, caller));
@@ -102,7 +102,7 @@ class ActorSystemsIT extends ControlSystems {
    * not yet exist as missing.
    */
   @Test
-  void anActorThatWasNotThereAtFirst_isHeardForGood() throws Exception {
+  void anActorThatWasNotThereAtFirstIsHeardForGood() throws Exception {
     Member called = member("called");
     ActorSystem<String> host = start(called, Optional.empty());
     ActorSystem<String> caller = start(member("caller"), Optional.empty());
@@ -138,7 +138,7 @@ class ActorSystemsIT extends ControlSystems {
   /** Sent in the format of SSL 2 and as an alert, the record does not fit into Pekko's buffer. */
   @ParameterizedTest
   @ValueSource(strings = {"ffff010301", "1503037fff"})
-  void aRecordThatNeverEnds_keepsNobodyOut(String beginning) throws Exception {
+  void aRecordThatNeverEndsKeepsNobodyOut(String beginning) throws Exception {
     Member called = member("called");
     Member caller = member("caller");
     MemberList all = new MemberList(List.of(called, caller));

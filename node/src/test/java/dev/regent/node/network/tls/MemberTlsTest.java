@@ -67,7 +67,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void theCertificateOfAnotherClusterIsRefused_onBothSides() {
+  void theCertificateOfAnotherClusterIsRefusedOnBothSides() {
     TestCertificates others = new TestCertificates(folder.resolve("others"));
     MemberTls namesake = others.member(SLAVE, MEMBERS);
     refuses(calling(namesake, MASTER), called(master), "unable to find valid certification path");
@@ -93,7 +93,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void whoIsNoMemberIsRefused_untilItIsAdded() throws Exception {
+  void whoIsNoMemberIsRefusedUntilItIsAdded() throws Exception {
     MemberTls stranger = certificates.member(STRANGER, WITH_STRANGER);
     refuses(calling(stranger, MASTER), called(master), "not a member; to add it");
     Handshake.between(

@@ -32,7 +32,7 @@ class SharedSettingsTest {
   }
 
   @Test
-  void noValueIsShown_andAnotherOneIsSeen() {
+  void noValueIsShownAndAnotherOneIsSeen() {
     Map<String, String> settings = SharedSettings.of(WrittenSettings.of(CONFIG), true);
     Config changed = ConfigFactory.parseString("regent.timing.lease = 2s").withFallback(CONFIG);
 

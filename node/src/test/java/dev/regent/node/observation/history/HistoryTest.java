@@ -39,7 +39,7 @@ class HistoryTest {
   }
 
   @Test
-  void it_outlives_the_node_and_goes_on_from_there() throws Exception {
+  void itOutlivesTheNodeAndGoesOnFromThere() throws Exception {
     history.add(change("one"));
     history.add(change("two"));
     saved();
@@ -57,7 +57,7 @@ class HistoryTest {
   }
 
   @Test
-  void it_is_bounded_in_memory_and_on_the_disk() throws Exception {
+  void itIsBoundedInMemoryAndOnTheDisk() throws Exception {
     for (int i = 1; i <= 1700; i++) {
       history.add(change("change " + i));
       if (i % 500 == 0) {
@@ -71,7 +71,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_follower_misses_nothing_and_may_leave() throws Exception {
+  void aFollowerMissesNothingAndMayLeave() throws Exception {
     history.add(change("one"));
     history.add(change("two"));
     BlockingQueue<Long> seen = new LinkedBlockingQueue<>();
@@ -84,7 +84,7 @@ class HistoryTest {
   }
 
   @Test
-  void without_a_disk_it_is_in_memory() throws Exception {
+  void withoutADiskItIsInMemory() throws Exception {
     history = new History(ME, folder.resolve("missing"));
     history.add(change("one"));
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SerialExecutorTest {
   @Test
-  void tasksWaitInTheirOrderBehindOneThatHangsAndFails_andTooManyAreSkipped() throws Exception {
+  void tasksWaitInTheirOrderBehindOneThatHangsAndFailsAndTooManyAreSkipped() throws Exception {
     List<String> done = new CopyOnWriteArrayList<>();
     SerialExecutor background = new SerialExecutor(2, () -> done.add("skipped"));
     CompletableFuture<Void> begun = new CompletableFuture<>();

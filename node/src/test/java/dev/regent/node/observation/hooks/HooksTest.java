@@ -48,7 +48,7 @@ class HooksTest {
   }
 
   @Test
-  void a_command_gets_the_change_as_json() throws Exception {
+  void aCommandGetsTheChangeAsJson() throws Exception {
     Path told = folder.resolve("told");
     follow("failover", "cat > " + told + "; exit 3", Duration.ofSeconds(20));
     history.add(FAILOVER);
@@ -59,7 +59,7 @@ class HooksTest {
   }
 
   @Test
-  void one_that_hangs_is_killed_and_delays_nobody() throws Exception {
+  void oneThatHangsIsKilledAndDelaysNobody() throws Exception {
     follow("failover", "sleep 1000", Duration.ofMillis(200));
     history.add(FAILOVER);
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of()));
@@ -70,7 +70,7 @@ class HooksTest {
   }
 
   @Test
-  void an_address_gets_it_posted() throws Exception {
+  void anAddressGetsItPosted() throws Exception {
     BlockingQueue<String> posted = new LinkedBlockingQueue<>();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -96,7 +96,7 @@ class HooksTest {
   }
 
   @Test
-  void an_answer_that_never_ends_is_given_up() throws Exception {
+  void anAnswerThatNeverEndsIsGivenUp() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofPlatform().daemon().start(() -> answerWithoutEnd(server));
       follow(
@@ -122,7 +122,7 @@ class HooksTest {
   }
 
   @Test
-  void a_slow_one_does_not_delay_those_for_other_kinds() throws Exception {
+  void aSlowOneDoesNotDelayThoseForOtherKinds() throws Exception {
     Hooks.follow(
         history,
         new NodeSettings.Hooks(

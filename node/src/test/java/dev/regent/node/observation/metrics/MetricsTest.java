@@ -29,7 +29,7 @@ class MetricsTest {
   private final Tally tally = new Tally(Duration.ofSeconds(1));
 
   @Test
-  void a_primary_in_numbers() throws Exception {
+  void aPrimaryInNumbers() throws Exception {
     tally.count(new Event.LeaseExtended(new Epoch(2), new Moment(1_000_000_000L)), 2_000_000L);
     tally.count(
         new Change(
@@ -78,7 +78,7 @@ class MetricsTest {
   }
 
   @Test
-  void many_scrapes_are_one_question() {
+  void manyScrapesAreOneQuestion() {
     AtomicInteger questions = new AtomicInteger();
     Metrics metrics =
         new Metrics(
@@ -96,7 +96,7 @@ class MetricsTest {
   }
 
   @Test
-  void an_archive_that_never_got_anything_has_no_last_time() {
+  void anArchiveThatNeverGotAnythingHasNoLastTime() {
     WalUsage usage =
         new WalUsage(List.of(), Optional.of(new WalUsage.Archive(0, 0, 3, true, 0, 0, true)));
     Metrics metrics =
@@ -112,7 +112,7 @@ class MetricsTest {
   }
 
   @Test
-  void a_certificate_expires() {
+  void aCertificateExpires() {
     Metrics metrics =
         new Metrics(Observations::arbiter, CompletableFuture::new, tally)
             .withCertificate(() -> Instant.ofEpochSecond(2_000_000_000));
@@ -126,7 +126,7 @@ class MetricsTest {
   }
 
   @Test
-  void a_postgres_that_hangs_is_not_waited_for() {
+  void aPostgresThatHangsIsNotWaitedFor() {
     Metrics metrics = new Metrics(Observations::arbiter, CompletableFuture::new, tally);
 
     assertThat(metrics.scrape("").toCompletableFuture())

@@ -42,7 +42,7 @@ class ChangeRecorderTest {
   private final List<Change> changes = new ArrayList<>();
 
   @Test
-  void a_failover_is_one_change_with_its_stages() {
+  void aFailoverIsOneChangeWithItsStages() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
     takeOver(slave, UNREACHABLE);
 
@@ -80,7 +80,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void where_no_commit_waits_a_failover_is_a_risk() {
+  void whereNoCommitWaitsAFailoverIsARisk() {
     TestNode slave = TestNode.standby(Fixtures.asynchronousPair(SLAVE), PAIR);
     takeOver(slave, UNREACHABLE);
 
@@ -90,7 +90,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_planned_change_of_the_primary_is_a_switchover() {
+  void aPlannedChangeOfThePrimaryIsASwitchover() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
     takeOver(
         slave,
@@ -102,7 +102,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_primary_tells_of_its_clients_and_of_its_end() {
+  void aPrimaryTellsOfItsClientsAndOfItsEnd() {
     TestNode master = PrimaryFixtures.redundant();
     Watched watched = watch(master);
     watched.on(new Event.ClientAccessChanged(false));
@@ -118,7 +118,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_primary_that_hands_over_tells_it_when_clients_are_blocked() {
+  void aPrimaryThatHandsOverTellsItWhenClientsAreBlocked() {
     Watched master = watch(PrimaryFixtures.redundant()).on(new Event.StopRequested());
     assertThat(changes).isEmpty();
     master.on(new Event.Checkpointed(Optional.empty())).on(new Event.ShutDown(at(2, "0/6000080")));
@@ -127,7 +127,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_switchover_that_is_cancelled_says_why() {
+  void aSwitchoverThatIsCancelledSaysWhy() {
     watch(PrimaryFixtures.redundant())
         .on(
             new Event.CommandReceived(
@@ -138,7 +138,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_clone_that_failed_is_no_new_copy_and_its_reason_is_told_once() {
+  void aCloneThatFailedIsNoNewCopyAndItsReasonIsToldOnce() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
     Event again = new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 7);
     Event failed = new Event.Failed(Event.Operation.CLONE, "no connection");
@@ -153,7 +153,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void nothing_happens_where_nothing_changes() {
+  void nothingHappensWhereNothingChanges() {
     Watched master = watch(PrimaryFixtures.redundant());
     for (int i = 0; i < 100; i++) {
       master.later(20).on(new Event.Ticked());
@@ -163,7 +163,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_failover_is_told_with_the_time_until_clients_are_let_in() {
+  void aFailoverIsToldWithTheTimeUntilClientsAreLetIn() {
     Watched slave = promote(TestNode.standby(Fixtures.pair(SLAVE), PAIR), UNREACHABLE);
     slave.later(3000).on(new Event.Ticked());
     assertThat(changes).isEmpty();
@@ -174,7 +174,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_primary_that_never_let_clients_in_is_told_too() {
+  void aPrimaryThatNeverLetClientsInIsToldToo() {
     Watched slave = promote(TestNode.standby(Fixtures.pair(SLAVE), PAIR), UNREACHABLE);
     slave.on(TestNode.witnessed(2, clusterState(3, 1, MASTER, NOBODY)));
 
@@ -184,7 +184,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void without_a_majority_it_is_told_once_who_did_not_vote() {
+  void withoutAMajorityItIsToldOnceWhoDidNotVote() {
     Watched slave = watch(TestNode.standby(Fixtures.pair(SLAVE), PAIR)).on(UNREACHABLE);
     Answer no =
         new Answer.Refused(epoch(1), Optional.of(PAIR), Optional.empty(), Refusal.REACHES_PRIMARY);
@@ -212,7 +212,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_standby_that_may_not_take_over_says_why() {
+  void aStandbyThatMayNotTakeOverSaysWhy() {
     ClusterState alone = clusterState(1, 5, MASTER, NOBODY);
     Watched slave = watch(TestNode.standby(Fixtures.pair(SLAVE), alone)).on(UNREACHABLE);
     for (int i = 0; i < 600; i++) {
@@ -223,7 +223,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_standby_whose_postgres_starts_is_not_expected_to_answer() {
+  void aStandbyWhosePostgresStartsIsNotExpectedToAnswer() {
     Watched slave = watch(TestNode.standby(Fixtures.pair(SLAVE), PAIR));
     slave
         .on(new Event.Probed(new Health.Unresponsive("a reason")))
@@ -240,7 +240,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void each_outage_is_told_again() {
+  void eachOutageIsToldAgain() {
     ClusterState alone = clusterState(1, 5, MASTER, NOBODY);
     Watched slave = watch(TestNode.standby(Fixtures.pair(SLAVE), alone));
     for (int i = 0; i < 2; i++) {
@@ -252,7 +252,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void a_primary_that_blocks_clients_says_who_does_not_answer() {
+  void aPrimaryThatBlocksClientsSaysWhoDoesNotAnswer() {
     Watched master = watch(PrimaryFixtures.redundant());
     master.on(new Event.WitnessesHeard(Set.of(MASTER), Set.of()));
     master.on(new Event.ClientAccessChanged(false)).later(6000).on(new Event.Ticked());

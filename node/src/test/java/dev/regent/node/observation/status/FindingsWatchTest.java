@@ -26,7 +26,7 @@ class FindingsWatchTest {
   }
 
   @Test
-  void whatLastsIsToldOnce_andItsEnd() {
+  void whatLastsIsToldOnceAndItsEnd() {
     for (ClusterStatus status : List.of(WELL, ALONE, WELL, ALONE)) {
       watch.update(status);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class StatusDocumentTest {
 
   @Test
-  void theFormerNameOfTheClusterState_hasTheSame() {
+  void theFormerNameOfTheClusterStateHasTheSame() {
     JsonNode document = Statuses.document(Statuses.primary(true));
 
     assertThat(document.at("/mandate/epoch").asInt()).isEqualTo(2);
@@ -26,7 +26,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void everybody_answers() {
+  void everybodyAnswers() {
     ObjectNode document =
         Statuses.document(Statuses.primary(true), Statuses.standby(COPY_OF_S), Statuses.arbiter());
     document.remove("mandate"); // As clusterState.
@@ -205,7 +205,7 @@ class StatusDocumentTest {
 
   /** Commands, demo and tests read what members write. */
   @Test
-  void what_is_written_is_read_as_the_same() throws Exception {
+  void whatIsWrittenIsReadAsTheSame() throws Exception {
     ClusterStatus status = Statuses.status(Statuses.primary(true), Statuses.standby(COPY_OF_S));
 
     assertThat(
@@ -216,7 +216,7 @@ class StatusDocumentTest {
 
   /** As the first release had it, and as a page that is not a member's may be. */
   @Test
-  void what_is_missing_is_unknown() throws Exception {
+  void whatIsMissingIsUnknown() throws Exception {
     ClusterStatus status =
         PlainJson.mapper().readValue("{\"members\": [{\"new\": 1}]}", ClusterStatus.class);
 
@@ -225,7 +225,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void who_does_not_answer_appears_with_what_is_recorded() {
+  void whoDoesNotAnswerAppearsWithWhatIsRecorded() {
     JsonNode silent = Statuses.document(Statuses.primary(true)).at("/members/1");
 
     assertThat(silent.get("reachable").booleanValue()).isFalse();
@@ -236,7 +236,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void every_member_has_every_key() {
+  void everyMemberHasEveryKey() {
     JsonNode members = Statuses.document(Statuses.primary(true)).get("members");
 
     assertThat(members.get(1).fieldNames())
@@ -245,7 +245,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void another_copy_than_the_recorded_one_is_not_in_sync() {
+  void anotherCopyThanTheRecordedOneIsNotInSync() {
     JsonNode document =
         Statuses.document(Statuses.primary(true), Statuses.standby("00000000000000cc"));
 
@@ -253,7 +253,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void who_is_recorded_appears_and_who_is_on_its_way_out_is_marked() {
+  void whoIsRecordedAppearsAndWhoIsOnItsWayOutIsMarked() {
     CurrentMembers currentMembers = Statuses.currentMembers(Statuses.settings(7626));
     Member arbiter = currentMembers.member(Statuses.A).orElseThrow();
     MemberList memberList =
@@ -271,7 +271,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void this_node_appears_though_it_is_no_member() {
+  void thisNodeAppearsThoughItIsNoMember() {
     CurrentMembers currentMembers = Statuses.currentMembers(Statuses.settings(7626));
     currentMembers.setMembers(currentMembers.memberList().without(Statuses.P));
 
@@ -283,7 +283,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void nobody_answers() {
+  void nobodyAnswers() {
     JsonNode document = Statuses.document();
 
     assertThat(document.get("clusterState").isNull()).isTrue();

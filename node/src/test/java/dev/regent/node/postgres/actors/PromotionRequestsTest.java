@@ -38,7 +38,7 @@ class PromotionRequestsTest {
   }
 
   @Test
-  void aFileOfOursIsOneRequest_andIsTaken() throws IOException {
+  void aFileOfOursIsOneRequestAndIsTaken() throws IOException {
     Files.createFile(file);
     look(3);
     assertThat(events.getAllReceived()).containsExactly(new Event.PromotionRequested());

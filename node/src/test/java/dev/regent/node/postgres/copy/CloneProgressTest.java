@@ -10,7 +10,7 @@ class CloneProgressTest {
   private static final long MB = 1 << 20;
 
   @Test
-  void timeLeft_asFastAsSoFar() {
+  void timeLeftAsFastAsSoFar() {
     assertThat(CloneProgress.describe(100 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("100 of 500 MB (20 %), about 40 s left");
     assertThat(CloneProgress.describe(100 * MB, 1000 * MB, Duration.ofSeconds(60)))
@@ -18,7 +18,7 @@ class CloneProgressTest {
   }
 
   @Test
-  void moreThanExpected_orNothingYet() {
+  void moreThanExpectedOrNothingYet() {
     assertThat(CloneProgress.describe(600 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("600 MB");
     assertThat(CloneProgress.describe(0, 500 * MB, Duration.ofSeconds(10))).isEqualTo("0 MB");

@@ -53,7 +53,7 @@ class CopyFileIT {
 
   /** As long as its primary runs the one level, and from when it is to run the other. */
   @Test
-  void aStandbyThatStreamsNotesItBeforeCommitsRelyOnIt_andAsksWhenItStartsAnew() throws Exception {
+  void aStandbyThatStreamsNotesItBeforeCommitsRelyOnItAndAsksWhenItStartsAnew() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       assertThat(boot(two)).isEqualTo(ANY);

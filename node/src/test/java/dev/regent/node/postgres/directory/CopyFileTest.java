@@ -94,7 +94,7 @@ class CopyFileTest {
   }
 
   @Test
-  void aFileOfBeforeHasNoBoot_andAForeignDirectoryNoCopy() throws IOException {
+  void aFileOfBeforeHasNoBootAndAForeignDirectoryNoCopy() throws IOException {
     Files.writeString(directory.resolve("regent.copy"), COPY.id() + "\n");
     file.settle("first");
     assertThat(file.read()).contains(COPY);

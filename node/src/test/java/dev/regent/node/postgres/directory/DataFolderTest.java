@@ -141,7 +141,7 @@ class DataFolderTest {
   }
 
   @Test
-  void anInterruptedCloneIsKeptNextToTheOldCopy_butNoCompleteDirectory() throws IOException {
+  void anInterruptedCloneIsKeptNextToTheOldCopyButNoCompleteDirectory() throws IOException {
     Files.createDirectories(folder.data.resolve("base"));
     Files.createDirectories(folder.side.clone.resolve("base"));
     folder.side.restore();

@@ -37,7 +37,7 @@ class InstalledVersionsTest {
   }
 
   @Test
-  void whileTheDirectoryIsElsewhere_itsVersionIsNotForgotten() throws IOException {
+  void whileTheDirectoryIsElsewhereItsVersionIsNotForgotten() throws IOException {
     install("postgresql/97/bin", "97.12");
     install("postgresql/98/bin", "98.7");
     Path data = directoryOf("97");

@@ -16,7 +16,7 @@ class LockFileTest {
   }
 
   @Test
-  void speaksNotForTheNextServer_evenIfThatHasTheSameProcessId() {
+  void speaksNotForTheNextServerEvenIfThatHasTheSameProcessId() {
     LockFile former = of("17", "1700000000");
 
     assertThat(former.status(17, former)).isEmpty();

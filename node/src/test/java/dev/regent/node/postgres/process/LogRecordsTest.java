@@ -20,7 +20,7 @@ class LogRecordsTest {
   }
 
   @Test
-  void aPlainLineIsTakenAsItIs_howeverItArrives() {
+  void aPlainLineIsTakenAsItIsHoweverItArrives() {
     assertThat(read("log/a.log", "[7] startup FA", "TAL:  no\n[8] "))
         .containsExactly("[7] startup FATAL:  no");
   }
@@ -49,7 +49,7 @@ class LogRecordsTest {
   }
 
   @Test
-  void aLongStatementTakesLittleMemory_andTheNextRecordIsRead() {
+  void aLongStatementTakesLittleMemoryAndTheNextRecordIsRead() {
     String much = "y".repeat(1 << 20);
     assertThat(
             read(

@@ -28,8 +28,7 @@ class RemoteUpstreamIT {
   @TempDir Path folder;
 
   @Test
-  void streamsFromAStandby_andFromThePrimaryWhileThatIsAway_orWhenItIsToTakeOver()
-      throws Exception {
+  void streamsFromAStandbyAndFromThePrimaryWhileThatIsAwayOrWhenItIsToTakeOver() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         TestMember three = TestMember.member("three", folder).asStandbyOf(one)) {

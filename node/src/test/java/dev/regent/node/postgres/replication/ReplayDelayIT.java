@@ -28,7 +28,7 @@ class ReplayDelayIT {
   @TempDir Path folder;
 
   @Test
-  void replaysLater_butAllOfIt_whenItTakesOverOrHasLostItsStream() throws Exception {
+  void replaysLaterButAllOfItWhenItTakesOverOrHasLostItsStream() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       one.app("create table t (n int)");

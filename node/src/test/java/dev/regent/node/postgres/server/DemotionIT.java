@@ -91,7 +91,7 @@ class DemotionIT {
 
   /** They would hold the stop up, for which clients wait. */
   @Test
-  void ownSessionsEndWithTheLastCheckpoint_andAreBackWhereNoStopFollows() throws Exception {
+  void ownSessionsEndWithTheLastCheckpointAndAreBackWhereNoStopFollows() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       one.ask("probe", one.postgres.probe());

@@ -38,7 +38,7 @@ class EncryptionIT {
   @TempDir private Path folder;
 
   @Test
-  void a_standby_clones_and_streams_encrypted() throws Exception {
+  void aStandbyClonesAndStreamsEncrypted() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         Session session = one.superuser()) {
@@ -52,7 +52,7 @@ class EncryptionIT {
   }
 
   @Test
-  void members_must_encrypt_and_clients_may() throws Exception {
+  void membersMustEncryptAndClientsMay() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       try (Session session = one.sessions().rewind(one.upstream(), "test", TIMEOUT)) {
         assertThat(session.text("select cipher from pg_stat_ssl where pid = pg_backend_pid()"))
@@ -70,7 +70,7 @@ class EncryptionIT {
 
   /** The driver compares addresses as text. The rejection of logins from there is the next step. */
   @Test
-  void an_address_of_ipv6_is_checked_too() throws Exception {
+  void anAddressOfIpv6IsCheckedToo() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       new TestCertificates(folder.resolve("certificates")).issue(one.me, "::1", Instant.now());
       one.ask("keep", one.postgres.runMaintenance());
@@ -83,7 +83,7 @@ class EncryptionIT {
   }
 
   @Test
-  void a_server_of_another_authority_gets_no_password() throws Exception {
+  void aServerOfAnotherAuthorityGetsNoPassword() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember stranger = TestMember.member("two", folder.resolve("elsewhere"))) {
       assertThatThrownBy(() -> stranger.sessions().replicator(one.upstream(), TIMEOUT))
@@ -93,7 +93,7 @@ class EncryptionIT {
   }
 
   @Test
-  void a_server_at_another_address_gets_no_password() throws Exception {
+  void aServerAtAnotherAddressGetsNoPassword() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Upstream elsewhere = new Upstream(one.me, "127.0.0.2", one.settings.port());
       assertThatThrownBy(() -> one.sessions().replicator(elsewhere, TIMEOUT))
@@ -103,7 +103,7 @@ class EncryptionIT {
   }
 
   @Test
-  void a_replaced_certificate_is_loaded_without_a_restart() throws Exception {
+  void aReplacedCertificateIsLoadedWithoutARestart() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       BigInteger before = serialNumber(one);

@@ -36,7 +36,7 @@ class ReconfigurationIT {
   }
 
   @Test
-  void whatCanChangeIsInForceInOpenSessions_andTheRestIsNamed() throws Exception {
+  void whatCanChangeIsInForceInOpenSessionsAndTheRestIsNamed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Connection session = one.app()) {
       assertThat(shown(session, "synchronous_commit")).isEqualTo("on");

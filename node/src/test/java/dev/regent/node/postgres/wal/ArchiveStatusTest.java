@@ -21,7 +21,7 @@ class ArchiveStatusTest {
    * copied, and still being received.
    */
   @Test
-  void whatAStandbyReceivedWaitsForTheArchiveAgain_butNoSegmentThatIsIncompleteHere()
+  void whatAStandbyReceivedWaitsForTheArchiveAgainButNoSegmentThatIsIncompleteHere()
       throws IOException {
     history(5, "2\t0/2800000\tno recovery target\n");
     history(4, "");

@@ -26,7 +26,7 @@ class TimelinesTest {
 
   /** Else the next start would take the newest of them for its future. */
   @Test
-  void whatWasReservedForAPromotionThatNeverHappened_isGivenBack() throws IOException {
+  void whatWasReservedForAPromotionThatNeverHappenedIsGivenBack() throws IOException {
     timelines.reserve(2, 4);
     Files.writeString(wal.resolve("00000005.history"), "1\t0/3000000\tno recovery target\n");
     timelines.reserve(6, 11);
@@ -40,7 +40,7 @@ class TimelinesTest {
   }
 
   @Test
-  void withoutAnyHistory_thereIsNothingToGiveBack() throws IOException {
+  void withoutAnyHistoryThereIsNothingToGiveBack() throws IOException {
     timelines.release();
     timelines.reserve(2, 1);
     assertThat(histories()).isEmpty();

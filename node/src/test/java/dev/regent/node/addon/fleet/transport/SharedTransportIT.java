@@ -102,7 +102,7 @@ class SharedTransportIT extends ControlSystems {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "::1", "LocalHost"})
-  void eachReachesTheOther_whateverTheirHostIsCalled(String host) throws Exception {
+  void eachReachesTheOtherWhateverTheirHostIsCalled(String host) throws Exception {
     arbiter = MemberBuilder.from(arbiter).host(host).build();
     member = MemberBuilder.from(member).host(host).build();
     ActorSystem<String> shared = startArbiter();
@@ -111,7 +111,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void aLongMessageArrivesWhole_inPlainTextToo() throws Exception {
+  void aLongMessageArrivesWholeInPlainTextToo() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
     ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(shared, member);
@@ -141,7 +141,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void itsPortIsFreeWhenItHasEnded_howeverBusyTheThreadIs() throws Exception {
+  void itsPortIsFreeWhenItHasEndedHoweverBusyTheThreadIs() throws Exception {
     ActorSystem<String> shared = startArbiter();
     AtomicBoolean busy = new AtomicBoolean(true);
     try {
@@ -275,7 +275,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void strangersThatSayNothing_takeNoMembersConnection() throws Exception {
+  void strangersThatSayNothingTakeNoMembersConnection() throws Exception {
     start(arbiter, Optional.empty(), SHARED);
     ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(pekko, arbiter);
@@ -338,7 +338,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void noMemberEndsAnActor_andOneThatComesLateIsHeard() throws Exception {
+  void noMemberEndsAnActorAndOneThatComesLateIsHeard() throws Exception {
     ActorSystem<String> shared = startArbiter();
     ActorSystem<String> pekko = startMember();
     reaches(pekko, arbiter);

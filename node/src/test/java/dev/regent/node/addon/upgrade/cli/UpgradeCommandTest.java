@@ -77,7 +77,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void theStandbyTriesTheSchema_andNothingIsFound() {
+  void theStandbyTriesTheSchemaAndNothingIsFound() {
     reports("19.0", "19.0", Optional.of(11_200L));
 
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
@@ -97,7 +97,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whatStopsIt_comesBeforeWhatIsToBeKnown() {
+  void whatStopsItComesBeforeWhatIsToBeKnown() {
     reports("", "", Optional.empty(), NOTE, OBSTACLE);
 
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
@@ -132,7 +132,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whoDoesNotCheckIt_isNoGoodNews() {
+  void whoDoesNotCheckItIsNoGoodNews() {
     answer = "{\"accepted\": false, \"reason\": \"s does not answer\"}";
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
     assertThat(run.out()).contains("it did not start the upgrade check: s does not answer");
@@ -140,7 +140,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void noneLeadsToAnOlderVersion_norToWhatNobodyKnows() {
+  void noneLeadsToAnOlderVersionNorToWhatNobodyKnows() {
     assertThat(own.types(folder, "upgrade", "--to", "18", "--check"))
         .isEqualTo(new TypedCommand(1, "", "regent: p already runs PostgreSQL 18.7\n"));
     assertThat(own.types(folder, "upgrade", "--to", "99", "--check").status()).isEqualTo(2);
@@ -186,7 +186,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whyTheWayBackIsDeclined_andWhatForcesIt() {
+  void whyTheWayBackIsDeclinedAndWhatForcesIt() {
     formerData = "\"s\"";
     other.answers("/regent/rollback", 200, asked -> "{\"logicalSlots\": []}");
     answer = "{\"accepted\": false, \"reason\": \"3 MB of WAL were written\"}";
@@ -197,7 +197,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void finished_onceNobodyKeepsTheFormerData() {
+  void finishedOnceNobodyKeepsTheFormerData() {
     formerData = "\"s\"";
     onUpgrade = () -> formerData = "";
     assertThat(own.types(folder, "upgrade", "--finish"))

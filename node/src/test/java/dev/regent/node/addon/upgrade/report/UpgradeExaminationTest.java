@@ -18,7 +18,7 @@ class UpgradeExaminationTest {
       Finding.of(ProblemCode.UPGRADE_DISK_SPACE, Tone.BAD, "no room", "", "make room");
 
   @Test
-  void oneAtATime_andItsResultStays() throws Exception {
+  void oneAtATimeAndItsResultStays() throws Exception {
     CountDownLatch busy = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     UpgradeExamination examination =
@@ -56,7 +56,7 @@ class UpgradeExaminationTest {
   }
 
   @Test
-  void aCheckThatFails_isNoSuccess() {
+  void aCheckThatFailsIsNoSuccess() {
     UpgradeExamination examination =
         new UpgradeExamination(
             "s",

@@ -14,7 +14,7 @@ class CheckOutputTest {
   @TempDir Path folder;
 
   @Test
-  void saysWhichCheckFailed_andWhatItsFileLists() throws IOException {
+  void saysWhichCheckFailedAndWhatItsFileLists() throws IOException {
     Path list = folder.resolve("loadable_libraries.txt");
     Files.writeString(list, "could not load library \"$libdir/postgis-3\"\nIn database: app\n");
 
@@ -43,7 +43,7 @@ class CheckOutputTest {
   }
 
   @Test
-  void whatHasNoSuchLine_isSaidAsItIs() {
+  void whatHasNoSuchLineIsSaidAsItIs() {
     assertThat(CheckOutput.finding("pg_upgrade exited with status 1: no room").problem())
         .isEqualTo("pg_upgrade --check: pg_upgrade exited with status 1: no room");
   }

@@ -67,7 +67,7 @@ class FirstWriteIT {
 
   @ParameterizedTest
   @CsvSource({"17, 18", "16, 17"})
-  void neitherVacuumNorAnalyzeNorRegentCounts_butAllThatAClientWrites(int old, int next)
+  void neitherVacuumNorAnalyzeNorRegentCountsButAllThatAClientWrites(int old, int next)
       throws Exception {
     Map<String, String> own =
         Map.of(

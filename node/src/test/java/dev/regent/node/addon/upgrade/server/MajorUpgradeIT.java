@@ -59,7 +59,7 @@ class MajorUpgradeIT {
   }
 
   @Test
-  void anUpgradedPrimaryServes_itsStandbyClonesIt_andCanGoBack() throws Exception {
+  void anUpgradedPrimaryServesItsStandbyClonesItAndCanGoBack() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t as select n, md5(n::text) as text from generate_series(1, 1000) n");
       try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {
@@ -99,7 +99,7 @@ class MajorUpgradeIT {
   }
 
   @Test
-  void aLogicalSlotGoesOn_andExtensionsAndStatisticsAreBroughtUpToDate() throws Exception {
+  void aLogicalSlotGoesOnAndExtensionsAndStatisticsAreBroughtUpToDate() throws Exception {
     Map<String, String> logical = Map.of("wal_level", "logical", "autovacuum", "off");
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder, logical).asFirstPrimary()) {
       try (Session session = one.superuser()) {

@@ -25,7 +25,7 @@ class PublisherUpgradeIT {
   @TempDir Path folder;
 
   @Test
-  void changesInTheSlotsDatabasePreventTheUpgrade_untilTheyAreConsumed() throws Exception {
+  void changesInTheSlotsDatabasePreventTheUpgradeUntilTheyAreConsumed() throws Exception {
     Map<String, String> settings = Map.of("wal_level", "logical", "autovacuum", "off");
     try (TestMember one = TestMember.ofVersion(17, "one", folder, settings).asFirstPrimary()) {
       try (Session app = one.sessions().open("app", Upgrades.TIMEOUT);

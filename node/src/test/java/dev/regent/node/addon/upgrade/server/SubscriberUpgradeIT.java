@@ -19,7 +19,7 @@ class SubscriberUpgradeIT {
   @TempDir Path folder;
 
   @Test
-  void aSubscriptionPreventsTheUpgrade_andTheManualsStepsCarryItOverWithoutAGap() throws Exception {
+  void aSubscriptionPreventsTheUpgradeAndTheManualsStepsCarryItOverWithoutAGap() throws Exception {
     Map<String, String> logical = Map.of("wal_level", "logical");
     try (TestMember publisher = TestMember.member("publisher", folder, logical).asFirstPrimary();
         TestMember one = TestMember.ofVersion(16, "one", folder).asFirstPrimary();

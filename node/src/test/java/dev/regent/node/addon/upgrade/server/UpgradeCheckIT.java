@@ -36,7 +36,7 @@ class UpgradeCheckIT {
   }
 
   @Test
-  void aStandbyFindsNothing_andIsLeftAsItWas() throws Exception {
+  void aStandbyFindsNothingAndIsLeftAsItWas() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t (a int primary key, b text)");
       try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {

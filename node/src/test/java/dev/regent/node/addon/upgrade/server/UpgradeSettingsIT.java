@@ -17,7 +17,7 @@ class UpgradeSettingsIT {
   @TempDir Path folder;
 
   @Test
-  void theNewVersionGetsTheSettingsOfExtensions_andEnoughReplicationOrigins() throws Exception {
+  void theNewVersionGetsTheSettingsOfExtensionsAndEnoughReplicationOrigins() throws Exception {
     Map<String, String> settings = Map.of("cron.database_name", "app");
     try (TestMember one = TestMember.ofVersion(17, "one", folder, settings).asFirstPrimary()) {
       // Like the script of pg_cron, creating this index reads the setting.

@@ -13,7 +13,7 @@ class UpgradeWarningsTest {
   }
 
   @Test
-  void whatReadsChanges_theArchive_andSearchAreNamed() {
+  void whatReadsChangesTheArchiveAndSearchAreNamed() {
     assertThat(problems(16, 18, server(1, true)))
         .containsExactly(
             "pg_upgrade does not migrate the logical replication slots of PostgreSQL 16",

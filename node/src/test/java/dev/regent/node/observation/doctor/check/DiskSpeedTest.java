@@ -17,7 +17,7 @@ class DiskSpeedTest {
   @TempDir private Path folder;
 
   @Test
-  void aSlowDiskIsNamedOnce_andNothingIsLeftThere() throws Exception {
+  void aSlowDiskIsNamedOnceAndNothingIsLeftThere() throws Exception {
     Path other = folder.resolve("other");
     new LocalDisk().createFolder(other);
 
