@@ -52,7 +52,7 @@ final class UpgradeFaultsIT {
     LEAVING(true, "rolling back the upgrade"),
     RESIGNED(true, "resigned as primary"),
     TAKING_OVER(false, "switching back to the data from before"),
-    STARTING_FORMER(false, "starting the PostgreSQL version from before"),
+    STARTING_FORMER(false, "starting PostgreSQL with the data from before"),
     COMING_BACK(true, "cloning the data of");
 
     private final boolean primary;

@@ -69,6 +69,10 @@ public final class CommandAudit {
       case OperatorCommand.UndoUpgrade(boolean force) ->
           "go back to the version before the upgrade" + (force ? ", by force" : "");
       case OperatorCommand.FinishUpgrade finish -> "delete the data from before the upgrade";
+      case OperatorCommand.Restore(String systemId) ->
+          "switch to the restored database " + systemId;
+      case OperatorCommand.UndoRestore undo -> "return to the data from before the restore";
+      case OperatorCommand.FinishRestore finish -> "delete the data from before the restore";
       case OperatorCommand.ForcePromotion(MemberId member, var off, long generation) ->
           "promote %s by force; said to be off: %s"
               .formatted(

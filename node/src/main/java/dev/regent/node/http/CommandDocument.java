@@ -57,6 +57,9 @@ public final class CommandDocument {
               document.path("version").asInt(), document.path("limitMillis").asLong());
       case "undo-upgrade" -> new OperatorCommand.UndoUpgrade(document.path("force").asBoolean());
       case "finish-upgrade" -> new OperatorCommand.FinishUpgrade();
+      case "restore" -> new OperatorCommand.Restore(systemId(document));
+      case "undo-restore" -> new OperatorCommand.UndoRestore();
+      case "finish-restore" -> new OperatorCommand.FinishRestore();
       case "force-promotion" ->
           new OperatorCommand.ForcePromotion(
               named(document),
@@ -104,6 +107,10 @@ public final class CommandDocument {
       case OperatorCommand.UndoUpgrade(boolean force) ->
           document.put("order", "undo-upgrade").put("force", force);
       case OperatorCommand.FinishUpgrade finish -> document.put("order", "finish-upgrade");
+      case OperatorCommand.Restore(String systemId) ->
+          document.put("order", "restore").put("systemId", systemId);
+      case OperatorCommand.UndoRestore undo -> document.put("order", "undo-restore");
+      case OperatorCommand.FinishRestore finish -> document.put("order", "finish-restore");
       case OperatorCommand.ForcePromotion(MemberId member, var off, long generation) -> {
         document.put("order", "force-promotion").put("member", member.name());
         off.stream().sorted().map(MemberId::name).forEach(document.putArray("off")::add);
@@ -153,6 +160,14 @@ public final class CommandDocument {
           "\"host\" is missing, or is not a valid host name or address");
     }
     return host;
+  }
+
+  private static String systemId(JsonNode document) {
+    String id = document.path("systemId").asText("");
+    if (!id.matches("\\d{1,20}")) {
+      throw new IllegalArgumentException("\"systemId\" is missing, or is not a system identifier");
+    }
+    return id;
   }
 
   private static Optional<Epoch> epoch(JsonNode document) {

@@ -4,9 +4,11 @@ import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.RuntimeSettings;
+import dev.regent.node.postgres.copy.RestoreSwitch;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.directory.RestoreFolder;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Initdb;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
@@ -17,7 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
-/** Creates a new database system. */
+/** Creates the database of a new cluster: an empty one, unless a backup was restored for it. */
 final class Bootstrap {
   /**
    * PostgreSQL's usual defaults for the WAL size. They are set explicitly, because initdb would
@@ -47,6 +49,9 @@ final class Bootstrap {
   DataDirectory.Present run() throws IOException, InterruptedException {
     if (!folder.isAbsent()) {
       throw new PostgresException(folder.data + " is not empty");
+    }
+    if (new RestoreFolder(folder.data).founding() == RestoreFolder.Founding.CONFIRMED) {
+      return new RestoreSwitch(me, folder).found();
     }
     folder.side.clearInitdb();
     Path side = folder.side.initdb;

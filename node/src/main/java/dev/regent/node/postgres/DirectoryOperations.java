@@ -111,6 +111,23 @@ final class DirectoryOperations {
         });
   }
 
+  CompletionStage<Void> prepareRestore(String systemId, String keptSystemId) {
+    return Calls.run(
+        "checking the restored database",
+        Timeouts.SHORT,
+        () -> components.restoreSwitch.prepare(systemId, keptSystemId));
+  }
+
+  CompletionStage<DataDirectory.Present> inspectRestored() {
+    return Calls.call(
+        "reading the restored database", Timeouts.SHORT, components.restoreSwitch::inspect);
+  }
+
+  CompletionStage<DataDirectory.Present> useRestored() {
+    return Calls.call(
+        "switching to the restored database", INITIALIZE_TIMEOUT, components.restoreSwitch::use);
+  }
+
   CompletionStage<DataDirectory.Present> useFormer() {
     return Calls.call(
         "switching to the data from before the upgrade",

@@ -128,6 +128,21 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
+  public CompletionStage<Void> prepareRestore(String systemId, String keptSystemId) {
+    return directory.prepareRestore(systemId, keptSystemId);
+  }
+
+  @Override
+  public CompletionStage<DataDirectory.Present> inspectRestored() {
+    return directory.inspectRestored();
+  }
+
+  @Override
+  public CompletionStage<DataDirectory.Present> useRestored() {
+    return directory.useRestored();
+  }
+
+  @Override
   public CompletionStage<DataDirectory.Present> useFormer() {
     return directory.useFormer();
   }

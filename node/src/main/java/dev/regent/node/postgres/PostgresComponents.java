@@ -19,6 +19,7 @@ import dev.regent.node.postgres.copy.Cloning;
 import dev.regent.node.postgres.copy.CopyPreparation;
 import dev.regent.node.postgres.copy.FinalArchiving;
 import dev.regent.node.postgres.copy.ProgramBaseBackup;
+import dev.regent.node.postgres.copy.RestoreSwitch;
 import dev.regent.node.postgres.copy.Rewinding;
 import dev.regent.node.postgres.copy.SqlBaseBackup;
 import dev.regent.node.postgres.directory.DataFolder;
@@ -124,6 +125,7 @@ final class PostgresComponents {
   final InstalledVersions versions;
   final OwnTransactions ownTransactions = new OwnTransactions();
   final List<ServerExtension> extensions = new CopyOnWriteArrayList<>();
+  final RestoreSwitch restoreSwitch;
   final LastBackup lastBackup;
   final Subscriptions subscriptions;
   final TextIndexes textIndexes;
@@ -226,6 +228,7 @@ final class PostgresComponents {
     missingLocales = new MissingLocales(sessions, questions);
     caveats = new Caveats(data, this::synchronousCommit, questions);
 
+    restoreSwitch = new RestoreSwitch(me, folder);
     ownSessions =
         new OwnSessions(
             sessions,

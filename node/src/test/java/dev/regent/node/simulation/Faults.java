@@ -70,6 +70,7 @@ final class Faults {
     return !(instruction instanceof Effect.Start
         || instruction instanceof Effect.Checkpoint
         || instruction instanceof Effect.PrepareUpgrade
+        || instruction instanceof Effect.PrepareRestore
         || instruction instanceof Effect.DropFormer
         || instruction instanceof Effect.Follow);
   }
@@ -87,6 +88,22 @@ final class Faults {
     if (world.setting().upgrades()) {
       scheduler.after(scheduler.between(0, 2 * Scheduler.SECOND), this::upgrade);
     }
+    if (world.setting().restores()) {
+      scheduler.after(scheduler.between(0, 2 * Scheduler.SECOND), this::restore);
+    }
+  }
+
+  /** Restores the cluster from a backup, undoes the restore, or finishes it. */
+  private void restore() {
+    if (over) {
+      return;
+    }
+    switch (scheduler.random().nextInt(5)) {
+      case 0 -> operators.finishRestore();
+      case 1, 2 -> operators.undoRestore();
+      default -> operators.restore();
+    }
+    scheduler.after(scheduler.between(Scheduler.SECOND, 4 * Scheduler.SECOND), this::restore);
   }
 
   /** Upgrades PostgreSQL, goes back where no client has been let in, or gives that way up. */

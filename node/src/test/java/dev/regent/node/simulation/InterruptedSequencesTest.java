@@ -35,6 +35,7 @@ class InterruptedSequencesTest {
               HANDOVER,
               SWITCHOVER,
               UPGRADE,
+              RESTORE,
               SHRINK_AND_GROW,
               DEPARTURE,
               REJOIN ->

@@ -49,6 +49,13 @@ final class Interruption {
         }),
     /** The primary upgrades PostgreSQL, and the standbys clone it. */
     UPGRADE((world, primary) -> new Operators(world).upgrade(20 * Scheduler.SECOND)),
+    /** The primary switches to a restored database, and the operator undoes that later. */
+    RESTORE(
+        (world, primary) -> {
+          Operators operators = new Operators(world);
+          operators.restore();
+          world.scheduler().after(4 * Scheduler.SECOND, operators::undoRestore);
+        }),
     /** A standby is gone for a while: the set shrinks and grows again. */
     SHRINK_AND_GROW(
         (world, primary) -> {

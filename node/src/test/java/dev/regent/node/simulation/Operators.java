@@ -8,6 +8,7 @@ import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
+import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -162,6 +163,30 @@ final class Operators {
     scheduler.after(
         scheduler.between(0, 50 * Scheduler.MILLI),
         () -> order(new OperatorCommand.UndoUpgrade(false)));
+  }
+
+  /** Switches the cluster to a database that was restored from a backup. */
+  void restore() {
+    allowReplacement();
+    order(new OperatorCommand.Restore(Long.toUnsignedString(scheduler.random().nextLong())));
+  }
+
+  void undoRestore() {
+    allowReplacement();
+    order(new OperatorCommand.UndoRestore());
+  }
+
+  void finishRestore() {
+    order(new OperatorCommand.FinishRestore());
+  }
+
+  private void allowReplacement() {
+    world
+        .history()
+        .inForce()
+        .map(clusterState -> world.server(clusterState.primary()))
+        .filter(Server::hasDirectory)
+        .ifPresent(primary -> primary.directory().written().timeline().allowReplacement());
   }
 
   void finishUpgrade() {

@@ -240,6 +240,11 @@ public record SimulationSettings(
         : Optional.empty();
   }
 
+  /** Whether operators restore the cluster repeatedly. Some of these clusters are upgraded too. */
+  boolean restores() {
+    return scenario == CHANGEABLE && (seed % 7 == 5 || seed % 21 == 3);
+  }
+
   /** Whether operators upgrade PostgreSQL, again and again. */
   boolean upgrades() {
     return scenario == CHANGEABLE && seed % 7 == 3;

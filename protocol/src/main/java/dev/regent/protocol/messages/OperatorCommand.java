@@ -25,7 +25,10 @@ import java.util.Set;
   @JsonSubTypes.Type(value = OperatorCommand.CheckUpgrade.class, name = "check-upgrade"),
   @JsonSubTypes.Type(value = OperatorCommand.Upgrade.class, name = "upgrade"),
   @JsonSubTypes.Type(value = OperatorCommand.UndoUpgrade.class, name = "undo-upgrade"),
-  @JsonSubTypes.Type(value = OperatorCommand.FinishUpgrade.class, name = "finish-upgrade")
+  @JsonSubTypes.Type(value = OperatorCommand.FinishUpgrade.class, name = "finish-upgrade"),
+  @JsonSubTypes.Type(value = OperatorCommand.Restore.class, name = "restore"),
+  @JsonSubTypes.Type(value = OperatorCommand.UndoRestore.class, name = "undo-restore"),
+  @JsonSubTypes.Type(value = OperatorCommand.FinishRestore.class, name = "finish-restore")
 })
 public sealed interface OperatorCommand {
 
@@ -117,6 +120,19 @@ public sealed interface OperatorCommand {
    * Deletes the data directories of the old major version, after which a rollback is impossible.
    */
   record FinishUpgrade() implements OperatorCommand {}
+
+  /**
+   * Switches the cluster to a database that was restored from a backup on the primary's machine.
+   *
+   * @param systemId the system identifier of the restored database
+   */
+  record Restore(String systemId) implements OperatorCommand {}
+
+  /** Returns to the data from before a restore. The commits since the restore are discarded. */
+  record UndoRestore() implements OperatorCommand {}
+
+  /** Deletes the data from before a restore, after which the restore cannot be undone. */
+  record FinishRestore() implements OperatorCommand {}
 
   /**
    * Ends a pause. If there is no primary, a standby then becomes a candidate.

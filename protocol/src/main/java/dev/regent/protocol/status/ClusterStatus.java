@@ -39,7 +39,8 @@ public record ClusterStatus(
   /**
    * The cluster state that a majority of the voters has recorded.
    *
-   * @param formerData the members that keep the data from before a major upgrade
+   * @param formerData the members that keep the data from before a major upgrade or a restore
+   * @param restored whether that data is from before a restore
    */
   public record RecordedState(
       long epoch,
@@ -53,7 +54,8 @@ public record ClusterStatus(
       int timeline,
       boolean paused,
       String members,
-      List<String> formerData) {
+      List<String> formerData,
+      boolean restored) {
 
     /** Fills in the fields that another version does not send. */
     public RecordedState {

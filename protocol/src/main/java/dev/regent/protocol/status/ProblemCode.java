@@ -93,6 +93,9 @@ public enum ProblemCode {
   SLOT_LOST_ON_FAILOVER,
   SLOT_ORPHANED,
 
+  // Restores of the whole cluster.
+  RESTORE_NOT_FINISHED,
+
   // Major upgrades of PostgreSQL.
   UPGRADE_IN_PROGRESS,
   UPGRADE_NOT_FINISHED,

@@ -37,6 +37,8 @@ public record ClusterState(
     Optional<MemberList> memberList,
     Optional<Upgrade> upgrade)
     implements Comparable<ClusterState> {
+  /** A copy id that matches no data directory. */
+  private static final String NO_COPY = "0".repeat(16);
 
   /**
    * Copies the history.
@@ -169,6 +171,16 @@ public record ClusterState(
     return upgrade.flatMap(Upgrade::to).isPresent();
   }
 
+  /** Whether the primary is switching to a restored database. This counts as an upgrade too. */
+  public boolean isRestoring() {
+    return upgrade.flatMap(Upgrade::to).equals(Optional.of(Upgrade.RESTORE));
+  }
+
+  /** Whether the data from before a restore is kept, so that the restore can be undone. */
+  public boolean hasUnfinishedRestore() {
+    return formerSystem().filter(DatabaseSystem::precedesRestore).isPresent();
+  }
+
   /**
    * Returns this state with the database system that {@code pg_upgrade} has created. The primary
    * may then run either that system or the current one. The revision does not change.
@@ -204,17 +216,24 @@ public record ClusterState(
             primaryCopy,
             inSync,
             history.isEmpty() ? history : List.of(history.getLast()));
-    return inSystem(next, List.of(promotion), Optional.of(present));
+    // A repeated restore keeps the data from before the first attempt.
+    DatabaseSystem wayBack =
+        isRestoring() ? formerSystem().orElseGet(present::keptByPrimary) : present;
+    return inSystem(next, List.of(promotion), Optional.of(wayBack));
   }
 
   /**
    * Returns the next revision, in which the system of the old major version is current again. The
    * old primary's data directory was upgraded, so no member has it in the old version any more.
-   * Only a standby that was in sync before the upgrade can therefore be elected.
+   * Only a standby that was in sync before the upgrade can therefore be elected. After a restore,
+   * the old primary is a member of that in-sync set, and is elected like any other member.
    */
   public ClusterState rolledBack() {
     DatabaseSystem former = formerSystem().orElseThrow();
-    Optional<Copy> gone = former.primaryCopy().map(copy -> new Copy(primary, copy.id()));
+    Optional<Copy> gone =
+        former
+            .primaryCopy()
+            .map(copy -> new Copy(primary, former.precedesRestore() ? NO_COPY : copy.id()));
     return inSystem(
         new DatabaseSystem(former.id(), gone, former.inSync(), former.history()),
         former.history(),
@@ -306,6 +325,11 @@ public record ClusterState(
             voters,
             memberList.map(members -> ", members " + members).orElse(""),
             paused ? ", paused" : "",
-            upgrade.flatMap(Upgrade::to).map(version -> ", upgrading to " + version).orElse(""));
+            isRestoring()
+                ? ", restoring"
+                : upgrade
+                    .flatMap(Upgrade::to)
+                    .map(version -> ", upgrading to " + version)
+                    .orElse(""));
   }
 }

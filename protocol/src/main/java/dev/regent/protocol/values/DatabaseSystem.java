@@ -18,4 +18,21 @@ public record DatabaseSystem(
   public DatabaseSystem {
     history = List.copyOf(history);
   }
+
+  /**
+   * Whether the primary has kept its own data directory of this system. That is the case after a
+   * restore, but not after an upgrade, which reuses the primary's files.
+   */
+  public boolean precedesRestore() {
+    return primaryCopy.filter(inSync::contains).isPresent();
+  }
+
+  /**
+   * Returns this system with the primary's data directory in the in-sync set. That directory has
+   * every commit, so each commit is on one more member of the set than before.
+   */
+  DatabaseSystem keptByPrimary() {
+    return new DatabaseSystem(
+        id, primaryCopy, inSync.with(primaryCopy.orElseThrow(), inSync.acks() + 1), history);
+  }
 }

@@ -7,9 +7,10 @@ import java.util.stream.Stream;
 
 /**
  * The progress of a PostgreSQL major version upgrade. {@code pg_upgrade} creates a new database
- * system, with a new system identifier, so the cluster temporarily has two systems.
+ * system, with a new system identifier, so the cluster temporarily has two systems. A restore of
+ * the whole cluster creates a new system too, and uses the same record.
  *
- * @param to the major version to which the primary is currently upgrading
+ * @param to the major version to which the primary is currently upgrading, or {@link #RESTORE}
  * @param next the upgraded system, until clients are admitted to it; before that, the cluster can
  *     still continue with the current system instead
  * @param former the system of the old version, which is kept for a rollback
@@ -21,6 +22,9 @@ public record Upgrade(
     Optional<DatabaseSystem> next,
     Optional<DatabaseSystem> former,
     List<String> systems) {
+  /** The value of {@code to} while the primary switches to a restored database. */
+  public static final int RESTORE = 0;
+
   /** The state of a cluster that has never started an upgrade. */
   static final Upgrade NONE =
       new Upgrade(Optional.empty(), Optional.empty(), Optional.empty(), List.of());

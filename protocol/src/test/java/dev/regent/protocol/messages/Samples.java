@@ -94,6 +94,9 @@ final class Samples {
         new Request.ExecuteCommand(new OperatorCommand.Upgrade(19, 600_000)),
         new Request.ExecuteCommand(new OperatorCommand.UndoUpgrade(true)),
         new Request.ExecuteCommand(new OperatorCommand.FinishUpgrade()),
+        new Request.ExecuteCommand(new OperatorCommand.Restore("7412345678901234567")),
+        new Request.ExecuteCommand(new OperatorCommand.UndoRestore()),
+        new Request.ExecuteCommand(new OperatorCommand.FinishRestore()),
         new Request.ReportStatus());
   }
 

@@ -87,6 +87,27 @@ final class CommandPolicy {
               context,
               CommandPolicy::pendingChange,
               primary -> UpgradePolicy.finish(primary, event.replyId(), context));
+      case OperatorCommand.Restore command ->
+          executeOnPrimary(
+              phase,
+              event.replyId(),
+              context,
+              primary -> temporaryObstacle(primary, context),
+              primary -> RestorePolicy.onCommand(primary, command, event.replyId(), context));
+      case OperatorCommand.UndoRestore command ->
+          executeOnPrimary(
+              phase,
+              event.replyId(),
+              context,
+              CommandPolicy::pendingChange,
+              primary -> RestorePolicy.undo(primary, event.replyId(), context));
+      case OperatorCommand.FinishRestore command ->
+          executeOnPrimary(
+              phase,
+              event.replyId(),
+              context,
+              CommandPolicy::pendingChange,
+              primary -> RestorePolicy.finish(primary, event.replyId(), context));
     };
   }
 

@@ -239,7 +239,9 @@ final class HandoverPolicy {
    */
   private static Phase demoteUnlessHindered(HandingOver phase, DecisionContext context) {
     Optional<String> hindrance =
-        SuccessorPolicy.hindrance(phase.target().orElseThrow(), phase.before(), context);
+        phase
+            .target()
+            .flatMap(target -> SuccessorPolicy.hindrance(target, phase.before(), context));
     if (hindrance.isEmpty()) {
       return demoteIfReady(phase.withoutDeadline(), context);
     }
@@ -253,7 +255,9 @@ final class HandoverPolicy {
 
   private static Phase cancelSwitchover(HandingOver phase, String reason, DecisionContext context) {
     context.warn(
-        "%s cancelled: %s", phase.upgrade().isPresent() ? "upgrade" : "switchover", reason);
+        "%s cancelled: %s",
+        phase.isRestore() ? "restore" : phase.upgrade().isPresent() ? "upgrade" : "switchover",
+        reason);
     return phase.before();
   }
 

@@ -170,7 +170,9 @@ final class PromotionPolicy {
       case RECORDING_ELECTION -> {
         if (clusterState.nextSystem().isPresent()
             && !PrimaryCopy.isUpgraded(clusterState, context.facts())) {
-          yield context.emit(new Effect.UseUpgraded()).to(phase.at(PromotionStep.INITIALIZING));
+          Effect use =
+              clusterState.isRestoring() ? new Effect.UseRestored() : new Effect.UseUpgraded();
+          yield context.emit(use).to(phase.at(PromotionStep.INITIALIZING));
         }
         if (clusterState.systemId().isPresent()) {
           yield setSyncStandbys(phase, context);

@@ -54,7 +54,7 @@ final class RejoinPolicy {
     List<PromotionRecord> history = clusterState.history();
     if (isOfAnotherSystem(data, clusterState)) {
       return Mismatch.needingClone(
-          "the cluster was upgraded, and the data here is of another major version",
+          "the cluster was upgraded or restored, and the data here belongs to another database system",
           KeptDataPolicy.reasonToKeepIfForcedAfter(0, history));
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
@@ -117,7 +117,7 @@ final class RejoinPolicy {
   }
 
   static Phase rollBack(DecisionContext context) {
-    context.warn("switching back to the data from before the upgrade");
+    context.warn("switching back to the data from before the upgrade or restore");
     return stop(RejoinStep.STOPPING_TO_ROLL_BACK, context);
   }
 
@@ -229,6 +229,18 @@ final class RejoinPolicy {
         .to(new Rejoining(step, context.now()));
   }
 
+  /**
+   * Deletes the data from before an upgrade or a restore if the cluster no longer lists that data.
+   * The operator may have finished the upgrade or restore while this member was down or cloning.
+   */
+  static void dropUnlistedFormer(ClusterState clusterState, DecisionContext context) {
+    if (clusterState.upgrade().isPresent()
+        && clusterState.formerSystem().isEmpty()
+        && clusterState.systemId().equals(context.facts().systemId())) {
+      context.emit(new Effect.DropFormer());
+    }
+  }
+
   static Phase rejoining(Rejoining phase, Event event, DecisionContext context) {
     if (context.facts().stopping()) {
       return DemotionPolicy.stop(true, context);
@@ -243,10 +255,12 @@ final class RejoinPolicy {
               .emit(new Effect.UseFormer())
               .to(new Rejoining(RejoinStep.ROLLING_BACK, context.now()));
       case Event.DirectoryMade e -> {
+        context.facts().clusterState().ifPresent(known -> dropUnlistedFormer(known, context));
         context.log(
             switch (phase.step()) {
               case REWINDING -> "rewind complete, starting PostgreSQL";
-              case ROLLING_BACK -> "starting the PostgreSQL version from before the upgrade";
+              case ROLLING_BACK ->
+                  "starting PostgreSQL with the data from before the upgrade or restore";
               case CLONING,
                   STOPPING_TO_REWIND,
                   STOPPING_TO_CLONE,
@@ -275,7 +289,7 @@ final class RejoinPolicy {
       }
       case Event.Failed(Operation operation, String reason)
           when phase.step() == RejoinStep.ROLLING_BACK && operation == Operation.CLONE -> {
-        context.warn("the data from before the upgrade cannot be used: %s", reason);
+        context.warn("the data from before the upgrade or restore cannot be used: %s", reason);
         yield retryLater(context);
       }
       case Event.Ticked due -> phase;

@@ -100,12 +100,7 @@ final class StartPolicy {
       return context.emit(new Effect.Exit(EXIT_REFUSED, refusal.get())).to(phase);
     }
     if (clusterState.isPresent()) {
-      if (clusterState.get().upgrade().isPresent()
-          && clusterState.get().formerSystem().isEmpty()
-          && clusterState.get().systemId().equals(directory.systemId())) {
-        // The upgrade may have been finished while this member was down.
-        context.emit(new Effect.DropFormer());
-      }
+      RejoinPolicy.dropUnlistedFormer(clusterState.get(), context);
       Duration startDelay = CandidatePriorityPolicy.startDelay(clusterState.get(), context.rules());
       Moment candidateAt = context.now().plus(context.rules().lease()).plus(startDelay);
       if (!directory.isPresent()) {

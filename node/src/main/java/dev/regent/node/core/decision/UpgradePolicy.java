@@ -39,6 +39,9 @@ final class UpgradePolicy {
    */
   private static final long FINAL_CHECK_ID = 0;
 
+  private static final String UNFINISHED_RESTORE =
+      "the data from before the last restore is still kept: run regent restore --finish or regent restore --undo first";
+
   private UpgradePolicy() {}
 
   /** Begins to prepare an upgrade, while clients are served. */
@@ -71,6 +74,9 @@ final class UpgradePolicy {
     if (phase.committed().paused()) {
       return Optional.of("the cluster is paused: run regent resume first");
     }
+    if (phase.committed().hasUnfinishedRestore()) {
+      return Optional.of(UNFINISHED_RESTORE);
+    }
     return phase
         .committed()
         .formerSystem()
@@ -87,7 +93,7 @@ final class UpgradePolicy {
         && phase.step() == HandoverStep.STOPPING
         && event instanceof Event.Stopped stopped
         && stopped.end().isPresent()
-        && phase.target().isPresent()
+        && (phase.target().isPresent() || phase.isRestore())
         && !context.facts().stopping()
         && !context.facts().hasSuccessor(phase.clusterState());
   }
@@ -95,30 +101,37 @@ final class UpgradePolicy {
   static Phase begin(HandingOver phase, Event event, DecisionContext context) {
     UpgradeRequest request = phase.upgrade().orElseThrow();
     ClusterState next = phase.clusterState().upgradingTo(request.version());
-    return context
-        .log("PostgreSQL has stopped: upgrading it to version %d", request.version())
-        .emit(new Effect.Upgrade(request.version()))
-        .to(
-            new Upgrading(
-                UpgradeStep.UPGRADING,
-                phase.before(),
-                request.version(),
-                phase.target(),
-                ((Event.Stopped) event).end(),
-                ClusterStateUpdate.begin(next, context),
-                Optional.empty(),
-                Optional.empty(),
-                context.now().plus(request.limit())));
+    if (request.isRestore()) {
+      context
+          .log("PostgreSQL has stopped: switching to the restored database")
+          .emit(new Effect.InspectRestored());
+    } else {
+      context
+          .log("PostgreSQL has stopped: upgrading it to version %d", request.version())
+          .emit(new Effect.Upgrade(request.version()));
+    }
+    return context.to(
+        new Upgrading(
+            UpgradeStep.UPGRADING,
+            phase.before(),
+            request.version(),
+            phase.target(),
+            ((Event.Stopped) event).end(),
+            ClusterStateUpdate.begin(next, context),
+            Optional.empty(),
+            Optional.empty(),
+            context.now().plus(request.limit())));
   }
 
   static Phase upgrading(Upgrading phase, Event event, DecisionContext context) {
     if (phase.end().isEmpty()) {
       return rollingBack(phase, event, context);
     }
+    boolean isRestore = phase.clusterState().isRestoring();
     if (context.facts().stopping() || context.now().isAfter(phase.until())) {
       context.warn(
-          "the upgrade to PostgreSQL %d is cancelled: %s",
-          phase.version(),
+          "%s is cancelled: %s",
+          isRestore ? "the restore" : "the upgrade to PostgreSQL " + phase.version(),
           context.facts().stopping()
               ? "this member was asked to stop"
               : "clients have waited too long");
@@ -129,13 +142,19 @@ final class UpgradePolicy {
     }
     return switch (event) {
       case Event.Failed(Operation operation, String reason) when operation == Operation.UPGRADE -> {
-        context.warn(
-            "the upgrade failed, and %s takes over with the old version: %s",
-            phase.successor().orElseThrow(), reason);
+        if (isRestore) {
+          context.warn("the restore is cancelled, and the cluster keeps its data: %s", reason);
+        } else {
+          context.warn(
+              "the upgrade failed, and %s takes over with the old version: %s",
+              phase.successor().orElseThrow(), reason);
+        }
         yield HandoverPolicy.resign(handingOver(phase), phase.end(), context);
       }
       case Event.Upgraded(Directory made) -> {
-        context.log("PostgreSQL is upgraded: asking for re-election, in a new epoch");
+        context.log(
+            "%s: asking for re-election, in a new epoch",
+            isRestore ? "the restored database is ready" : "PostgreSQL is upgraded");
         yield phase.electing(made, VoteRound.reelection(context));
       }
       case Event.Answered answer -> {
@@ -206,6 +225,7 @@ final class UpgradePolicy {
     return phase
         .committed()
         .formerSystem()
+        .filter(former -> !former.precedesRestore())
         .flatMap(former -> former.inSync().copies().stream().findFirst())
         .map(Copy::member);
   }
@@ -321,6 +341,9 @@ final class UpgradePolicy {
 
   /** Finishes the upgrade, so that every member deletes its data of the old version. */
   static Phase finish(Primary phase, long replyId, DecisionContext context) {
+    if (phase.committed().hasUnfinishedRestore()) {
+      return context.decline(replyId, UNFINISHED_RESTORE, false).to(phase);
+    }
     return phase.committed().formerSystem().isEmpty()
         ? context.accept(replyId, "no data from before an upgrade is kept").to(phase)
         : context

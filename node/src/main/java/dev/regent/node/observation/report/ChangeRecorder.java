@@ -51,6 +51,9 @@ public final class ChangeRecorder {
    */
   private static final String UPGRADE_CANCELLED = "PostgreSQL is not upgraded: ";
 
+  private static final String RESTORE_CANCELLED =
+      "the cluster was not switched to the restored database: ";
+
   private final Rules rules;
   private final List<Change> changes = new ArrayList<>();
   private final Outage outage;
@@ -104,9 +107,10 @@ public final class ChangeRecorder {
         && after.phase() instanceof Primary) {
       boolean upgrade =
           before.phase() instanceof HandingOver handing && handing.upgrade().isPresent();
+      boolean restore = before.phase() instanceof HandingOver stopping && stopping.isRestore();
       add(
           Change.Kind.ORDER,
-          (upgrade ? UPGRADE_CANCELLED : CANCELLED) + hindrance.get(),
+          (restore ? RESTORE_CANCELLED : upgrade ? UPGRADE_CANCELLED : CANCELLED) + hindrance.get(),
           Map.of("cancelled", hindrance.get()));
     }
     if (before.phase() instanceof Upgrading upgrading
@@ -116,7 +120,10 @@ public final class ChangeRecorder {
           event instanceof Event.Failed failed
               ? failed.reason()
               : "the upgrade exceeded its time limit, or this member is stopping";
-      add(Change.Kind.ORDER, UPGRADE_CANCELLED + reason, Map.of("cancelled", reason));
+      add(
+          Change.Kind.ORDER,
+          (upgrading.clusterState().isRestoring() ? RESTORE_CANCELLED : UPGRADE_CANCELLED) + reason,
+          Map.of("cancelled", reason));
     }
     access(before.facts(), after);
     health(before, after);
@@ -261,7 +268,10 @@ public final class ChangeRecorder {
       add(
           Change.Kind.DEMOTION,
           handing.upgrade().isPresent()
-              ? "clients are blocked: PostgreSQL is being upgraded"
+              ? "clients are blocked: "
+                  + (handing.isRestore()
+                      ? "switching to the restored database"
+                      : "PostgreSQL is being upgraded")
               : "no longer primary: handing over"
                   + handing
                       .target()
@@ -275,7 +285,8 @@ public final class ChangeRecorder {
       switch (rejoining.step()) {
         case REWINDING -> rejoin("rewinding the data to the primary's timeline", "rewind", after);
         case CLONING -> rejoin("cloning the primary's data", "clone", after);
-        case ROLLING_BACK -> rejoin("using the data from before the upgrade again", "back", after);
+        case ROLLING_BACK ->
+            rejoin("using the data from before the upgrade or restore again", "back", after);
         case STOPPING_TO_REWIND,
             STOPPING_TO_CLONE,
             STOPPING_TO_REINITIALIZE,

@@ -35,7 +35,8 @@ public final class StatusBuilder {
   private static final String DEGRADED = "lets clients in, but ";
 
   private static final Description ROLLING_BACK =
-      new Description(PhaseCode.ROLLING_BACK, "going back to the version before the upgrade");
+      new Description(
+          PhaseCode.ROLLING_BACK, "going back to the data from before the upgrade or restore");
 
   private static final long SECONDS_PER_MINUTE = 60;
   private static final long HOUR = 60 * SECONDS_PER_MINUTE;
@@ -218,6 +219,9 @@ public final class StatusBuilder {
               "promoting for epoch %s: %s".formatted(p.clusterState().epoch(), step(p.step())));
       case Phase.Primary p -> primary(p, admitsClients(state, now), state.facts());
       case HandingOver p -> handingOver(p);
+      case Phase.Upgrading p when p.clusterState().isRestoring() ->
+          new Description(
+              PhaseCode.UPGRADING, "switching to the restored database: asks for votes");
       case Phase.Upgrading p ->
           p.end().isEmpty()
               ? ROLLING_BACK
@@ -251,7 +255,9 @@ public final class StatusBuilder {
           case RESIGNING_ALONE, RESIGNING -> "waits for the new primary";
         };
     return upgrade
-        ? new Description(PhaseCode.UPGRADING, "upgrading: " + step)
+        ? new Description(
+            PhaseCode.UPGRADING,
+            (phase.isRestore() ? "switching to the restored database: " : "upgrading: ") + step)
         : new Description(PhaseCode.HANDING_OVER, "handing over: " + step);
   }
 

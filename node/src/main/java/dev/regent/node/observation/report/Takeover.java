@@ -37,7 +37,8 @@ record Takeover(
     RESTART("it was the primary before", Change.Kind.START),
     HANDOVER("%s handed over", Change.Kind.SWITCHOVER),
     UPGRADED("PostgreSQL was upgraded to another major version", Change.Kind.SWITCHOVER),
-    WENT_BACK("the PostgreSQL upgrade was rolled back", Change.Kind.SWITCHOVER),
+    RESTORED("the cluster was restored from a backup", Change.Kind.SWITCHOVER),
+    WENT_BACK("the PostgreSQL upgrade or the restore was rolled back", Change.Kind.SWITCHOVER),
     REQUESTED("its promotion was requested", Change.Kind.SWITCHOVER),
     DATABASE("PostgreSQL on %s crashed or did not answer", Change.Kind.FAILOVER),
     UNREACHABLE("%s was unreachable", Change.Kind.FAILOVER),
@@ -140,7 +141,9 @@ record Takeover(
    */
   static Takeover upgraded(Facts facts, long now) {
     return new Takeover(
-        Cause.UPGRADED,
+        facts.clusterState().filter(ClusterState::isRestoring).isPresent()
+            ? Cause.RESTORED
+            : Cause.UPGRADED,
         facts.clusterState().map(ClusterState::primary),
         now,
         Set.of(),

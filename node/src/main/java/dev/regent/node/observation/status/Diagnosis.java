@@ -156,12 +156,23 @@ public final class Diagnosis {
   }
 
   /**
-   * Reports that data from before an upgrade is still kept. Only an operator can decide that a
-   * rollback is no longer needed.
+   * Reports that data from before an upgrade or a restore is still kept. Only an operator can
+   * decide that a rollback is no longer needed.
    */
   private Optional<Finding> formerData() {
     List<String> keepers =
         status.clusterState().map(ClusterStatus.RecordedState::formerData).orElse(List.of());
+    if (status.clusterState().filter(ClusterStatus.RecordedState::restored).isPresent()) {
+      return Optional.of(
+          Finding.of(
+                  ProblemCode.RESTORE_NOT_FINISHED,
+                  Tone.WARNING,
+                  "keeps the data from before the restore",
+                  "that data uses disk space, and allows regent restore --undo",
+                  "delete it when you have checked the restored data")
+              .withCommand("regent restore --finish")
+              .on(keepers));
+    }
     return keepers.isEmpty()
         ? Optional.empty()
         : Optional.of(

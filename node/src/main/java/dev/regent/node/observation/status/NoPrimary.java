@@ -124,8 +124,7 @@ record NoPrimary(ClusterStatus status) {
                 bad(
                     ProblemCode.UPGRADE_IN_PROGRESS,
                     "%s is %s".formatted(row.member(), row.phase()),
-                    "clients are blocked until the upgrade ends; if it fails, a standby takes"
-                        + " over with the old version",
+                    "clients are blocked until that step ends; if it fails, the cluster continues with its old version and data",
                     ""));
   }
 

@@ -106,7 +106,8 @@ public final class StatusDocument {
         clusterState.formerSystem().stream()
             .flatMap(former -> former.inSync().copies().stream())
             .map(copy -> copy.member().name())
-            .toList());
+            .toList(),
+        clusterState.hasUnfinishedRestore());
   }
 
   private MemberRow row(NodeSettings settings, Member member) {

@@ -115,6 +115,14 @@ public final class ServerActuator {
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
                 yield Behaviors.same();
               }
+              case Execute(Effect.PrepareRestore(String systemId, String keptSystemId)) -> {
+                postgres
+                    .prepareRestore(systemId, keptSystemId)
+                    .handle((done, failure) -> hindrance(failure))
+                    .thenCompose(this::checkpoint)
+                    .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
+                yield Behaviors.same();
+              }
               case Execute(Effect.Stop stop) -> {
                 await(postgres.stop());
                 yield in(stage.ending());
@@ -207,6 +215,12 @@ public final class ServerActuator {
               postgres.upgrade(version),
               made -> new Event.Upgraded(FoundDirectory.of(made)));
       case Effect.UseUpgraded use -> reportMade(Operation.UPGRADE, postgres.useUpgraded());
+      case Effect.InspectRestored inspect ->
+          report(
+              Operation.UPGRADE,
+              postgres.inspectRestored(),
+              made -> new Event.Upgraded(FoundDirectory.of(made)));
+      case Effect.UseRestored use -> reportMade(Operation.UPGRADE, postgres.useRestored());
       case Effect.UseFormer use -> reportMade(Operation.CLONE, postgres.useFormer());
       case Effect.CheckForWrites(long replyId) ->
           postgres

@@ -89,6 +89,20 @@ public interface Postgres {
   CompletionStage<DataDirectory.Present> useUpgraded();
 
   /**
+   * Checks that {@code regent restore} has prepared the database with this system identifier.
+   *
+   * @param keptSystemId the system whose data directory a member keeps when it replaces the
+   *     directory by the restored database or by a clone of it
+   */
+  CompletionStage<Void> prepareRestore(String systemId, String keptSystemId);
+
+  /** Describes the database that {@link #prepareRestore} has checked. */
+  CompletionStage<DataDirectory.Present> inspectRestored();
+
+  /** Replaces the data directory by the restored one. The local server must be stopped. */
+  CompletionStage<DataDirectory.Present> useRestored();
+
+  /**
    * Rolls back a major upgrade: replaces the data directory with the pre-upgrade directory, which
    * this member kept when it cloned the upgraded primary. Drops the logical replication slots in
    * that directory. Fails if there is no such directory. The local server must be stopped.

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Lsn;
@@ -104,6 +105,22 @@ public record ControlFile(
       throw new PostgresException("cannot read " + file, e);
     }
     throw new PostgresException(file + " is damaged: its checksum is wrong");
+  }
+
+  /**
+   * Gives a cleanly shut down database another system identifier, and timeline 1. Its WAL no longer
+   * matches then, so {@code pg_resetwal} must run before the next start.
+   */
+  public static void renewIdentity(Path directory, long systemId)
+      throws IOException, InterruptedException {
+    ByteBuffer bytes = ByteBuffer.wrap(bytes(directory)).order(ByteOrder.nativeOrder());
+    bytes.putLong(0, systemId);
+    // These are the checkpoint's current and previous timelines, which pg_resetwal can only raise.
+    bytes.putInt(48, 1).putInt(52, 1);
+    int end = Layout.of(bytes.getInt(VERSION)).checksum();
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.slice(0, end));
+    Durable.write(directory.resolve(PATH), bytes.putInt(end, (int) crc.getValue()).array());
   }
 
   /** Parses the file; empty if the checksum is wrong. */

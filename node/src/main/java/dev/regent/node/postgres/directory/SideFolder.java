@@ -15,7 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Manages two directories next to the data directory. {@code <data>.regent} is the workspace for
  * new and replaced data directories, which this class calls copies. {@code <data>.former} holds the
- * copy from before a major upgrade. Regent may delete anything in these two directories.
+ * copy from before a major upgrade or a restore. Regent may delete anything in these two
+ * directories.
  *
  * <p>The data directory is replaced only by renaming. A crash therefore leaves a complete old or
  * new copy, which {@link #restore} finds.
@@ -69,7 +70,7 @@ public final class SideFolder {
   /** The folder for the output of {@code pg_upgrade}, which hard-links the current data files. */
   public final Path upgrade;
 
-  /** The copy from before a major upgrade, which is kept until {@code regent upgrade --finish}. */
+  /** The copy from before a major upgrade or a restore, which is kept until {@code --finish}. */
   public final Path former;
 
   /** The tablespaces of clones. */
@@ -275,11 +276,30 @@ public final class SideFolder {
 
   /**
    * Replaces the data directory with the finished clone, then deletes the old directory. A
-   * directory of an older major version is kept instead, so that the upgrade can be rolled back.
+   * directory of an older major version is kept instead, so that the upgrade can be rolled back. So
+   * is the directory from before a restore.
    */
-  public void adoptClone() throws IOException {
-    replaceBy(version(data) > 0 && version(data) < version(clone) ? former : old);
+  public void adoptClone() throws IOException, InterruptedException {
+    replaceBy(placeOfReplaced());
     clearOwn();
+  }
+
+  /**
+   * Replaces the data directory with a restored database, and keeps it like {@link #adoptClone}.
+   */
+  public void adoptRestored(Path restored) throws IOException, InterruptedException {
+    clearClone();
+    Durable.rename(restored, clone);
+    replaceBy(placeOfReplaced());
+    postpone();
+  }
+
+  /** Where the data directory goes when the clone replaces it. */
+  private Path placeOfReplaced() throws IOException, InterruptedException {
+    RestoreMark mark = new RestoreMark(clone);
+    boolean isKept =
+        mark.isSet() ? mark.keeps(data) : version(data) > 0 && version(data) < version(clone);
+    return isKept ? former : old;
   }
 
   /** Moves the data directory to {@code place}, and the complete clone to the data directory. */

@@ -77,26 +77,41 @@ public final class Tablespaces {
   public Places make(Session source, Copy clone) throws SQLException, IOException {
     Map<String, Path> sourceTablespaces = sourceTablespaces(source);
     Map<Path, Path> folders = new LinkedHashMap<>();
-    sourceTablespaces.values().forEach(at -> folders.put(at, place(at).resolve(OWN + clone.id())));
+    Map<FileStore, Long> bytes = new HashMap<>();
+    for (Map.Entry<String, Path> each : make(sourceTablespaces, clone).entrySet()) {
+      folders.put(sourceTablespaces.get(each.getKey()), each.getValue());
+      bytes.merge(Files.getFileStore(each.getValue()), size(source, each.getKey()), Long::sum);
+    }
+    return new Places(folders, bytes);
+  }
+
+  /**
+   * Creates a folder for this copy in each tablespace. Both maps have object identifiers as keys.
+   */
+  Map<String, Path> make(Map<String, Path> locations, Copy copy) throws IOException {
+    Map<String, Path> folders = new LinkedHashMap<>();
+    locations.forEach((space, at) -> folders.put(space, place(at).resolve(OWN + copy.id())));
     if (!folders.isEmpty()) {
       Durable.write(
           list, folders.values().stream().map(Path::toString).collect(Collectors.joining("\n")));
     }
-    Map<FileStore, Long> bytes = new HashMap<>();
-    for (Map.Entry<String, Path> each : sourceTablespaces.entrySet()) {
-      Path folder = place(each.getValue()).resolve(OWN + clone.id());
+    for (Path folder : folders.values()) {
       try {
         Files.createDirectories(folder);
       } catch (IOException e) {
         throw new PostgresException(
             ("the node's user cannot create a directory in the tablespace at %s (%s):"
                     + " make that user the owner of the tablespace directory")
-                .formatted(place(each.getValue()), Failures.describe(e)),
+                .formatted(place(folder), Failures.describe(e)),
             e);
       }
-      bytes.merge(Files.getFileStore(folder), size(source, each.getKey()), Long::sum);
     }
-    return new Places(folders, bytes);
+    return folders;
+  }
+
+  /** Deletes the list, but not the folders on it. */
+  void forget() throws IOException {
+    Durable.delete(list);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.directory.RestoreFolder;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.wal.Replay;
 import dev.regent.node.postgres.wal.Timelines;
@@ -34,7 +35,12 @@ public final class Inspection {
 
   public DataDirectory inspect() throws IOException, InterruptedException {
     if (folder.isAbsent()) {
-      return new DataDirectory.Absent();
+      return new RestoreFolder(data).founding() == RestoreFolder.Founding.PENDING
+          ? new DataDirectory.Alien(
+              "a restore from a backup was started on this member and is not complete, so the node"
+                  + " does not create an empty cluster. Run the regent restore command again, or"
+                  + " run regent restore --cancel to start without the backup")
+          : new DataDirectory.Absent();
     }
     int version;
     try {

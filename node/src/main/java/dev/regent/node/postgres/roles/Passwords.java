@@ -19,7 +19,10 @@ import java.util.Optional;
 /** Sets the passwords of the roles in a running database to those in the secrets folder. */
 public final class Passwords {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final List<String> ROLES = List.of("postgres", "replicator", "rewind", "app");
+
+  /** The roles whose passwords are in the secrets folder. */
+  public static final List<String> ROLES = List.of("postgres", "replicator", "rewind", "app");
+
   private static final String STORED =
       "select coalesce(rolpassword, '') from pg_authid where rolname = ?";
 
@@ -65,6 +68,21 @@ public final class Passwords {
     } catch (SQLException e) {
       throw new PostgresException("this member's PostgreSQL: " + e.getMessage(), e);
     }
+  }
+
+  /** Returns the roles whose password in the running database is the one in the secrets folder. */
+  public List<String> matching() throws IOException {
+    List<String> matching = new ArrayList<>();
+    try (Session session = sessions.open(TIMEOUT)) {
+      for (String role : ROLES) {
+        if (fits(stored(session, role).orElse(""), role)) {
+          matching.add(role);
+        }
+      }
+    } catch (SQLException e) {
+      throw new PostgresException("this member's PostgreSQL: " + e.getMessage(), e);
+    }
+    return matching;
   }
 
   private Outcome change() throws IOException, SQLException {

@@ -146,6 +146,22 @@ public final class RolesAndDatabases {
   }
 
   /**
+   * Gives these roles of a restored database the passwords from the secrets directory. A missing
+   * role is created, except for {@code app}, which Regent does not need.
+   */
+  public void setPasswords(Path directory, List<String> names)
+      throws IOException, InterruptedException {
+    List<String> existing = server.ask(directory, TEMPLATE, ROLES);
+    List<String> lines = new ArrayList<>();
+    for (String name : names) {
+      if (existing.contains(name) || !name.equals(APP)) {
+        lines.add(role(name, existing.contains(name)));
+      }
+    }
+    server.run(directory, TEMPLATE, lines);
+  }
+
+  /**
    * Returns the statement that gives one of the four roles its attributes and the password from the
    * secrets directory.
    *

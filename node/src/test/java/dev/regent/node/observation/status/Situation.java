@@ -124,7 +124,8 @@ final class Situation {
             now.timeline(),
             true,
             now.members(),
-            now.formerData());
+            now.formerData(),
+            now.restored());
     return ClusterStatusBuilder.from(status).clusterState(Optional.of(paused)).build();
   }
 
@@ -162,7 +163,8 @@ final class Situation {
             2,
             false,
             "as configured",
-            List.of());
+            List.of(),
+            false);
     List<MemberRow> members =
         List.of(rows).stream()
             .map(row -> MemberRowBuilder.from(row).inSync(inSync.contains(row.member())).build())

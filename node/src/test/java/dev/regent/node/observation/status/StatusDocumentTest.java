@@ -53,7 +53,8 @@ class StatusDocumentTest {
                 "timeline": 2,
                 "paused": false,
                 "members": "as configured",
-                "formerData": [ ]
+                "formerData": [ ],
+                "restored": false
               },
               "members": [ {
                 "member": "p",

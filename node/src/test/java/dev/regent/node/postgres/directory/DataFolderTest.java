@@ -105,7 +105,7 @@ class DataFolderTest {
   }
 
   @Test
-  void cloneIsAdopted() throws IOException {
+  void cloneIsAdopted() throws Exception {
     Files.createDirectories(folder.data.resolve("sub"));
     Files.createDirectories(folder.side.clone);
     Files.writeString(folder.side.clone.resolve("content"), "new");
@@ -115,7 +115,7 @@ class DataFolderTest {
   }
 
   @Test
-  void whatARewindThatBrokeOffLeftIsKeptUntilACloneIsAdopted() throws IOException {
+  void whatARewindThatBrokeOffLeftIsKeptUntilACloneIsAdopted() throws Exception {
     Files.createDirectories(folder.data);
     folder.side.moveAsideForRewind();
     folder.side.restore();
@@ -127,7 +127,7 @@ class DataFolderTest {
 
   /** An operator's, who put the recorded copy back as he was told. */
   @Test
-  void whatElseStandsBesideTheDataStays() throws IOException {
+  void whatElseStandsBesideTheDataStays() throws Exception {
     List<String> others = List.of("data.clone", "data.initdb", "data.old", "data.rewind");
     for (String other : others) {
       Files.createDirectories(parent.resolve(other).resolve("base"));

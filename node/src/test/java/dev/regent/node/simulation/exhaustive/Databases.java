@@ -93,6 +93,9 @@ final class Databases {
       case Effect.Upgrade upgrade -> true;
       case Effect.UseUpgraded use -> true;
       case Effect.UseFormer use -> true;
+      case Effect.PrepareRestore prepare -> true;
+      case Effect.InspectRestored inspect -> true;
+      case Effect.UseRestored use -> true;
       case Effect.CheckForWrites look -> true;
       case Effect.DropFormer drop -> true;
       case Effect.ToReplication replication -> true;
@@ -132,6 +135,9 @@ final class Databases {
       case Effect.Upgrade other -> throw new IllegalStateException("no order's: " + other);
       case Effect.UseUpgraded other -> throw new IllegalStateException("no order's: " + other);
       case Effect.CheckForWrites other -> throw new IllegalStateException("no order's: " + other);
+      case Effect.PrepareRestore other -> throw new IllegalStateException("unexpected: " + other);
+      case Effect.InspectRestored other -> throw new IllegalStateException("unexpected: " + other);
+      case Effect.UseRestored other -> throw new IllegalStateException("unexpected: " + other);
       case Effect.UseFormer other -> throw new IllegalStateException("no order's: " + other);
     }
   }

@@ -36,6 +36,9 @@ public final class AcknowledgedWritesStay implements Invariant {
   public void promoted(Server server, Epoch epoch, Overview all) {
     Point has = server.directory().flushed();
     for (Timeline each : all.history().timelinesBefore(epoch)) {
+      if (each.mayBeReplacedBy(has.timeline())) {
+        continue; // After an undo, the old history's writes are checked again.
+      }
       if (each.kept() >= 0 && !has.holds(each, each.kept())) {
         throw violated(
             "%s, promoted in epoch %s at %s, lacks %d:%d, which was acknowledged",

@@ -31,6 +31,9 @@ public final class LastCopyIsKept implements Invariant {
         all.history().timelinesAfter(Epoch.NONE).stream()
             .max(Comparator.comparingInt(Timeline::number))
             .orElse(copy.timeline());
+    if (copy.timeline().mayBeReplacedBy(newest)) {
+      return;
+    }
     for (Timeline each = copy.timeline(); each != null; each = each.parent()) {
       long acknowledged = Math.min(copy.endOn(each), each.everKept());
       if (acknowledged > each.switchAt()

@@ -96,7 +96,9 @@ public final class PlannedStopLosesNothing implements Invariant {
     int number = last.get().finalPosition().orElseThrow().timeline();
     for (Timeline each : all.history().timelinesBefore(epoch)) {
       boolean ofTheResigned = each.number() == number && each.acknowledged() >= 0;
-      if (ofTheResigned && !has.holds(each, each.acknowledged())) {
+      if (ofTheResigned
+          && !each.mayBeReplacedBy(has.timeline())
+          && !has.holds(each, each.acknowledged())) {
         throw violated(
             "%s, promoted in epoch %s at %s, lacks %d:%d of before %s",
             server.me(), epoch, has, each.number(), each.acknowledged(), last.get());

@@ -75,6 +75,12 @@ public final class Database {
       case Effect.PrepareUpgrade prepare -> checkpoint();
       case Effect.Upgrade upgrade -> directories.upgrade();
       case Effect.UseUpgraded use -> directories.useUpgraded();
+      case Effect.PrepareRestore(String systemId, String kept) -> {
+        directories.prepareRestore(systemId, kept);
+        checkpoint();
+      }
+      case Effect.InspectRestored inspect -> directories.inspectRestored();
+      case Effect.UseRestored use -> directories.useRestored();
       case Effect.UseFormer use -> directories.useFormer();
       case Effect.CheckForWrites(long replyId) -> directories.lookForWrites(replyId);
       case Effect.DropFormer drop -> server.dropFormer();

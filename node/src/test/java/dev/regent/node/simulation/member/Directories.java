@@ -143,6 +143,37 @@ final class Directories {
         });
   }
 
+  /** The restored database has none of the cluster's commits, and a history of its own. */
+  void prepareRestore(String systemId, String keptSystemId) {
+    upgraded = DataDirectory.restored(copy(), systemId, keptSystemId);
+  }
+
+  void inspectRestored() {
+    node.later(
+        scheduler.around(5 * Scheduler.MILLI),
+        () -> {
+          if (upgraded == null || scheduler.chance(node.environment().failures())) {
+            fail(Operation.UPGRADE, "there is no restored directory");
+          } else {
+            node.tell(new Event.Upgraded(upgraded.seen()));
+          }
+        });
+  }
+
+  void useRestored() {
+    node.later(
+        scheduler.around(5 * Scheduler.MILLI),
+        () -> {
+          if (upgraded == null || server.isAlive()) {
+            fail(Operation.UPGRADE, "there is no restored directory");
+          } else {
+            server.replaceByClone(upgraded);
+            node.tell(new Event.DirectoryMade(upgraded.seen()));
+            upgraded = null;
+          }
+        });
+  }
+
   void useFormer() {
     node.later(
         scheduler.around(5 * Scheduler.MILLI),

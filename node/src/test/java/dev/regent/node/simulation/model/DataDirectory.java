@@ -27,6 +27,9 @@ public final class DataDirectory {
   private Epoch reported = Epoch.NONE;
   private boolean clientsWrote;
 
+  /** The system from before the restore, if this database was restored from a backup. */
+  private Optional<String> keptSystemId = Optional.empty();
+
   Optional<MemberId> upstream = Optional.empty();
   InSyncSet list = InSyncSet.EMPTY;
 
@@ -59,6 +62,7 @@ public final class DataDirectory {
   public DataDirectory clonedAs(Copy another) {
     DataDirectory clone = new DataDirectory(another, systemId, version, flushed);
     clone.clientsWrote = clientsWrote;
+    clone.keptSystemId = keptSystemId;
     return clone;
   }
 
@@ -72,8 +76,16 @@ public final class DataDirectory {
     return upgraded;
   }
 
-  boolean isOlderThan(DataDirectory other) {
-    return version < other.version;
+  /** What {@code regent restore} makes of a backup. */
+  public static DataDirectory restored(Copy copy, String system, String keptSystemId) {
+    DataDirectory restored = new DataDirectory(copy, system, new Point(Timeline.first(), 10));
+    restored.keptSystemId = Optional.of(keptSystemId);
+    return restored;
+  }
+
+  /** Whether a member keeps this directory when the other one replaces it. */
+  boolean isKeptFor(DataDirectory other) {
+    return other.keptSystemId.map(systemId::equals).orElse(version < other.version);
   }
 
   /** Gives the directory another copy id: it may lack what it confirmed (S4). */

@@ -119,9 +119,9 @@ public final class Server {
     directory = next;
   }
 
-  /** A clone replaces the directory, which is kept if it is of an older version. */
+  /** A clone replaces the directory, which is kept if it is from before an upgrade or a restore. */
   public void replaceByClone(DataDirectory clone) {
-    if (directory != null && directory.isOlderThan(clone)) {
+    if (directory != null && directory.isKeptFor(clone)) {
       former = directory;
     }
     replaceDirectory(clone);

@@ -21,6 +21,9 @@ public final class Timeline {
 
   private long forfeited = -1;
 
+  /** Whether an operator has agreed to replace the history that begins with this timeline. */
+  private boolean replaceable;
+
   private Timeline(int number, @Nullable Timeline parent, long switchAt) {
     this.number = number;
     this.parent = parent;
@@ -33,6 +36,20 @@ public final class Timeline {
 
   public Timeline fork(int next, long at) {
     return new Timeline(next, this, at);
+  }
+
+  private Timeline root() {
+    return parent == null ? this : parent.root();
+  }
+
+  /** An operator restores the cluster or undoes a restore, and so gives up this history. */
+  public void allowReplacement() {
+    root().replaceable = true;
+  }
+
+  /** Whether the other timeline belongs to another history, which may lack this one's writes. */
+  public boolean mayBeReplacedBy(Timeline other) {
+    return root().replaceable && root() != other.root();
   }
 
   public int number() {

@@ -19,7 +19,7 @@ final class OldFiles {
   private static final Pattern LEFT_BEHIND =
       Pattern.compile(
           "postmaster\\..*|.*\\.signal|backup_label.*|tablespace_map.*|current_logfiles|.*\\.tmp"
-              + "|regent\\.(?:copy|promoting|started|adopt|fetched|conf|runtime\\.conf|replay\\.conf)");
+              + "|regent\\.(?:copy|restored|promoting|started|adopt|fetched|conf|runtime\\.conf|replay\\.conf)");
 
   private OldFiles() {}
 

@@ -127,6 +127,14 @@ public sealed interface Effect {
   record PrepareUpgrade(int version, MemberId successor, Duration patience)
       implements ToLifecycle {}
 
+  /**
+   * Prepares the switch to a restored database while clients are still served. It checks that this
+   * member has that database, and then does the same as {@link Checkpoint}.
+   *
+   * @param keptSystemId the system whose data directories the members keep for an undo
+   */
+  record PrepareRestore(String systemId, String keptSystemId) implements ToLifecycle {}
+
   /** Shuts PostgreSQL down cleanly, after it has sent its WAL to the standbys. */
   record Stop() implements ToLifecycle {}
 
@@ -150,6 +158,12 @@ public sealed interface Effect {
 
   /** Replaces the data directory by the upgraded one. */
   record UseUpgraded() implements ToRejoin {}
+
+  /** Describes the restored database of {@link PrepareRestore}, in an {@code Upgraded} event. */
+  record InspectRestored() implements ToRejoin {}
+
+  /** Replaces the data directory by the restored one. */
+  record UseRestored() implements ToRejoin {}
 
   /** Restores the data directory that was kept from before the upgrade. */
   record UseFormer() implements ToRejoin {}

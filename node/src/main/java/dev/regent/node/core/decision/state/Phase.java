@@ -6,6 +6,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Upgrade;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.HashMap;
@@ -404,7 +405,12 @@ public sealed interface Phase {
    *
    * @param limit how long clients may be blocked, in nanoseconds
    */
-  record UpgradeRequest(int version, Duration limit) {}
+  record UpgradeRequest(int version, Duration limit) {
+    /** Whether the new database system comes from a backup instead of {@code pg_upgrade}. */
+    public boolean isRestore() {
+      return version == Upgrade.RESTORE;
+    }
+  }
 
   enum UpgradeStep {
     /** {@code pg_upgrade} runs. */
@@ -526,6 +532,11 @@ public sealed interface Phase {
           Optional.empty(),
           Optional.empty(),
           Optional.empty());
+    }
+
+    /** Whether PostgreSQL is stopped in order to switch to a restored database. */
+    public boolean isRestore() {
+      return upgrade.filter(UpgradeRequest::isRestore).isPresent();
     }
 
     public HandingOver toUpgrade(UpgradeRequest request) {

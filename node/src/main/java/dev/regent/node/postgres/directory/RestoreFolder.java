@@ -1,0 +1,119 @@
+package dev.regent.node.postgres.directory;
+
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.protocol.values.Copy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The directory {@code <data>.restore}, in which {@code regent restore} prepares a database beside
+ * the live data. The node only takes the finished database from there, and deletes nothing else.
+ */
+public final class RestoreFolder {
+  /** The state of a restore from which this member is to create a new cluster. */
+  public enum Founding {
+    /** No such restore was started, so a new cluster is empty. */
+    NONE,
+    /** The restore is incomplete or unconfirmed, so the node must not create a cluster. */
+    PENDING,
+    /** The node creates the cluster from {@link #ready}. */
+    CONFIRMED
+  }
+
+  private static final String CONFIRMED = "confirmed";
+
+  private final Path data;
+  private final Path founding;
+
+  public final Path root;
+
+  /** The data directory that is being restored. */
+  public final Path work;
+
+  /** The tablespaces of the restored database, each beside the live one on its own disk. */
+  private final Tablespaces tablespaces;
+
+  /** The finished database. {@link #work} becomes this directory in one rename. */
+  public final Path ready;
+
+  /** Computes the paths for a data directory, without creating anything. */
+  public RestoreFolder(Path data) {
+    this.data = data;
+    this.root = data.resolveSibling(data.getFileName() + ".restore");
+    this.work = root.resolve("work");
+    this.tablespaces = new Tablespaces(root.resolve("tablespaces.list"));
+    this.ready = root.resolve("ready");
+    this.founding = root.resolve("founding");
+  }
+
+  public void create() throws IOException {
+    Files.createDirectories(data.resolveSibling(""));
+    OwnerOnly.makeFolder(root);
+    Durable.syncFolder(data.resolveSibling(""));
+  }
+
+  public Founding founding() throws IOException {
+    if (!Files.exists(founding)) {
+      return Founding.NONE;
+    }
+    return Files.readString(founding).strip().equals(CONFIRMED) && Files.isDirectory(ready)
+        ? Founding.CONFIRMED
+        : Founding.PENDING;
+  }
+
+  public void founding(Founding next) throws IOException {
+    switch (next) {
+      case NONE -> Durable.delete(founding);
+      case PENDING -> Durable.write(founding, "pending\n");
+      case CONFIRMED -> Durable.write(founding, CONFIRMED + "\n");
+    }
+  }
+
+  /**
+   * Creates {@link #work} and a new folder in each tablespace.
+   *
+   * @param locations the paths of the tablespaces in the backup, by object identifier
+   * @return the new folders, by object identifier
+   */
+  public Map<String, Path> begin(Map<String, Path> locations, Copy copy) throws IOException {
+    OwnerOnly.makeFolder(work);
+    return tablespaces.make(locations, copy);
+  }
+
+  /**
+   * Replaces {@code pg_wal} of {@link #work} by an empty folder. That folder is on the live
+   * database's WAL disk, if there is one.
+   */
+  public void emptyWal(Copy copy) throws IOException {
+    WalFolder.delete(work, data);
+    Durable.deleteTree(work.resolve("pg_wal"));
+    Optional<Path> separate = WalFolder.of(copy, List.of(data));
+    if (separate.isPresent()) {
+      WalFolder.link(work, separate.get());
+    } else {
+      OwnerOnly.makeFolder(work.resolve("pg_wal"));
+    }
+  }
+
+  /** Deletes the restored database, whether or not it is finished. */
+  public void clear() throws IOException {
+    if (Files.exists(ready)) {
+      // Rename before deleting, so that the node can never find a half-deleted database.
+      Durable.rename(ready, work);
+    }
+    if (Files.exists(work)) {
+      tablespaces.clear(data);
+      WalFolder.delete(work, data);
+      var unused = work.resolve(Tablespaces.FOLDER).toFile().setWritable(true);
+      Durable.deleteTree(work);
+    }
+    // Without a directory here, the listed tablespaces belong to a database that the node has
+    // taken.
+    tablespaces.forget();
+  }
+}
