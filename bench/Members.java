@@ -18,7 +18,7 @@ import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.MemberTls;
 import dev.regent.node.observation.status.FindingsWatch;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.WithoutManifests;
 import dev.regent.protocol.messages.Answer;

@@ -251,7 +251,8 @@ class ArchitectureTest {
   static final ArchRule onlyMembershipAndTheWiringKnowTheRing =
       noClasses()
           .that()
-          .resideOutsideOfPackages("..node.network.gossip..", "..node.wiring..")
+          .resideOutsideOfPackages(
+              "..node.network.gossip..", "..node.network.pekko..", "..node.wiring..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.pekko.cluster..")

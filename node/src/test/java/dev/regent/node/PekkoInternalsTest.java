@@ -14,27 +14,14 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 
 /**
- * Confines Pekko's internal API to the classes that docs/architecture/pekko-internals.md lists. The
- * Java compiler does not see Scala's {@code private[pekko]}, so this test lists the public API
- * instead: any other Pekko class counts as internal until it has been checked and added here.
+ * Confines Pekko's internal API to one package, whose classes docs/architecture/pekko-internals.md
+ * lists. The Java compiler does not see Scala's {@code private[pekko]}, so this test lists the
+ * public API instead: any other Pekko class counts as internal until it has been checked and added
+ * here.
  */
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class PekkoInternalsTest {
   private static final String PEKKO = "org.apache.pekko.";
-  private static final String NODE = "dev.regent.node.";
-
-  private static final Set<String> MAY_USE_INTERNALS =
-      Set.of(
-          "network.gossip.GossipFilter",
-          "network.gossip.GossipSensor",
-          "network.gossip.LivenessDetector",
-          "network.gossip.ReachabilityTable",
-          "network.gossip.RingProvider",
-          "network.tls.UnauthenticatedConnections",
-          "addon.fleet.transport.ControlProvider",
-          "addon.fleet.transport.FrameReader",
-          "addon.fleet.transport.SharedCbor",
-          "addon.fleet.transport.SharedTransport");
 
   private static final DescribedPredicate<JavaClass> PUBLIC_PACKAGES =
       resideInAnyPackage(
@@ -65,36 +52,37 @@ class PekkoInternalsTest {
           "actor.Scheduler",
           "actor.SchedulerException",
           "cluster.Cluster",
+          "cluster.ClusterEvent$ClusterDomainEvent",
+          "cluster.ClusterEvent$MemberEvent",
           "cluster.Member",
           "cluster.MemberStatus",
           "cluster.UniqueAddress",
           "dispatch.Dispatchers",
           "event.LoggingAdapter",
           "remote.RemoteTransportException",
+          "remote.artery.ThisActorSystemQuarantinedEvent",
           "remote.artery.tcp.SSLEngineProvider",
           "remote.artery.tcp.SSLEngineProviderSetup",
           "util.ByteString");
 
   @ArchTest
-  static final ArchRule onlyListedClassesUsePekkosInternals =
+  static final ArchRule onlyOnePackageUsesPekkosInternals =
       noClasses()
-          .that(not(namedIn(NODE, MAY_USE_INTERNALS)))
+          .that()
+          .resideOutsideOfPackage("dev.regent.node.network.pekko")
           .should()
           .dependOnClassesThat(
-              resideInAPackage(PEKKO + ".")
-                  .and(not(PUBLIC_PACKAGES))
-                  .and(not(namedIn(PEKKO, PUBLIC_CLASSES))))
+              resideInAPackage(PEKKO + ".").and(not(PUBLIC_PACKAGES)).and(not(listedAsPublic())))
           .because("Pekko may change its internal API even in a patch release");
 
-  /** Matches the named top-level classes and the classes nested in them. */
-  private static DescribedPredicate<JavaClass> namedIn(String prefix, Set<String> names) {
+  /** Matches the listed classes and the classes nested in them. */
+  private static DescribedPredicate<JavaClass> listedAsPublic() {
     return DescribedPredicate.describe(
         "listed in PekkoInternalsTest",
-        type ->
-            names.contains(
-                type.getBaseComponentType()
-                    .getName()
-                    .replace(prefix, "")
-                    .replaceFirst("\\$.*", "")));
+        type -> {
+          String name = type.getBaseComponentType().getName().replace(PEKKO, "");
+          return PUBLIC_CLASSES.contains(name)
+              || PUBLIC_CLASSES.contains(name.replaceFirst("\\$.*", ""));
+        });
   }
 }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
@@ -30,20 +31,18 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
   @Override
   public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
     refuseWhenClosed();
-    Task once = new Task(task, executor);
-    waiting.add(once);
+    Task once = new Task(task, false, executor);
     once.start(delay.toNanos());
     return once;
   }
 
-  /**
-   * Whether Pekko repeats this task with a fixed delay. Such a task schedules its own next run
-   * through {@code scheduleOnce}. It can be recognized because Pekko implements it as an anonymous
-   * class inside a {@code Cancellable}.
-   */
-  private static boolean isRepeated(Runnable task) {
-    Class<?> owner = task.getClass().getEnclosingClass();
-    return owner != null && Cancellable.class.isAssignableFrom(owner);
+  @Override
+  public Cancellable scheduleWithFixedDelay(
+      FiniteDuration initialDelay, FiniteDuration delay, Runnable task, ExecutionContext executor) {
+    refuseWhenClosed();
+    Repetition repetition = new Repetition(task, delay.toNanos(), executor);
+    repetition.scheduleNext(initialDelay.toNanos());
+    return repetition;
   }
 
   /** Implements a fixed rate as a fixed delay, because a node does not need exact rates. */
@@ -71,6 +70,51 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
     waiting.stream().filter(it -> it.repeated).toList().forEach(Task::run);
   }
 
+  /** Runs a task again and again. As in Pekko's scheduler, a task that throws is not run again. */
+  private final class Repetition implements Cancellable {
+    private final Runnable task;
+    private final long delay;
+    private final ExecutionContext executor;
+    private volatile Cancellable next = Cancellable.alreadyCancelled();
+    private final AtomicBoolean cancelled = new AtomicBoolean();
+
+    Repetition(Runnable task, long delay, ExecutionContext executor) {
+      this.task = task;
+      this.delay = delay;
+      this.executor = executor;
+    }
+
+    void scheduleNext(long after) {
+      Task run = new Task(this::run, true, executor);
+      next = run;
+      run.start(after);
+      if (cancelled.get() || closed) {
+        run.end();
+      } // Checked last, because both may change at any time.
+    }
+
+    private void run() {
+      try {
+        task.run();
+      } catch (SchedulerException receiverHasStopped) {
+        return;
+      }
+      scheduleNext(delay);
+    }
+
+    @Override
+    public boolean cancel() {
+      boolean first = !cancelled.getAndSet(true);
+      next.cancel();
+      return first;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return cancelled.get();
+    }
+  }
+
   /** Runs a task once. */
   private final class Task implements Cancellable {
     private final Runnable task;
@@ -79,13 +123,14 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
     private volatile Runnable stopTimer = () -> {};
     private volatile boolean cancelled;
 
-    Task(Runnable task, ExecutionContext executor) {
+    Task(Runnable task, boolean repeated, ExecutionContext executor) {
       this.task = task;
-      this.repeated = isRepeated(task);
+      this.repeated = repeated;
       this.executor = executor;
     }
 
     void start(long delay) {
+      waiting.add(this);
       if (repeated) {
         stopTimer = EventLoop.repeated().schedule(pause(delay), this::run);
       } else {

@@ -1,10 +1,10 @@
 package dev.regent.node.wiring;
 
 import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.MemberTls;
-import dev.regent.node.runtime.ActorSystems;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsInForce;
 import dev.regent.node.settings.WrittenSettings;

@@ -9,7 +9,7 @@ import dev.regent.node.core.witness.Journal;
 import dev.regent.node.core.witness.Records;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.messaging.Peers;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;

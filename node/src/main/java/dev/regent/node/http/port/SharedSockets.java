@@ -1,7 +1,7 @@
 package dev.regent.node.http.port;
 
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
 import org.apache.pekko.actor.ActorSystem;
 
 /**

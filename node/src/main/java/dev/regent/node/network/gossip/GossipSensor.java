@@ -1,5 +1,7 @@
 package dev.regent.node.network.gossip;
 
+import dev.regent.node.network.pekko.ReachabilityTable;
+import dev.regent.node.network.pekko.ReachabilityTable.Missing;
 import dev.regent.protocol.values.MemberId;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -10,7 +12,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
-import org.apache.pekko.cluster.ClusterEvent.ReachabilityChanged;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -54,7 +55,7 @@ final class GossipSensor {
 
   private record Changed(Member member) implements Event {}
 
-  private record Observed(Set<GossipView.Missing> missing) implements Event {}
+  private record Observed(Set<Missing> missing) implements Event {}
 
   private record Ended(String reason) implements Event {}
 
@@ -83,11 +84,7 @@ final class GossipSensor {
         context -> {
           Cluster cluster = Cluster.get(context.getSystem());
           subscribe(context, cluster, MemberEvent.class, event -> new Changed(event.member()));
-          subscribe(
-              context,
-              cluster,
-              ReachabilityChanged.class,
-              event -> new Observed(ReachabilityTable.missing(event)));
+          ReachabilityTable.subscribe(context, Observed::new);
           subscribe(
               context,
               cluster,
@@ -129,7 +126,7 @@ final class GossipSensor {
                 }
                 yield seen(view.with(member.uniqueAddress(), member.status()), last);
               }
-              case Observed(Set<GossipView.Missing> missing) -> seen(view.with(missing), last);
+              case Observed(Set<Missing> missing) -> seen(view.with(missing), last);
               case Ended(String reason) -> {
                 to.tell(new Expelled(last.generation(), reason));
                 yield Behaviors.same();

@@ -1,5 +1,6 @@
 package dev.regent.node.network.gossip;
 
+import dev.regent.node.network.pekko.ReachabilityTable.Missing;
 import dev.regent.protocol.values.MemberId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,9 +22,6 @@ import org.apache.pekko.cluster.UniqueAddress;
  */
 record GossipView(
     UniqueAddress self, Map<UniqueAddress, MemberStatus> statuses, Set<Missing> missing) {
-
-  /** The observer's failure detector considers the subject unreachable. */
-  record Missing(UniqueAddress observer, UniqueAddress subject) {}
 
   GossipView {
     statuses = Map.copyOf(statuses);

@@ -1,5 +1,6 @@
 package dev.regent.node.network.gossip;
 
+import dev.regent.node.network.pekko.LivenessDetector;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import dev.regent.node.network.gossip.RingPolicy.Standing;
 import dev.regent.node.network.gossip.RingPolicy.Transition;
 import dev.regent.node.network.gossip.RingSystem.Blueprint;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.MemberId;

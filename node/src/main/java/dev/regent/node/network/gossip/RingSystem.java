@@ -1,7 +1,7 @@
 package dev.regent.node.network.gossip;
 
 import com.typesafe.config.Config;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -5,7 +5,8 @@ import static dev.regent.node.network.gossip.Members.B;
 import static dev.regent.node.network.gossip.Members.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.network.gossip.GossipView.Missing;
+import dev.regent.node.network.pekko.ReachabilityTable;
+import dev.regent.node.network.pekko.ReachabilityTable.Missing;
 import dev.regent.protocol.values.MemberId;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,8 @@ import static dev.regent.node.network.gossip.Members.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
+import dev.regent.node.network.pekko.LivenessDetector;
 import dev.regent.protocol.FreePorts;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -6,8 +6,8 @@ import static dev.regent.node.network.gossip.Members.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.tls.TestCertificates;
-import dev.regent.node.runtime.ActorSystems;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Member;

@@ -8,7 +8,7 @@ import static dev.regent.node.network.gossip.Members.D;
 import static dev.regent.node.network.gossip.Members.E;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.network.gossip.GossipView.Missing;
+import dev.regent.node.network.pekko.ReachabilityTable.Missing;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.runtime.ActorSystems;
+import dev.regent.node.network.pekko.ActorSystems;
 import java.util.Optional;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.junit.jupiter.api.Test;

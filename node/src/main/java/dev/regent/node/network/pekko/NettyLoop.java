@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import dev.regent.node.runtime.Failures;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * @param actors the cluster's executor, which runs the expensive work: TLS handshakes and
  *     deserialization
  */
-record Network(Optional<SSLEngineProvider> tls, Executor actors) {
-  private static final Logger LOG = LoggerFactory.getLogger(Network.class);
+record NettyLoop(Optional<SSLEngineProvider> tls, Executor actors) {
+  private static final Logger LOG = LoggerFactory.getLogger(NettyLoop.class);
 
   /**
    * The maximum number of incoming connections of one actor system, and also of outgoing ones. A

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

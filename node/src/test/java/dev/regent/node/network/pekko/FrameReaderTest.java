@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +22,7 @@ class FrameReaderTest {
       new EmbeddedChannel(
           new FrameReader(
               new RemoteSettings(ConfigFactory.load()).Artery().Advanced(),
-              new Budget(System.nanoTime()),
+              new ByteBudget(System.nanoTime()),
               frames::add));
 
   private static Frame frame(int size) {

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
@@ -34,10 +34,10 @@ final class Codec {
   private static final String RECEPTIONIST = "/system/clusterReceptionist/";
 
   private final ExtendedActorSystem system;
-  private final Filter filter;
+  private final MessageFilter filter;
   private final OncePerMinute<Class<?>> logLimit = new OncePerMinute<>();
 
-  Codec(ExtendedActorSystem system, Filter filter) {
+  Codec(ExtendedActorSystem system, MessageFilter filter) {
     this.system = system;
     this.filter = filter;
   }

@@ -1,4 +1,4 @@
-package dev.regent.node.network.gossip;
+package dev.regent.node.network.pekko;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;

@@ -1,6 +1,5 @@
-package dev.regent.node.network.gossip;
+package dev.regent.node.network.pekko;
 
-import dev.regent.node.addon.fleet.transport.SharedTransport;
 import java.util.Objects;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;

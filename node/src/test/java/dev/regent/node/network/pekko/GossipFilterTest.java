@@ -1,4 +1,4 @@
-package dev.regent.node.network.gossip;
+package dev.regent.node.network.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** That all gossip of real members is admitted is shown by {@link MembershipIT}. */
+/** That all gossip of real members is admitted is shown by {@code MembershipIT}. */
 class GossipFilterTest {
   private static final int GOSSIP = 5;
   private static final int SELECTION = 6;

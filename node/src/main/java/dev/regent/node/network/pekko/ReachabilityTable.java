@@ -1,10 +1,14 @@
-package dev.regent.node.network.gossip;
+package dev.regent.node.network.pekko;
 
-import dev.regent.node.network.gossip.GossipView.Missing;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityChanged;
 import org.apache.pekko.cluster.Reachability;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
@@ -15,11 +19,25 @@ import scala.jdk.javaapi.CollectionConverters;
  * made an observation. After a single network link fails, they tell every node that both ends of
  * the link are unreachable.
  */
-final class ReachabilityTable {
+public final class ReachabilityTable {
   private ReachabilityTable() {}
 
+  /** The observer's failure detector considers the subject unreachable. */
+  public record Missing(UniqueAddress observer, UniqueAddress subject) {}
+
+  /** Sends the actor a message with all observations whenever one of them changes. */
+  public static <M> void subscribe(ActorContext<M> context, Function<Set<Missing>, M> message) {
+    Cluster.get(context.getSystem())
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(
+                    ReachabilityChanged.class, event -> message.apply(missing(event))),
+                ReachabilityChanged.class));
+  }
+
   /** Returns every observation of an unreachable or terminated node. */
-  static Set<Missing> missing(ReachabilityChanged event) {
+  public static Set<Missing> missing(ReachabilityChanged event) {
     return CollectionConverters.asJava(event.reachability().records()).stream()
         .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
         .map(record -> new Missing(record.observer(), record.subject()))

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.OncePerMinute;
@@ -61,7 +61,7 @@ public final class SharedTransport extends RemoteTransport {
   private final UniqueAddress me;
   private final Set<Address> addresses;
   private final Codec codec;
-  private final Network network;
+  private final NettyLoop network;
   private final Connections connections;
   private final MessageDispatcher dispatcher;
   private final Map<String, ActorRef> actors = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ public final class SharedTransport extends RemoteTransport {
 
   /** Creates the transport. The provider's local part must already be initialized. */
   public SharedTransport(
-      ExtendedActorSystem system, RemoteActorRefProvider provider, Filter filter) {
+      ExtendedActorSystem system, RemoteActorRefProvider provider, MessageFilter filter) {
     super(system, provider);
     codec = new Codec(system, filter);
     settings = provider.remoteSettings().Artery();
@@ -87,7 +87,7 @@ public final class SharedTransport extends RemoteTransport {
             system.uid());
     addresses = new Set.Set1<>(me.address());
     network =
-        new Network(
+        new NettyLoop(
             system
                 .settings()
                 .setup()
@@ -107,7 +107,7 @@ public final class SharedTransport extends RemoteTransport {
    */
   @Override
   public void start() {
-    Budget budget = new Budget(System.nanoTime());
+    ByteBudget budget = new ByteBudget(System.nanoTime());
     Listener listener =
         new Listener(
             network,
@@ -118,7 +118,7 @@ public final class SharedTransport extends RemoteTransport {
 
   private Done close(Listener listener) {
     CompletableFuture<Done> free = new CompletableFuture<>();
-    Network.THREAD.execute(
+    NettyLoop.THREAD.execute(
         () -> {
           listener.close();
           connections.close();
@@ -126,7 +126,7 @@ public final class SharedTransport extends RemoteTransport {
           // call. The timer is set here on the event loop, which makes it fire after the call. A
           // timer set from another thread could fire before it.
           var unused =
-              Network.THREAD.schedule(() -> free.complete(Done.done()), 1, TimeUnit.MILLISECONDS);
+              NettyLoop.THREAD.schedule(() -> free.complete(Done.done()), 1, TimeUnit.MILLISECONDS);
         });
     return free.join();
   }

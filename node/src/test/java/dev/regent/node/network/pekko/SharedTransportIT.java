@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +9,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.node.network.tls.ControlSystems;
 import dev.regent.node.network.tls.MemberTls;
 import dev.regent.node.network.tls.TestCertificates;
-import dev.regent.node.runtime.ActorSystems;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberList;
@@ -158,7 +157,7 @@ class SharedTransportIT extends ControlSystems {
 
   /** One task follows the other, so that the thread seldom looks at its sockets. */
   private static void occupy(AtomicBoolean busy) {
-    Network.THREAD.execute(
+    NettyLoop.THREAD.execute(
         () -> {
           if (busy.get()) {
             LockSupport.parkNanos(2_000_000);
@@ -281,10 +280,10 @@ class SharedTransportIT extends ControlSystems {
     reaches(pekko, arbiter);
     List<Socket> strangers = new ArrayList<>();
     try {
-      for (int i = 0; i < 2 * Network.MAX_CONNECTIONS; i++) {
+      for (int i = 0; i < 2 * NettyLoop.MAX_CONNECTIONS; i++) {
         strangers.add(new Socket(arbiter.host(), arbiter.port()));
       }
-      assertClosed(strangers.get(Network.MAX_CONNECTIONS - 1));
+      assertClosed(strangers.get(NettyLoop.MAX_CONNECTIONS - 1));
       tell(pekko, arbiter, "said once");
       awaitWord("said once");
     } finally {

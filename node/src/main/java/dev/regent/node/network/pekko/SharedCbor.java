@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;

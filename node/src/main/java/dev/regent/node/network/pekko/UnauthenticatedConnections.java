@@ -1,4 +1,4 @@
-package dev.regent.node.network.tls;
+package dev.regent.node.network.pekko;
 
 import dev.regent.node.runtime.OncePerMinute;
 import java.util.ArrayDeque;
@@ -19,7 +19,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * keep any number of them open forever. At the limit the oldest one is closed, so unknown clients
  * can neither exhaust memory nor lock members out.
  */
-final class UnauthenticatedConnections {
+public final class UnauthenticatedConnections {
   private static final Logger LOG = LoggerFactory.getLogger(UnauthenticatedConnections.class);
 
   /**
@@ -52,7 +52,7 @@ final class UnauthenticatedConnections {
   }
 
   /** Registers the connection of a new engine. Must be called in the actor that uses the engine. */
-  void add(SSLEngine engine) {
+  public void add(SSLEngine engine) {
     CollectionConverters.asJava(ActorCell.contextStack().get()).stream()
         .filter(Objects::nonNull)
         .findFirst()

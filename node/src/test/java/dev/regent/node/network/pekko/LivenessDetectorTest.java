@@ -1,4 +1,4 @@
-package dev.regent.node.network.gossip;
+package dev.regent.node.network.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

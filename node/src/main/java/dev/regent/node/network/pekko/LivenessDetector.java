@@ -1,4 +1,4 @@
-package dev.regent.node.network.gossip;
+package dev.regent.node.network.pekko;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class LivenessDetector implements FailureDetector {
   }
 
   /** Returns a member's detector in this ring, or empty if the member is not monitored yet. */
-  static Optional<LivenessDetector> of(ActorSystem<?> ring, Address member) {
+  public static Optional<LivenessDetector> of(ActorSystem<?> ring, Address member) {
     return Cluster.get(Adapter.toClassic(ring)).failureDetector()
             instanceof DefaultFailureDetectorRegistry<Address> all
         ? OptionConverters.toJava(all.failureDetector(member)).map(LivenessDetector.class::cast)
@@ -73,7 +73,7 @@ public final class LivenessDetector implements FailureDetector {
     answered(System.nanoTime());
   }
 
-  synchronized void answered(long now) {
+  public synchronized void answered(long now) {
     monitoring = true;
     answeredAt = now;
   }
@@ -82,13 +82,13 @@ public final class LivenessDetector implements FailureDetector {
    * Records a lease heartbeat from the primary. The member becomes unavailable unless the next one
    * arrives within three quarters of the lease.
    */
-  synchronized void heartbeat(long leaseNanos, long now) {
+  public synchronized void heartbeat(long leaseNanos, long now) {
     heartbeatAt = now;
     heartbeatTimeout = leaseNanos / 4 * 3;
   }
 
   /** Records that the member has resigned as primary, so no more lease heartbeats are expected. */
-  synchronized void resigned(long now) {
+  public synchronized void resigned(long now) {
     heartbeatTimeout = 0;
     answeredAt = now;
   }

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -49,7 +49,7 @@ final class Connections {
   private static final Executor DNS_LOOKUPS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("look-up").factory());
 
-  private final Network network;
+  private final NettyLoop network;
   private final byte[] header;
   private final Function<Address, byte[]> handshake;
   private final Map<Address, Connection> all = new HashMap<>();
@@ -66,7 +66,7 @@ final class Connections {
    * @param handshake creates the handshake request for a remote address, which is sent after the
    *     header
    */
-  Connections(Network network, byte[] header, Function<Address, byte[]> handshake) {
+  Connections(NettyLoop network, byte[] header, Function<Address, byte[]> handshake) {
     this.network = network;
     this.header = header;
     this.handshake = handshake;
@@ -78,9 +78,9 @@ final class Connections {
         || to.getPort().filter(it -> it > 0 && it <= HIGHEST_PORT).isEmpty()) {
       return;
     }
-    Network.THREAD.execute(
+    NettyLoop.THREAD.execute(
         () -> {
-          if (!closed && (all.containsKey(to) || all.size() < Network.MAX_CONNECTIONS)) {
+          if (!closed && (all.containsKey(to) || all.size() < NettyLoop.MAX_CONNECTIONS)) {
             all.computeIfAbsent(to, Connection::new).send(frame);
           }
         });
@@ -88,7 +88,7 @@ final class Connections {
 
   /** Closes the current connection to an address. Thread-safe. */
   void abort(Address to) {
-    Network.THREAD.execute(() -> Optional.ofNullable(all.get(to)).ifPresent(Connection::abort));
+    NettyLoop.THREAD.execute(() -> Optional.ofNullable(all.get(to)).ifPresent(Connection::abort));
   }
 
   /** Closes all connections and prevents new ones. */
@@ -138,7 +138,7 @@ final class Connections {
 
     void abort() {
       if (open != null) {
-        Network.abort(open);
+        NettyLoop.abort(open);
       }
     }
 
@@ -147,7 +147,7 @@ final class Connections {
       DNS_LOOKUPS.execute(
           () -> {
             InetSocketAddress address = new InetSocketAddress(host(), port());
-            Network.THREAD.execute(() -> connect(address));
+            NettyLoop.THREAD.execute(() -> connect(address));
           });
     }
 
@@ -162,7 +162,7 @@ final class Connections {
     private void connect(InetSocketAddress address) {
       ChannelFuture connecting =
           new Bootstrap()
-              .group(Network.THREAD)
+              .group(NettyLoop.THREAD)
               .channel(NioSocketChannel.class)
               .resolver(NoopAddressResolverGroup.INSTANCE)
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
@@ -180,7 +180,7 @@ final class Connections {
               opened(connecting.channel());
             } else {
               // If no socket could be created, this listener runs on another thread.
-              Network.THREAD.execute(this::ended);
+              NettyLoop.THREAD.execute(this::ended);
             }
           });
     }
@@ -202,7 +202,8 @@ final class Connections {
       open = null;
       waiting.clear();
       var unused =
-          Network.THREAD.schedule(this::reconnect, RECONNECT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+          NettyLoop.THREAD.schedule(
+              this::reconnect, RECONNECT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void reconnect() {

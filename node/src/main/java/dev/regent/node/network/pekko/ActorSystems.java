@@ -1,8 +1,9 @@
-package dev.regent.node.runtime;
+package dev.regent.node.network.pekko;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.values.Member;
 import java.time.Duration;
 import java.util.Map;

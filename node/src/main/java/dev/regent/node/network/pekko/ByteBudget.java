@@ -1,10 +1,10 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 /**
  * The rate limit of one port: 1,000 frames or 500 kB per second, with bursts of up to one second's
  * allowance. A cluster uses about a tenth of that during an election.
  */
-final class Budget {
+final class ByteBudget {
   private static final long NANOS_PER_BYTE = 2000;
 
   /** Shorter frames are charged as this size, because they cost about as much to process. */
@@ -14,7 +14,7 @@ final class Budget {
 
   private long paidUntil;
 
-  Budget(long now) {
+  ByteBudget(long now) {
     paidUntil = now - BURST_NANOS;
   }
 

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
@@ -26,19 +26,19 @@ import org.slf4j.LoggerFactory;
 final class Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-  private final Network network;
+  private final NettyLoop network;
   private final Supplier<FrameReader> readers;
   private final Map<Channel, FrameReader> connections = new LinkedHashMap<>();
   private final OncePerMinute<Integer> logLimit = new OncePerMinute<>();
   private final Channel port;
 
   /** Opens the port. Blocks, and throws if the port is in use. */
-  Listener(Network network, InetSocketAddress address, Supplier<FrameReader> readers) {
+  Listener(NettyLoop network, InetSocketAddress address, Supplier<FrameReader> readers) {
     this.network = network;
     this.readers = readers;
     ChannelFuture bound =
         new ServerBootstrap()
-            .group(Network.THREAD)
+            .group(NettyLoop.THREAD)
             .channel(NioServerSocketChannel.class)
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {
@@ -60,7 +60,7 @@ final class Listener {
   }
 
   private void accept(SocketChannel channel) {
-    if (connections.size() >= Network.MAX_CONNECTIONS) {
+    if (connections.size() >= NettyLoop.MAX_CONNECTIONS) {
       evictOne(channel.localAddress().getPort());
     }
     FrameReader reader = readers.get();
@@ -82,18 +82,18 @@ final class Listener {
             .orElseThrow()
             .getKey();
     connections.remove(victim);
-    Network.abort(victim);
+    NettyLoop.abort(victim);
     if (logLimit.isDue(number, System.nanoTime())) {
       LOG.warn(
           "more than {} connections to port {}: closing the oldest ones",
-          Network.MAX_CONNECTIONS,
+          NettyLoop.MAX_CONNECTIONS,
           number);
     }
   }
 
   /** Closes the port and its connections. */
   void close() {
-    Network.abort(port);
-    List.copyOf(connections.keySet()).forEach(Network::abort);
+    NettyLoop.abort(port);
+    List.copyOf(connections.keySet()).forEach(NettyLoop::abort);
   }
 }

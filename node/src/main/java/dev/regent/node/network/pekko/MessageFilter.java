@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 /**
  * Decides which messages an actor system may deserialize. A shared arbiter does not trust the
@@ -6,7 +6,7 @@ package dev.regent.node.addon.fleet.transport;
  * time of the whole process.
  */
 @FunctionalInterface
-public interface Filter {
+public interface MessageFilter {
   /**
    * Whether the message is safe to deserialize. Must not block.
    *

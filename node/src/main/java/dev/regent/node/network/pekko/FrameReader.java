@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -20,7 +20,7 @@ final class FrameReader extends ByteToMessageDecoder {
   private static final int MAGIC_LENGTH = 4;
 
   private final ArterySettings.Advanced$ settings;
-  private final Budget budget;
+  private final ByteBudget budget;
   private final Consumer<Frame> frames;
   private boolean headerSeen;
 
@@ -29,7 +29,7 @@ final class FrameReader extends ByteToMessageDecoder {
    *
    * @param frames receives each frame and must not block
    */
-  FrameReader(ArterySettings.Advanced$ settings, Budget budget, Consumer<Frame> frames) {
+  FrameReader(ArterySettings.Advanced$ settings, ByteBudget budget, Consumer<Frame> frames) {
     this.settings = settings;
     this.budget = budget;
     this.frames = frames;

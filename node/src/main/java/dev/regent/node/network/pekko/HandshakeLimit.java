@@ -1,4 +1,4 @@
-package dev.regent.node.addon.fleet.transport;
+package dev.regent.node.network.pekko;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
