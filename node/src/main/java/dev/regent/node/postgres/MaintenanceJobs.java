@@ -41,6 +41,7 @@ final class MaintenanceJobs {
                     "dropping logical slots that block slot synchronization",
                     () -> upstream.get().ifPresent(components.slotCopies::dropObstructing),
                     session),
+                Job.of("recording the logical slots", components.slotRecord::update, session),
                 Job.of("recording the last backup", components.lastBackup::keep, session),
                 Job.of("checking subscriptions", components.subscriptions::keep, session),
                 Job.of(

@@ -36,9 +36,11 @@ import dev.regent.node.postgres.process.ProcessWatch;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.process.SingleUser;
 import dev.regent.node.postgres.replication.ArchiveCheck;
+import dev.regent.node.postgres.replication.FailoverSlots;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.replication.ReplicationQuery;
 import dev.regent.node.postgres.replication.SlotCopies;
+import dev.regent.node.postgres.replication.SlotRecord;
 import dev.regent.node.postgres.replication.Slots;
 import dev.regent.node.postgres.replication.StreamCheck;
 import dev.regent.node.postgres.replication.Subscriptions;
@@ -114,6 +116,8 @@ final class PostgresComponents {
   final SynchronousStandbys synchronousStandbys;
   final Slots slots;
   final SlotCopies slotCopies;
+  final SlotRecord slotRecord;
+  final FailoverSlots failoverSlots;
   final Promotion promotion;
   final Checkpointer checkpointer;
   final HbaClientAccess admission;
@@ -202,6 +206,10 @@ final class PostgresComponents {
         new Startup(folder, configuration, sockets, postmaster, orders, admission, watch, trial);
     walReceiver =
         new WalReceiver(folder, configuration, conninfo, slots, slotCopies, reload, watch, orders);
+    slotRecord = new SlotRecord(data, sessions, maintenanceSession, ownTransactions);
+    failoverSlots =
+        new FailoverSlots(
+            data, configuration, sessions, maintenanceSession, slotRecord, walReceiver);
     replication =
         new ReplicationQuery(sessions, settings.probeDeadline(), watch, this::synchronousCommit);
     Walsenders walsenders = new Walsenders(postmaster, replication::sender);
@@ -260,6 +268,7 @@ final class PostgresComponents {
       certificate.noteVersion();
     }
     synchronousStandbys.forget();
+    failoverSlots.forget();
     replication.drop();
   }
 

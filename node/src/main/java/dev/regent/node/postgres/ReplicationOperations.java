@@ -127,7 +127,10 @@ final class ReplicationOperations {
     return Calls.run(
         "waiting for copies of replication slots on %s".formatted(successor.member()),
         patience.plus(Timeouts.SHORT),
-        () -> components.slotCopies.await(successor, patience));
+        () -> {
+          components.slotRecord.update();
+          components.slotCopies.await(successor, patience);
+        });
   }
 
   CompletionStage<Void> confirmFromMemory() {
@@ -152,6 +155,7 @@ final class ReplicationOperations {
               found.inRecovery() && from.filter(components.walReceiver::readsArchive).isPresent();
           ReplicationView seen = fed ? found.asReceiving() : found;
           components.streamCheck.seen(seen, from);
+          components.failoverSlots.poll(from, this::correctUpstream);
           if (from.isEmpty() || !seen.inRecovery()) {
             return seen;
           }

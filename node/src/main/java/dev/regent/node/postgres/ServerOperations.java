@@ -99,7 +99,9 @@ final class ServerOperations {
         "promoting PostgreSQL in epoch " + epoch,
         Timeouts.LONG,
         () -> {
+          components.slotRecord.promoting();
           PromotionRecord promotion = components.promotion.under(epoch, timeline, isCurrent);
+          components.slotRecord.promoted();
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);
           return promotion;

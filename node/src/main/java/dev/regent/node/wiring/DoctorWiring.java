@@ -21,6 +21,7 @@ import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.IdleSlots;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
+import dev.regent.node.observation.doctor.check.MissingSlots;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
@@ -118,6 +119,7 @@ record DoctorWiring(
                   new ReplicationLimits(postgres::ask),
                   new CollationVersions(postgres::ask),
                   new UnreadSlots(postgres::ask),
+                  new MissingSlots(postgres::ask),
                   new VacuumHorizon(postgres::ask),
                   new PreloadedLibraries(postgres::ask),
                   new ExtensionFiles(postgres::ask, this::extensions),

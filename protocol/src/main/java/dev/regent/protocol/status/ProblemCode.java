@@ -91,6 +91,8 @@ public enum ProblemCode {
   SLOT_INACTIVE,
   SLOT_INVALIDATED,
   SLOT_LOST_ON_FAILOVER,
+  SLOT_NOT_SYNCHRONIZED,
+  SLOT_LOST,
   SLOT_ORPHANED,
 
   // Restores of the whole cluster.

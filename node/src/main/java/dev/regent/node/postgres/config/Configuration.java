@@ -77,6 +77,9 @@ public final class Configuration {
    */
   private volatile boolean copiesSlots;
 
+  /** Whether the server turns on logical decoding when the first logical slot is created. */
+  private volatile boolean decodesOnDemand;
+
   private volatile List<Upstream> peers;
   private volatile String socketDirectories = "";
 
@@ -156,6 +159,7 @@ public final class Configuration {
     copiesSlots =
         ServerSettings.copiesSlots(
             settings, majorVersion, place(directory, limits, former.settings()));
+    decodesOnDemand = majorVersion >= LogicalSlots.DECODING_ON_DEMAND;
     List<String> slots = slotsThatKeepWalLevel(directory);
     if (!slots.isEmpty()) {
       LOG.warn(
@@ -275,7 +279,8 @@ public final class Configuration {
 
   private static ServerSettings.Place place(
       Path directory, Map<String, Integer> limits, Map<String, String> former) throws IOException {
-    return new ServerSettings.Place(directory, limits, former, LogicalSlots.in(directory));
+    return new ServerSettings.Place(
+        directory, limits, former, LogicalSlots.needingWalLevel(directory));
   }
 
   /**
@@ -288,11 +293,18 @@ public final class Configuration {
     return ServerSettings.isHeldBySlots(settings, place) ? place.logicalSlots() : List.of();
   }
 
+  /** Whether the running server can have logical slots that are synchronized to standbys. */
+  public boolean supportsFailoverSlots() {
+    return copiesSlots || decodesOnDemand;
+  }
+
   /**
-   * Whether the running server is configured to synchronize logical replication slots to standbys.
+   * Whether this standby synchronizes failover slots. That needs {@code hot_standby_feedback}, so
+   * at {@code wal_level = replica} it is done only while there are such slots.
    */
-  public boolean copiesSlots() {
-    return copiesSlots;
+  public boolean synchronizesSlots(boolean slotsExist) {
+    return (copiesSlots || (decodesOnDemand && slotsExist))
+        && !settings.own().getOrDefault("hot_standby_feedback", "").matches("(?i)off|false|no|0");
   }
 
   /**

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the logical replication slots in a data directory. If there is one, PostgreSQL starts only
- * with {@code wal_level = logical}.
+ * Finds the logical replication slots in a data directory. If there is one, PostgreSQL before
+ * version 19 starts only with {@code wal_level = logical}.
  */
 public final class LogicalSlots {
   /**
@@ -21,7 +21,20 @@ public final class LogicalSlots {
    */
   private static final int DATABASE_OFFSET = 80;
 
+  /** The first version in which logical slots work at {@code wal_level = replica}. */
+  static final int DECODING_ON_DEMAND = 19;
+
   private LogicalSlots() {}
+
+  /** The names of the slots that keep the server from starting at a lower {@code wal_level}. */
+  static List<String> needingWalLevel(Path data) throws IOException {
+    List<String> names = in(data);
+    return names.isEmpty()
+            || Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip())
+                < DECODING_ON_DEMAND
+        ? names
+        : List.of();
+  }
 
   /** The names of the slots, sorted. */
   public static List<String> in(Path data) throws IOException {

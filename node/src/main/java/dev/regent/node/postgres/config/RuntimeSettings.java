@@ -65,10 +65,10 @@ public record RuntimeSettings(
 
   /**
    * Renders the file. {@code wal_receiver_timeout} is set only while streaming, so that
-   * subscriptions on a primary keep the server's default. Slot synchronization is enabled only with
-   * {@code wal_level = logical}, because PostgreSQL would not start otherwise. A delayed standby
-   * synchronizes no slots: that needs {@code hot_standby_feedback}, which would hold back vacuum on
-   * the primary for the whole delay.
+   * subscriptions on a primary keep the server's default. Slot synchronization is enabled only
+   * while logical decoding is possible, because PostgreSQL would not start otherwise. A delayed
+   * standby synchronizes no slots: that needs {@code hot_standby_feedback}, which would hold back
+   * vacuum on the primary for the whole delay.
    */
   String render() {
     return HEADER
@@ -78,7 +78,7 @@ public record RuntimeSettings(
         + (restoreCommand.isEmpty() ? "" : line(RESTORE, restoreCommand))
         + (retryInterval.isEmpty() ? "" : line(RETRY_INTERVAL, retryInterval))
         + (primaryConninfo.contains(DATABASE) && replayDelay.isEmpty()
-            ? line("sync_replication_slots", "on")
+            ? line("sync_replication_slots", "on") + line("hot_standby_feedback", "on")
             : "")
         + (replayDelay.isEmpty()
             ? ""

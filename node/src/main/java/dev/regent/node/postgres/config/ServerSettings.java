@@ -290,9 +290,9 @@ final class ServerSettings {
       // Settings made with ALTER SYSTEM would override the generated files.
       lines.put("allow_alter_system", "off");
     }
-    if (majorVersion >= 18 && !copiesSlots(settings, majorVersion, place)) {
+    if (majorVersion == 18 && !copiesSlots(settings, majorVersion, place)) {
       // PostgreSQL invalidates a slot that is idle for longer than this, and its consumer then
-      // misses changes. One day leaves time to repair a consumer.
+      // misses changes. It is therefore set only where no logical slot can exist.
       lines.put("idle_replication_slot_timeout", "1d");
     }
     return lines;

@@ -143,8 +143,8 @@ public final class SlotCopies {
       return names.isEmpty()
           ? ""
           : ("%s has no copy yet of these replication slots, so their consumers could not "
-                  + "continue there: %s. PostgreSQL synchronizes a slot when its consumer "
-                  + "advances it: drop slots that are no longer used")
+                  + "continue there: %s. Look for the reason in that member's log, or "
+                  + "drop the slots if they are no longer used")
               .formatted(standby.member(), names);
     } catch (SQLException e) {
       return "%s does not report its replication slots: %s"

@@ -97,7 +97,7 @@ public final class SynchronousStandbys {
     // Consumers of logical slots must not receive changes that the next primary may lack, so
     // synchronized_standby_slots changes in the same step.
     String slots =
-        configuration.copiesSlots()
+        configuration.supportsFailoverSlots()
             ? list.copies().stream()
                 .map(copy -> Slots.nameOf(copy.member()))
                 .collect(Collectors.joining(","))

@@ -57,6 +57,12 @@ public final class WalReceiver {
    */
   private volatile String upstream = "";
 
+  /** Whether failover slots exist, here or on the primary. */
+  private volatile boolean slotsExist;
+
+  /** The value of {@link Configuration#synchronizesSlots} when the upstream was last set. */
+  private volatile boolean synchronizesSlots;
+
   private volatile Function<String, Optional<Upstream>> members = name -> Optional.empty();
   private volatile long caughtUpAt = System.nanoTime() - CATCH_UP_TIMEOUT.toNanos();
 
@@ -85,6 +91,7 @@ public final class WalReceiver {
   }
 
   public void follow(Upstream primary, BooleanSupplier newest) throws Exception {
+    synchronizesSlots = configuration.synchronizesSlots(slotsExist);
     CopyFile file = folder.copyFile();
     Copy copy =
         file.read()
@@ -112,7 +119,9 @@ public final class WalReceiver {
       BooleanSupplier newest)
       throws Exception {
     String slot = terms.slot() ? Slots.nameOf(copy.member()) : "";
-    boolean copiesSlots = terms.slot() && configuration.copiesSlots();
+    // PostgreSQL cannot synchronize slots from another standby.
+    boolean copiesSlots =
+        terms.slot() && synchronizesSlots && source.member().equals(primary.member());
     if (copiesSlots) {
       slotCopies.dropObstructing(source);
     }
@@ -166,9 +175,22 @@ public final class WalReceiver {
     return primary.remote() && upstream.equals(PostgresSettings.Remote.ARCHIVE);
   }
 
-  /** Whether this remote standby's configured upstream differs from the one in use. */
+  /**
+   * Notes whether failover slots exist, and returns whether slot synchronization must now be turned
+   * on or off.
+   */
+  boolean needSlotSynchronization(boolean needed) {
+    slotsExist = needed;
+    return configuration.synchronizesSlots(needed) != synchronizesSlots;
+  }
+
+  /**
+   * Whether this standby must reconnect, because its configured upstream differs from the one in
+   * use, or to turn slot synchronization on or off.
+   */
   public boolean hasWrongUpstream(Upstream primary) {
-    return primary.remote() && !remote(primary).upstream().equals(upstream);
+    return (primary.remote() && !remote(primary).upstream().equals(upstream))
+        || configuration.synchronizesSlots(slotsExist) != synchronizesSlots;
   }
 
   private PostgresSettings.Remote remote(Upstream primary) {

@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 
 /** Queries what keeps WAL on the server's disk. */
 public final class WalUsageQuery {
+  /** Leaves out a standby's invalidated copies, because the primary reports the originals. */
   private static final String SLOTS =
       """
       select slot_name, active, greatest(0, case when pg_is_in_recovery()
@@ -28,7 +29,9 @@ public final class WalUsageQuery {
             when to_jsonb(slot)->>'synced' = 'true' then 'COPY' else 'FORMER' end as state,
           coalesce((select concat_ws(' at ', nullif(application_name, ''), host(client_addr))
             from pg_stat_activity where pid = active_pid), '') as reader
-        from pg_replication_slots slot where not temporary order by slot_name""";
+        from pg_replication_slots slot where not temporary
+          and (pg_is_in_recovery() and wal_status = 'lost' and to_jsonb(slot)->>'synced' = 'true') is not true
+        order by slot_name""";
 
   private static final String ARCHIVE =
       """

@@ -127,6 +127,20 @@ public final class Session implements AutoCloseable {
   }
 
   /**
+   * Begins to stream with this replication command, and sends messages of the streaming protocol.
+   * The session can only be closed afterwards.
+   */
+  public void sendToWalSender(String command, List<byte[]> messages) throws SQLException {
+    CopyDual stream =
+        (CopyDual)
+            connection.unwrap(BaseConnection.class).getQueryExecutor().startCopy(command, true);
+    for (byte[] message : messages) {
+      stream.writeToCopy(message, 0, message.length);
+    }
+    stream.flushCopy();
+  }
+
+  /**
    * Returns the server's message without the driver's additions, or else the driver's own message.
    */
   public static String reason(SQLException failure) {

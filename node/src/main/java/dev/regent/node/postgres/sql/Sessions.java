@@ -209,6 +209,15 @@ public final class Sessions {
     return local(supervisor, properties);
   }
 
+  /** Opens a session with the local server that accepts replication commands. */
+  public Session openReplicating(Duration timeout) throws SQLException {
+    Properties properties = properties(timeout);
+    properties.setProperty("options", superusersOptions());
+    properties.setProperty("replication", "database");
+    properties.setProperty("preferQueryMode", "simple");
+    return asSupervisor(properties);
+  }
+
   /**
    * Returns the options for this server version, because older versions reject unknown settings.
    */

@@ -1,0 +1,71 @@
+package dev.regent.node.observation.doctor.check;
+
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Finds logical replication slots that were lost when the primary changed, and failover slots that
+ * a standby has no copy of. The primary records both lists as settings of the role {@code regent}.
+ */
+public record MissingSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
+    implements Check {
+  private static final String RECORDED =
+      """
+      select name from pg_db_role_setting, unnest(setconfig) each,
+          unnest(string_to_array(split_part(each, '=', 2), ',')) name
+        where setrole = to_regrole('regent') and starts_with(each, 'regent.%s=') and %s
+        order by name""";
+
+  private static final String LOST = RECORDED.formatted("lost_slots", "not pg_is_in_recovery()");
+
+  /** Leaves out standbys that synchronize no slots by design, such as delayed ones. */
+  private static final String NOT_SYNCHRONIZED =
+      RECORDED.formatted(
+          "failover_slots",
+          """
+          pg_is_in_recovery() and current_setting('primary_conninfo') <> ''
+            and current_setting('recovery_min_apply_delay') = '0'
+            and (current_setting('sync_replication_slots', true)::bool
+              or not current_setting('hot_standby_feedback')::bool)
+            and not exists(select from pg_replication_slots slot where slot_name = name
+              and to_jsonb(slot)->>'synced' = 'true' and not temporary and wal_status <> 'lost')""");
+
+  @Override
+  public List<Finding> findings() {
+    List<Finding> findings = new ArrayList<>();
+    Names lost = names(LOST);
+    if (!lost.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.SLOT_LOST,
+              "these logical replication slots were lost when the primary changed, so their"
+                  + " consumers have missed changes: "
+                  + lost,
+              "resynchronize the consumers, then acknowledge the loss on the primary: alter role"
+                  + " regent reset regent.lost_slots"));
+    }
+    Names waiting = names(NOT_SYNCHRONIZED);
+    if (!waiting.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.SLOT_NOT_SYNCHRONIZED,
+              "this standby has no copy of these failover slots, so a failover to it would lose"
+                  + " them: "
+                  + waiting,
+              "if this lasts for more than a minute, look for the reason in this member's log,"
+                  + " and make sure that hot_standby_feedback is not set to off"));
+    }
+    return findings;
+  }
+
+  private Names names(String query) {
+    return Names.of(
+        postgres.apply(query).toCompletableFuture().join().stream().map(List::getFirst).toList());
+  }
+}

@@ -1,0 +1,144 @@
+package dev.regent.node.postgres.replication;
+
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes sure that every failover slot has a copy on this standby within seconds. Once a second, the
+ * primary updates the {@link SlotRecord}, and a standby compares that record with its own slots.
+ */
+public final class FailoverSlots {
+  private static final Logger LOG = LoggerFactory.getLogger(FailoverSlots.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** The deadline includes the time to fetch WAL. */
+  private static final Duration DEADLINE = Duration.ofMinutes(30);
+
+  private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(10);
+
+  /**
+   * Selects whether this standby needs slot synchronization, and the slots that synchronization
+   * still has to copy. Synchronization is also needed to remove the copy of a dropped slot.
+   */
+  private static final String STANDBY =
+      """
+      with copies as (
+          select slot_name::text from pg_replication_slots
+            where synced and not temporary and invalidation_reason is null),
+        originals as (select unnest(string_to_array(%s, ',')) as slot_name)
+      select exists(table originals union all table copies),
+          (select string_agg(slot_name, ',' order by slot_name)
+            from (table originals except table copies) missing
+            where current_setting('sync_replication_slots')::bool)
+        where pg_is_in_recovery()"""
+          .formatted(SlotRecord.value(SlotRecord.FAILOVER));
+
+  private final Configuration configuration;
+  private final PersistentSession session;
+  private final SlotRecord slotRecord;
+  private final SlotCopies copies;
+  private final SlotSynchronization synchronization;
+  private final WalReceiver walReceiver;
+  private final AtomicBoolean running = new AtomicBoolean();
+
+  private volatile long lastRun = System.nanoTime() - INTERVAL.toNanos();
+  private volatile Optional<Failure> lastFailure = Optional.empty();
+
+  /** A failed synchronization. The same attempt is not repeated before the backoff has passed. */
+  private record Failure(Upstream primary, String slots, long at, Duration backoff) {}
+
+  public FailoverSlots(
+      Path data,
+      Configuration configuration,
+      Sessions sessions,
+      PersistentSession session,
+      SlotRecord slotRecord,
+      WalReceiver walReceiver) {
+    this.configuration = configuration;
+    this.session = session;
+    this.slotRecord = slotRecord;
+    this.copies = new SlotCopies(sessions);
+    this.synchronization = new SlotSynchronization(data, sessions);
+    this.walReceiver = walReceiver;
+  }
+
+  /** Forgets the last failure, because a restart of the server may have removed its cause. */
+  public void forget() {
+    lastFailure = Optional.empty();
+  }
+
+  /**
+   * Starts a run in the background if one is due. Never blocks.
+   *
+   * @param upstream the primary; empty if this server follows none
+   * @param correctUpstream reconnects to the primary if slot synchronization must be turned on or
+   *     off
+   */
+  public void poll(Optional<Upstream> upstream, Runnable correctUpstream) {
+    if (!configuration.supportsFailoverSlots()
+        || System.nanoTime() - lastRun < INTERVAL.toNanos()
+        || !running.compareAndSet(false, true)) {
+      return;
+    }
+    var unused =
+        Calls.run("checking failover slots", DEADLINE, () -> run(upstream, correctUpstream))
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("{}", failure.getMessage());
+                  }
+                  lastRun = System.nanoTime();
+                  running.set(false);
+                });
+  }
+
+  private void run(Optional<Upstream> upstream, Runnable correctUpstream) throws Exception {
+    if (upstream.isEmpty()) {
+      slotRecord.update();
+      return;
+    }
+    for (List<String> row : session.poll(STANDBY, Session.Reader::texts)) {
+      if (walReceiver.needSlotSynchronization(row.get(0).equals("t"))) {
+        correctUpstream.run();
+      }
+      if (row.get(1).isEmpty()) {
+        lastFailure = Optional.empty();
+      } else {
+        synchronize(upstream.get(), row.get(1));
+      }
+    }
+  }
+
+  private void synchronize(Upstream primary, String slots) {
+    Optional<Failure> before =
+        lastFailure.filter(it -> it.primary().equals(primary) && it.slots().equals(slots));
+    if (before.filter(it -> System.nanoTime() - it.at() < it.backoff().toNanos()).isPresent()) {
+      return;
+    }
+    try {
+      copies.dropObstructing(primary);
+      synchronization.run(primary, slots);
+    } catch (Exception e) {
+      Duration doubled = before.map(Failure::backoff).orElse(INTERVAL).multipliedBy(2);
+      Duration backoff = doubled.compareTo(LONGEST_BACKOFF) < 0 ? doubled : LONGEST_BACKOFF;
+      lastFailure = Optional.of(new Failure(primary, slots, System.nanoTime(), backoff));
+      LOG.info(
+          "cannot synchronize the failover slots {} from {}, trying again in {} s: {}",
+          slots,
+          primary.member(),
+          backoff.toSeconds(),
+          e.getMessage());
+    }
+  }
+}

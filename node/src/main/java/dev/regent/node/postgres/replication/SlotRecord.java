@@ -1,0 +1,164 @@
+package dev.regent.node.postgres.replication;
+
+import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the names of the primary's logical replication slots as settings of the role {@code
+ * regent}. Unlike the slots, those settings are replicated. So a standby knows which slots it must
+ * synchronize, and a new primary knows which slots were lost.
+ */
+public final class SlotRecord {
+  private static final Logger LOG = LoggerFactory.getLogger(SlotRecord.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final String ALL = "regent.logical_slots";
+
+  /** The setting that lists the valid failover slots. */
+  static final String FAILOVER = "regent.failover_slots";
+
+  /** The setting that lists the lost slots. Only an operator resets it. */
+  private static final String LOST = "regent.lost_slots";
+
+  /**
+   * Selects the names of the logical slots. It leaves out slots that are still being created, and
+   * those that a subscription uses only for the initial copy of a table.
+   */
+  private static final String PRESENT =
+      """
+      select coalesce(string_agg(slot_name, ',' order by slot_name), '') from pg_replication_slots slot
+        where confirmed_flush_lsn is not null and not temporary and slot_name !~ '^pg_[0-9]+_sync_'""";
+
+  private static final String STATE =
+      """
+      select (%1$s), (%1$s and to_jsonb(slot)->>'failover' = 'true' and wal_status <> 'lost'),
+          %2$s, %3$s, %4$s
+        where not pg_is_in_recovery()"""
+          .formatted(PRESENT, value(ALL), value(FAILOVER), value(LOST));
+
+  private final Path data;
+  private final Sessions sessions;
+  private final PersistentSession session;
+  private final OwnTransactions ownTransactions;
+  private final Lock lock = new ReentrantLock();
+
+  /** The slots that existed at the promotion; null once they were compared with the record. */
+  private final AtomicReference<@Nullable List<String>> atPromotion = new AtomicReference<>();
+
+  /** Whether the server is being promoted, so that the record is still the former primary's. */
+  private volatile boolean promoting;
+
+  public SlotRecord(
+      Path data, Sessions sessions, PersistentSession session, OwnTransactions ownTransactions) {
+    this.data = data;
+    this.sessions = sessions;
+    this.session = session;
+    this.ownTransactions = ownTransactions;
+  }
+
+  /** An SQL expression for the comma-separated value of a setting; empty if it is not set. */
+  static String value(String setting) {
+    return ("coalesce((select split_part(each, '=', 2) from pg_db_role_setting, unnest(setconfig) each"
+            + " where setrole = to_regrole('regent') and setdatabase = 0"
+            + " and starts_with(each, '%s=')), '')")
+        .formatted(setting);
+  }
+
+  /** Keeps the record unchanged until {@link #promoted} is called. */
+  public void promoting() {
+    promoting = true;
+  }
+
+  /**
+   * Notes which slots survived. This must happen before clients are admitted, because some
+   * consumers create a missing slot again and then silently skip changes. It needs no login.
+   */
+  public void promoted() {
+    try {
+      atPromotion.set(LogicalSlots.in(data));
+    } catch (IOException e) {
+      LOG.warn("cannot list the replication slots, so a lost slot may not be reported", e);
+    }
+    promoting = false;
+  }
+
+  /** Brings the record up to date. Does nothing on a standby. */
+  public void update() throws SQLException, IOException, InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      for (List<String> row : session.poll(STATE, Session.Reader::texts)) {
+        if (!promoting) {
+          update(row.get(0), row.get(1), new Names(row.get(2), row.get(3), row.get(4)));
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The values of the three settings. */
+  private record Names(String all, String failover, String lost) {}
+
+  private void update(String all, String failover, Names recorded)
+      throws SQLException, IOException {
+    List<String> survivors = atPromotion.get();
+    Set<String> missing = survivors == null ? new TreeSet<>() : names(recorded.all());
+    if (survivors != null) {
+      survivors.forEach(missing::remove);
+    }
+    Set<String> lost = names(recorded.lost());
+    lost.addAll(missing);
+
+    List<String> statements = new ArrayList<>();
+    change(statements, ALL, recorded.all(), all);
+    change(statements, FAILOVER, recorded.failover(), failover);
+    if (!missing.isEmpty()) {
+      change(statements, LOST, recorded.lost(), String.join(",", lost));
+    }
+    if (!statements.isEmpty()) {
+      try (Session writer = sessions.open(TIMEOUT)) {
+        ownTransactions.run(writer, statements);
+      }
+    }
+    atPromotion.compareAndSet(survivors, null);
+    if (!missing.isEmpty()) {
+      LOG.warn(
+          "these logical replication slots were lost when the primary changed, so their consumers"
+              + " have missed changes: {}. Run regent explain SLOT_LOST",
+          String.join(", ", missing));
+    }
+  }
+
+  private static void change(List<String> statements, String setting, String from, String to) {
+    if (!from.equals(to)) {
+      statements.add(
+          to.isEmpty()
+              ? "alter role regent reset " + setting
+              : "alter role regent set %s = '%s'".formatted(setting, to));
+    }
+  }
+
+  /** Splits a list. Anything that is not a slot name is left out, because it goes into SQL. */
+  private static Set<String> names(String list) {
+    return new TreeSet<>(
+        Stream.of(list.split(",", -1)).filter(name -> name.matches("[a-z0-9_]+")).toList());
+  }
+}
