@@ -6,7 +6,13 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -62,10 +68,34 @@ final class MajorUpgradeIT {
       Outcome declined = new Operator(trial.cluster(), "arbiter").types("upgrade", "--back");
       assertThat(declined.toString()).contains("clients may have written", "--accept-data-loss");
 
+      loseOldData(trial, standby);
+
       Outcome finished = new Operator(trial.cluster(), "arbiter").types("upgrade", "--finish");
       assertThat(finished.status()).as("%s", finished).isZero();
       trial.await("the room is free", now -> !Files.exists(former(trial, standby)));
       trial.nothingLost(load);
+    }
+  }
+
+  /** Without the old data, the status says so, and the node rejects even a raw HTTP request. */
+  private static void loseOldData(TestCluster trial, Member standby) throws Exception {
+    Files.delete(former(trial, standby).resolve("global/pg_control"));
+    trial.await(
+        "the status says that a rollback is impossible",
+        now ->
+            now.row(standby.name()).stream()
+                .flatMap(row -> row.findings().stream())
+                .anyMatch(finding -> finding.code() == ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE));
+    Path token = trial.cluster().folder().resolve("arbiter/witness/operator.token");
+    String address = trial.cluster().member("arbiter").managementAddress();
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://%s/regent/orders".formatted(address)))
+            .header("Authorization", "Bearer " + Files.readString(token).strip())
+            .POST(BodyPublishers.ofString("{\"order\": \"undo-upgrade\", \"force\": true}"))
+            .build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      assertThat(client.send(request, BodyHandlers.ofString()).body())
+          .contains("nothing was changed", "does not contain the data from before");
     }
   }
 

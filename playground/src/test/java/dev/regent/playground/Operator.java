@@ -7,18 +7,23 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The members' own user, who types {@code regent …} on a member's machine. */
 final class Operator {
-  private static final long DEADLINE_SECONDS = 180;
-
   private final Cluster cluster;
   private final String member;
+  private final Duration deadline;
 
   Operator(Cluster cluster, String member) {
+    this(cluster, member, Duration.ofMinutes(3));
+  }
+
+  Operator(Cluster cluster, String member, Duration deadline) {
+    this.deadline = deadline;
     this.cluster = cluster;
     this.member = member;
   }
@@ -43,7 +48,7 @@ final class Operator {
       ProcessBuilder builder = new ProcessBuilder(cluster.plan().account().command(command));
       builder.environment().put("REGENT_MEMBER", member);
       Process process = builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
-      if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(deadline.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new IllegalStateException("regent %s does not end".formatted(List.of(words)));
       }

@@ -51,6 +51,17 @@ final class TestCluster implements AutoCloseable {
                     : wanted.embedded()
                         ? PostgresBinaries.embedded(state::embeddedPostgres)
                         : PostgresBinaries.choose(state::embeddedPostgres));
+    return open(wanted, state, postgres);
+  }
+
+  /** Creates a cluster that runs the PostgreSQL programs in this folder. */
+  static TestCluster open(OnPlayground wanted, Path programs) {
+    StateFolder state = StateFolder.open(Path.of(System.getProperty("java.io.tmpdir")));
+    return open(wanted, state, PostgresBinaries.at(programs));
+  }
+
+  private static TestCluster open(
+      OnPlayground wanted, StateFolder state, PostgresBinaries postgres) {
     Account account = Account.choose();
     LOG.info(
         "PostgreSQL {} ({}), as user {}", postgres.version(), postgres.origin(), account.name());

@@ -96,6 +96,10 @@ final class DirectoryOperations {
         () -> replacements.prepare(version));
   }
 
+  CompletionStage<Void> drainConsumers() {
+    return Calls.run("blocking writers for the upgrade", INITIALIZE_TIMEOUT, replacements::drain);
+  }
+
   CompletionStage<DataDirectory.Present> upgrade(int version) {
     return Calls.call(
         "upgrading to PostgreSQL " + version, Timeouts.LONG, () -> replacements.complete(version));

@@ -70,6 +70,7 @@ public final class JdbcPostgres implements Postgres {
         components.versions,
         components.configuration,
         components.postmaster,
+        components.admission,
         components.sessions,
         components.questions,
         components.maintenanceSession,
@@ -115,6 +116,11 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<Void> prepareUpgrade(int version) {
     return directory.prepareUpgrade(version);
+  }
+
+  @Override
+  public CompletionStage<Void> drainConsumers() {
+    return directory.drainConsumers();
   }
 
   @Override

@@ -20,6 +20,10 @@ final class Replacements {
     chosen().prepare(version);
   }
 
+  void drain() throws Exception {
+    chosen().drain();
+  }
+
   DataDirectory.Present complete(int version) throws Exception {
     return chosen().complete(version);
   }

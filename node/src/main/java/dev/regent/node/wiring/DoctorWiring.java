@@ -69,7 +69,7 @@ record DoctorWiring(
     return new Report(
         node.settings().me().name().name(),
         0,
-        data.map(LocalDatabase::version).orElse(""),
+        data.map(LocalDatabase::runningVersion).orElse(""),
         SharedSettings.of(node.inForce().now(), data.isPresent()),
         installed.map(InstalledSoftware::versions).orElse(Map.of()),
         List.of());

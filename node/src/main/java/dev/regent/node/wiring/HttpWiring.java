@@ -177,7 +177,9 @@ final class HttpWiring {
                                 .routes(),
                             new DoctorWiring(node, data, member::observe, addOns).routes(),
                             anyOf(addOns.collect(MemberExtension::routes)),
-                            new OperatorRoutes(ring, new CommandAudit(observers::record)).routes(),
+                            new OperatorRoutes(
+                                    addOns.guarding(ring), new CommandAudit(observers::record))
+                                .routes(),
                             pages.routes())))));
   }
 

@@ -176,6 +176,12 @@ record LocalDatabase(
     }
   }
 
+  /** The version of the server's last start. An upgrade changes it while the node runs. */
+  String runningVersion() {
+    String running = postgres.running().version();
+    return running.isEmpty() ? version : running;
+  }
+
   boolean holdsData() {
     return found.isPresent() || found.foreignReason().isPresent();
   }
@@ -192,7 +198,7 @@ record LocalDatabase(
             new MemberStatus.Fence(
                 kind.kind(), status.fence().open(), status.fence().movedMillisAgo(), kind.note()))
         .standbys(timed(status.standbys()))
-        .postgres(running.version().isEmpty() ? version : running.version())
+        .postgres(runningVersion())
         .starts(running.starts())
         .synchronousCommit(postgres.synchronousCommit())
         .lastBackup(lastBackup().map(Instant::toString).orElse(""))

@@ -4,6 +4,7 @@ import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.http.CommandRouter;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
@@ -11,6 +12,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -78,6 +80,24 @@ final class MemberAddOns {
         .flatMap(each -> each.answer(effect).stream())
         .findFirst()
         .orElseGet(() -> new Answer.Declined("this member cannot run this command", false));
+  }
+
+  /** Returns a router that forwards a command only if no add-on objects to it. */
+  CommandRouter guarding(CommandRouter router) {
+    CommandRouter guarded = router;
+    for (MemberExtension each : all) {
+      CommandRouter next = guarded;
+      guarded =
+          command ->
+              each.objection(command)
+                  .thenCompose(
+                      objection ->
+                          objection.isEmpty()
+                              ? next.submit(command)
+                              : CompletableFuture.completedStage(
+                                  new Answer.Declined(objection.get(), false)));
+    }
+    return guarded;
   }
 
   void startJobs() {

@@ -71,6 +71,7 @@ final class Faults {
         || instruction instanceof Effect.Checkpoint
         || instruction instanceof Effect.PrepareUpgrade
         || instruction instanceof Effect.PrepareRestore
+        || instruction instanceof Effect.DrainConsumers
         || instruction instanceof Effect.DropFormer
         || instruction instanceof Effect.Follow);
   }

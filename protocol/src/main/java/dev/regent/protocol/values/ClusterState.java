@@ -240,6 +240,22 @@ public record ClusterState(
         Optional.empty());
   }
 
+  /**
+   * Returns a state in which this database system is the current one, for a forced promotion.
+   * Promoting the former system rolls the upgrade back. The history of any other system is unknown.
+   */
+  public ClusterState withCurrentSystem(String id) {
+    if (systemId.isEmpty() || systemId.get().equals(id)) {
+      return this;
+    }
+    return formerSystem().filter(former -> former.id().equals(id)).isPresent()
+        ? rolledBack()
+        : inSystem(
+            new DatabaseSystem(id, Optional.empty(), InSyncSet.EMPTY, List.of()),
+            List.of(),
+            formerSystem());
+  }
+
   private ClusterState inSystem(
       DatabaseSystem system, List<PromotionRecord> past, Optional<DatabaseSystem> wayBack) {
     return revised()

@@ -4,11 +4,14 @@ import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.OperatorCommand;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** An add-on's part of one running member. No method may block. */
@@ -56,6 +59,14 @@ public interface MemberExtension {
    */
   default boolean isReloadable(String key) {
     return false;
+  }
+
+  /**
+   * Checks a command that this member has received, before it is forwarded. Returns why the command
+   * must be rejected; empty if it may proceed. Must complete within a few seconds.
+   */
+  default CompletionStage<Optional<String>> objection(OperatorCommand command) {
+    return CompletableFuture.completedStage(Optional.empty());
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.server.HbaClientAccess;
 import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
@@ -22,6 +23,7 @@ public record ServerContext(
     InstalledVersions versions,
     Configuration configuration,
     Postmaster postmaster,
+    HbaClientAccess clientAccess,
     Sessions sessions,
     PersistentSession questions,
     PersistentSession maintenanceSession,

@@ -43,6 +43,9 @@ public interface ServerExtension {
     /** Does the part of the work that is possible while the server is running. */
     void prepare(int version) throws Exception;
 
+    /** Runs immediately before the shutdown. A failure cancels the replacement. */
+    default void drain() throws Exception {}
+
     /** Completes the directory after the server has stopped, and describes it. */
     DataDirectory.Present complete(int version) throws Exception;
   }

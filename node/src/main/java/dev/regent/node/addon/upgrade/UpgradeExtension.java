@@ -1,21 +1,31 @@
 package dev.regent.node.addon.upgrade;
 
+import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
+import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
+import dev.regent.node.addon.upgrade.cli.RollbackCheck;
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeExamination;
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
+import dev.regent.node.addon.upgrade.report.UpgradeWatch;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.addon.upgrade.server.UpgradeCheck;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** A member's part in a major upgrade: its checks, its reports and the work on its data. */
@@ -26,17 +36,27 @@ final class UpgradeExtension implements MemberExtension {
   /** Empty on an arbiter. */
   private final Optional<UpgradeExamination> examination;
 
+  /** Empty on an arbiter. */
+  private final Optional<UpgradeWatch> watch;
+
   UpgradeExtension(MemberContext member) {
     this.member = member;
     this.me = member.settings().me().name();
     this.examination = member.server().map(this::examination);
+    this.watch =
+        member
+            .server()
+            .map(it -> new UpgradeWatch(it, formerCopy(), new RolledBackSubscriptions(me, it)));
+  }
+
+  private FormerCopy formerCopy() {
+    return new FormerCopy(member.settings().postgres());
   }
 
   private UpgradeExamination examination(ServerContext server) {
     UpgradeCheck check =
         new UpgradeCheck(
-            () -> SettingsReader.read(member.configuration().get()).postgres(),
-            server.postgres()::ask);
+            () -> SettingsReader.read(member.configuration().get()).postgres(), server.sessions());
     return new UpgradeExamination(me.name(), check::run);
   }
 
@@ -49,13 +69,42 @@ final class UpgradeExtension implements MemberExtension {
     return examination.map(UpgradeExamination::now).orElseGet(() -> UpgradeReport.none(me.name()));
   }
 
-  private RollbackReport rollbackReport() {
+  /** Runs one at a time, because the check locks the old data directory for a moment. */
+  private synchronized RollbackReport rollbackReport() {
     return member.server().isEmpty()
         ? RollbackReport.ARBITER
-        : RollbackReport.of(
-            me,
-            member.state().observe().status().clusterState(),
-            new FormerCopy(member.settings().postgres()));
+        : RollbackReport.of(me, ownStatus().clusterState(), formerCopy())
+            .completed(member.server().orElseThrow(), formerCopy());
+  }
+
+  private MemberStatus ownStatus() {
+    return member.state().observe().status();
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> objection(OperatorCommand command) {
+    if (!(command instanceof OperatorCommand.UndoUpgrade(boolean force))) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return member
+        .clusterStatus()
+        .get()
+        .thenApplyAsync(
+            status -> RollbackCheck.run(member.settings(), status).objection(force),
+            Thread::startVirtualThread);
+  }
+
+  @Override
+  public Map<Job, Duration> backgroundJobs() {
+    return watch
+        .map(it -> new Job("checking the last upgrade", () -> it.refresh(ownStatus())))
+        .map(job -> Map.of(job, UpgradeWatch.PERIOD))
+        .orElse(Map.of());
+  }
+
+  @Override
+  public MemberStatus describe(MemberStatus status) {
+    return status.withFindings(watch.map(UpgradeWatch::findings).orElse(List.of()));
   }
 
   @Override

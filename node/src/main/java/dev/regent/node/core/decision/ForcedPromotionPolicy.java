@@ -19,7 +19,6 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
-import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
@@ -81,19 +80,8 @@ public final class ForcedPromotionPolicy {
                 "%s is promoted for epoch %s: %s%s"
                     .formatted(context.me(), epoch, possibleLoss, clientAccess(context)))),
         new Effect.BlockUpstream(Optional.of(last.primary())));
-    ClusterState mine = isOfFormerSystem(last, context) ? last.rolledBack() : last;
+    ClusterState mine = context.facts().systemId().map(last::withCurrentSystem).orElse(last);
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
-  }
-
-  /**
-   * Whether the local data directory is from before the last major upgrade. Promoting it by force
-   * rolls the upgrade back.
-   */
-  private static boolean isOfFormerSystem(ClusterState last, DecisionContext context) {
-    return last.formerSystem()
-        .map(DatabaseSystem::id)
-        .filter(former -> context.facts().systemId().equals(Optional.of(former)))
-        .isPresent();
   }
 
   private static boolean isStarting(Phase phase) {

@@ -199,13 +199,33 @@ final class HandoverPolicy {
       context.warn("checkpoint not complete in time: stopping PostgreSQL now");
       return demote(phase, context);
     }
-    return context.facts().stopping()
-        ? demoteIfReady(phase, context)
+    if (context.facts().stopping()) {
+      return demoteIfReady(phase, context);
+    }
+    if (phase.server() == Expected.DRAIN) {
+      return phase;
+    }
+    // A drain blocks writers only briefly, so it is repeated unless the shutdown follows at once.
+    return before.server() == Expected.DRAIN && isReady(phase, context)
+        ? demote(phase, context)
         : demoteUnlessHindered(phase, context);
   }
 
   private static Duration timeout(DecisionContext context) {
     return context.rules().timing().handover().dividedBy(2);
+  }
+
+  private static boolean isReady(HandingOver phase, DecisionContext context) {
+    return SuccessorPolicy.isSettled(phase.before(), context)
+        && SuccessorPolicy.hindrance(phase.target().orElseThrow(), phase.before(), context)
+            .isEmpty();
+  }
+
+  /** Before an upgrade, logical replication consumers must confirm the last change. */
+  private static Phase drainOrDemote(HandingOver phase, DecisionContext context) {
+    return phase.upgrade().isEmpty() || phase.isRestore() || context.facts().stopping()
+        ? demote(phase, context)
+        : context.emit(new Effect.DrainConsumers()).to(phase.expecting(Expected.DRAIN));
   }
 
   private static Phase demoteIfReady(HandingOver phase, DecisionContext context) {
@@ -221,7 +241,7 @@ final class HandoverPolicy {
    */
   private static Phase demoteOncePoolersPause(HandingOver phase, DecisionContext context) {
     if (!context.facts().poolers().areOpen(context.now())) {
-      return demote(phase, context);
+      return drainOrDemote(phase, context);
     }
     if (!phase.asksPoolersToPause()) {
       return phase.poolersUntil(Optional.of(context.now().plus(POOLER_DRAIN_TIMEOUT)));
@@ -230,7 +250,7 @@ final class HandoverPolicy {
       return phase;
     }
     context.warn("a pooler did not drain within 1 s; its open transactions will be aborted");
-    return demote(phase, context);
+    return drainOrDemote(phase, context);
   }
 
   /**

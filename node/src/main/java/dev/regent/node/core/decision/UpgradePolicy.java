@@ -215,6 +215,11 @@ final class UpgradePolicy {
     if (memberWithOldData(phase).isEmpty()) {
       return context.decline(replyId, "no data from before an upgrade is kept", false).to(phase);
     }
+    if (phase.committed().paused()) { // No standby could be elected.
+      return context
+          .decline(replyId, "the cluster is paused: run regent resume first", false)
+          .to(phase);
+    }
     return command.force()
         ? leave(phase, UpgradeStep.ROLLING_BACK, replyId, context)
         : context.emit(new Effect.CheckForWrites(replyId)).to(phase);

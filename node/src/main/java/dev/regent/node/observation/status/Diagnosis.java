@@ -173,6 +173,25 @@ public final class Diagnosis {
               .withCommand("regent restore --finish")
               .on(keepers));
     }
+    for (String keeper : keepers) {
+      Optional<MemberRow> row = status.member(keeper).filter(MemberRow::reachable);
+      if (row.isEmpty()) {
+        return Optional.of(
+            Finding.warning(
+                ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
+                "the upgrade cannot be rolled back, because %s has the old data and %s"
+                    .formatted(
+                        keeper,
+                        status.member(keeper).isEmpty()
+                            ? "is no longer a member"
+                            : "does not answer"),
+                "bring it back if you may need a rollback; otherwise run regent upgrade --finish"));
+      }
+      if (row.get().findings().stream()
+          .anyMatch(finding -> finding.code() == ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE)) {
+        return Optional.empty(); // The member reports the reason itself.
+      }
+    }
     return keepers.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -123,6 +123,13 @@ public final class ServerActuator {
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
                 yield Behaviors.same();
               }
+              case Execute(Effect.DrainConsumers drain) -> {
+                postgres
+                    .drainConsumers()
+                    .handle((done, failure) -> hindrance(failure))
+                    .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
+                yield Behaviors.same();
+              }
               case Execute(Effect.Stop stop) -> {
                 await(postgres.stop());
                 yield in(stage.ending());

@@ -79,6 +79,12 @@ public interface Postgres {
   CompletionStage<Void> prepareUpgrade(int version);
 
   /**
+   * Blocks writers, and waits until logical replication consumers have confirmed the last change.
+   * Writers are admitted again if this fails, or if the server is not stopped within a few seconds.
+   */
+  CompletionStage<Void> drainConsumers();
+
+  /**
    * Runs {@code pg_upgrade} from the stopped server's data into the directory that {@link
    * #prepareUpgrade} created. The old data directory stays in place, and remains usable until the
    * upgraded one is started.

@@ -269,6 +269,14 @@ final class ServerSettings {
     if (majorVersion >= RESERVED_CONNECTIONS_SINCE) {
       lines.put("reserved_connections", reservedConnections(requested(settings, place)));
     }
+    if (majorVersion >= 18) {
+      // Before version 18, max_replication_slots was the limit for subscriptions. A lower limit
+      // would keep an upgraded server from starting.
+      String slots = lines.get("max_replication_slots");
+      lines.put(
+          "max_active_replication_origins",
+          requested(settings, place).getOrDefault("max_replication_slots", slots));
+    }
     lines.put("wal_keep_size", "256MB");
     lines.put(SLOT_CAP, "2GB");
 

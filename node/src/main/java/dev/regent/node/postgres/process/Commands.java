@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +31,7 @@ public final class Commands {
 
   private final Supplier<Path> binaries;
   private final Optional<Path> workingDirectory;
+  private final Map<String, String> environment;
   private final Set<Process> running = ConcurrentHashMap.newKeySet();
 
   public Commands(Path binaries) {
@@ -40,12 +42,14 @@ public final class Commands {
    * Creates an instance that asks the supplier for the directory of the programs before each run.
    */
   Commands(Supplier<Path> binaries) {
-    this(binaries, Optional.empty());
+    this(binaries, Optional.empty(), Map.of());
   }
 
-  private Commands(Supplier<Path> binaries, Optional<Path> workingDirectory) {
+  private Commands(
+      Supplier<Path> binaries, Optional<Path> workingDirectory, Map<String, String> environment) {
     this.binaries = binaries;
     this.workingDirectory = workingDirectory;
+    this.environment = Map.copyOf(environment);
   }
 
   /**
@@ -53,7 +57,12 @@ public final class Commands {
    * PostgreSQL's programs write files to their working directory.
    */
   public Commands in(Path folder) {
-    return new Commands(binaries, Optional.of(folder));
+    return new Commands(binaries, Optional.of(folder), environment);
+  }
+
+  /** Returns an instance that runs the same programs with additional environment variables. */
+  public Commands with(Map<String, String> variables) {
+    return new Commands(binaries, workingDirectory, variables);
   }
 
   /** The directory of PostgreSQL's programs. */
@@ -70,7 +79,7 @@ public final class Commands {
   }
 
   /** Runs a program with this standard input. */
-  String run(Duration limit, List<String> command, String input)
+  public String run(Duration limit, List<String> command, String input)
       throws IOException, InterruptedException {
     Process process = builder(command).redirectErrorStream(true).start();
     running.add(process);
@@ -127,6 +136,7 @@ public final class Commands {
     ProcessBuilder builder = new ProcessBuilder(Unprivileged.command(full));
     workingDirectory.map(Path::toFile).ifPresent(builder::directory);
     ServerEnvironment.adjust(builder.environment());
+    builder.environment().putAll(environment);
     return builder;
   }
 

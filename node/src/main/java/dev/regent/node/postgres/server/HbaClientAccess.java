@@ -51,6 +51,9 @@ public final class HbaClientAccess {
   private ClientAccess access = ClientAccess.UNKNOWN;
   private long orders;
 
+  /** Whether new client logins are rejected although access is open. */
+  private boolean loginsSuspended;
+
   /**
    * The processes that existed while access was still blocked. None of them can be a client
    * session, so they are not terminated when access is blocked again.
@@ -91,6 +94,7 @@ public final class HbaClientAccess {
   void start(Calls.Action start) throws Exception {
     lock.lockInterruptibly();
     try {
+      loginsSuspended = false;
       start.run();
       access = startsOpen ? ClientAccess.OPEN : ClientAccess.SHUT;
     } finally {
@@ -174,6 +178,26 @@ public final class HbaClientAccess {
   }
 
   /**
+   * Rejects new client logins without ending any session, or admits them again. The next start of
+   * the server ends the suspension.
+   */
+  public void suspendLogins(boolean suspend) throws Exception {
+    lock.lockInterruptibly();
+    try {
+      loginsSuspended = suspend;
+      if (access == ClientAccess.OPEN && postmaster.runs()) {
+        try {
+          apply(true);
+        } finally {
+          access = ClientAccess.OPEN;
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
    * Blocks clients before a shutdown, because that is not possible once PostgreSQL is shutting
    * down.
    */
@@ -225,7 +249,7 @@ public final class HbaClientAccess {
     orders++;
     // The id is unique, so a session that shows it has read the files of this request.
     String order = (clients ? "on " : "off ") + orders;
-    configuration.admit(folder.data, clients, order);
+    configuration.admit(folder.data, clients && !loginsSuspended, order);
     reload.until(RuntimeSettings.CLIENTS, order);
     if (!clients) {
       new SessionTermination(

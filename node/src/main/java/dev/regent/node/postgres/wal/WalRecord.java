@@ -19,6 +19,7 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
 
   private static final int TRANSACTION = 1;
   private static final int STORAGE = 2;
+  private static final int TABLESPACE = 5;
   private static final int MULTIXACT = 6;
   private static final int HEAP2 = 9;
   private static final int HEAP = 10;
@@ -35,6 +36,13 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final int WITHOUT_FLAG = 0x70;
 
   private static final Set<Integer> ENDS_OF_TRANSACTIONS = Set.of(0x00, 0x20, 0x60);
+  private static final Set<Integer> DECODED_ENDS = Set.of(0x00, 0x30, 0x40);
+
+  /** This and the next two constants identify the parts that precede a record's main data. */
+  private static final byte TOP_LEVEL_TRANSACTION = (byte) 252;
+
+  private static final byte ORIGIN = (byte) 253;
+  private static final byte SHORT_DATA = (byte) 255;
   private static final int TRUNCATE = 0x20;
   private static final int TRUNCATE_MULTIXACTS = 0x30;
   private static final int IN_PLACE = 0x70;
@@ -84,9 +92,34 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
     return locator(8);
   }
 
-  /** Returns the database OID of the record's first block; 0 if it has none or is shared. */
-  public int database() {
-    return locator(4);
+  /** Whether the record creates or drops a tablespace. */
+  public boolean changesTablespaces() {
+    return manager == TABLESPACE;
+  }
+
+  /**
+   * Whether the record may make a logical replication slot of this database send something: it is a
+   * commit, the end of a prepared transaction, or a client's logical message.
+   */
+  public boolean isDecodedIn(int database) {
+    if (manager == MESSAGE) {
+      return !isOwnMessage() && data.getInt(mainData()) == database;
+    }
+    if (manager != TRANSACTION || !DECODED_ENDS.contains(operation & WITHOUT_FLAG)) {
+      return false;
+    }
+    int flags = mainData() + Long.BYTES; // The flags follow a timestamp.
+    boolean namesDatabase = (operation & ~WITHOUT_FLAG) != 0 && (data.getInt(flags) & 1) != 0;
+    return !namesDatabase || data.getInt(flags + Integer.BYTES) == database;
+  }
+
+  /** The offset of the main data in a record that has no block references. */
+  private int mainData() {
+    int at = 0;
+    while (data.get(at) == ORIGIN || data.get(at) == TOP_LEVEL_TRANSACTION) {
+      at += data.get(at) == ORIGIN ? 3 : 5;
+    }
+    return at + (data.get(at) == SHORT_DATA ? 2 : 5);
   }
 
   /** Reads a field of the first block's locator: the tablespace, the database and the file. */

@@ -16,7 +16,7 @@ class UpgradeRoutesTest {
   @Test
   void bothReportsReachTheCommandAsDocumented() throws Exception {
     UpgradeReport upgrade = UpgradeReport.none("s");
-    RollbackReport rollback = new RollbackReport(Optional.empty(), List.of("cdc"));
+    RollbackReport rollback = new RollbackReport(Optional.empty(), List.of("cdc"), List.of("s"));
     ObjectMapper json = PlainJson.mapper();
     try (Pages pages = Pages.open(new UpgradeRoutes(() -> upgrade, () -> rollback).routes())) {
       String body = pages.get("/regent/rollback").body();

@@ -196,6 +196,7 @@ final class SampleStates {
 
   private static void upgrading(Map<String, TestNode> all) {
     all.put("pg-master upgrades: it is prepared", UpgradePolicyTest.preparing());
+    all.put("pg-master upgrades: consumers confirm the end", UpgradePolicyTest.draining());
     all.put("pg-master upgrades: stop", UpgradePolicyTest.stopping());
     all.put("pg-master upgrades: pg_upgrade", UpgradePolicyTest.upgrading());
     all.put("pg-master upgrades: it asks for votes", UpgradePolicyTest.electing());

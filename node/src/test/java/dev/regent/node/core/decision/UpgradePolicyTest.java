@@ -65,9 +65,14 @@ class UpgradePolicyTest {
     return node.on(new Event.CommandReceived(new OperatorCommand.Upgrade(18, LIMIT.toMillis()), 7));
   }
 
+  /** Writers are blocked, and the fence is still open. */
+  static TestNode draining() {
+    return preparing().on(new Event.Checkpointed(Optional.empty()));
+  }
+
   /** Clients are blocked. */
   static TestNode stopping() {
-    return preparing().on(new Event.Checkpointed(Optional.empty()));
+    return draining().on(new Event.Checkpointed(Optional.empty()));
   }
 
   /** PostgreSQL has been stopped, and pg-slave has received everything. */
@@ -118,6 +123,43 @@ class UpgradePolicyTest {
     assertThat(node.effects(Effect.BlockClientAccess.class)).isEmpty();
     node.on(new Event.Checkpointed(Optional.of("there is no PostgreSQL 18")));
     assertThat(node.phase()).isInstanceOf(Primary.class);
+  }
+
+  @Test
+  void aConsumerThatDoesNotConfirmCancelsTheUpgradeWithoutAFailover() {
+    TestNode node = draining();
+    assertThat(node.effects()).contains(new Effect.DrainConsumers());
+    assertThat(node.effects(Effect.BlockClientAccess.class)).isEmpty();
+
+    node.on(new Event.Checkpointed(Optional.of("cdc did not confirm")));
+
+    assertThat(node.phase()).isInstanceOf(Primary.class);
+    assertThat(node.effects(Effect.Stop.class)).isEmpty();
+  }
+
+  @Test
+  void aPausedClusterIsNotRolledBack() {
+    ClusterState paused = after().withPaused(true);
+    TestNode node = TestNode.newPrimary(Fixtures.strict(Fixtures.pair(MASTER)), paused);
+
+    node.holds(UPGRADED).on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(true), 7));
+
+    assertThat(node.phase()).isInstanceOf(Primary.class);
+    assertThat(node.effects(Effect.Kill.class)).isEmpty();
+  }
+
+  @Test
+  void aForcedPromotionRecordsTheSystemThatItPromotes() {
+    ClusterState rolledBack = after().rolledBack();
+    String old = rolledBack.systemId().orElseThrow();
+
+    ClusterState forced = rolledBack.withCurrentSystem(NEW_SYSTEM);
+
+    assertThat(forced.systemId()).contains(NEW_SYSTEM);
+    assertThat(forced.history()).as("the old system's promotions").isEmpty();
+    assertThat(forced.hasHad(old)).as("standbys may replace the old system").isTrue();
+    assertThat(after().withCurrentSystem(old)).isEqualTo(rolledBack);
+    assertThat(after().withCurrentSystem(NEW_SYSTEM)).isEqualTo(after());
   }
 
   /** {the standby has just restarted: in sync, and not back in the gossip yet} => ask again. */

@@ -90,6 +90,7 @@ final class Databases {
       case Effect.Kill kill -> true;
       case Effect.Initialize initialize -> true;
       case Effect.PrepareUpgrade prepare -> true;
+      case Effect.DrainConsumers drain -> true;
       case Effect.Upgrade upgrade -> true;
       case Effect.UseUpgraded use -> true;
       case Effect.UseFormer use -> true;
@@ -132,6 +133,7 @@ final class Databases {
       case Effect.Clone(MemberId source) -> copy(who, source);
       case Effect.DropFormer drop -> {}
       case Effect.PrepareUpgrade other -> throw new IllegalStateException("no order's: " + other);
+      case Effect.DrainConsumers other -> throw new IllegalStateException("unexpected: " + other);
       case Effect.Upgrade other -> throw new IllegalStateException("no order's: " + other);
       case Effect.UseUpgraded other -> throw new IllegalStateException("no order's: " + other);
       case Effect.CheckForWrites other -> throw new IllegalStateException("no order's: " + other);

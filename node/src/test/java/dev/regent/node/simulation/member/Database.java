@@ -73,6 +73,7 @@ public final class Database {
       case Effect.Rewind(var primary) -> directories.rewindTo(primary);
       case Effect.Clone(var source) -> directories.cloneFrom(source);
       case Effect.PrepareUpgrade prepare -> checkpoint();
+      case Effect.DrainConsumers drain -> checkpoint();
       case Effect.Upgrade upgrade -> directories.upgrade();
       case Effect.UseUpgraded use -> directories.useUpgraded();
       case Effect.PrepareRestore(String systemId, String kept) -> {

@@ -114,12 +114,12 @@ final class UpgradeClient {
   }
 
   /**
-   * Chooses the member that rehearses the upgrade: a standby if one is reachable, to keep the load
-   * off the primary.
+   * Chooses the member that rehearses the upgrade: an in-sync standby, which has the current schema
+   * and keeps the load off the primary.
    */
   private static Optional<String> rehearsing(List<MemberRow> data) {
     return data.stream()
-        .filter(row -> row.isStandby() && row.reachable())
+        .filter(row -> row.inSync() && row.reachable())
         .findFirst()
         .or(() -> data.stream().filter(MemberRow::isPrimary).findFirst())
         .map(MemberRow::member);

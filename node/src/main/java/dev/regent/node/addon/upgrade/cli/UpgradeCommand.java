@@ -1,6 +1,5 @@
 package dev.regent.node.addon.upgrade.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.admin.RepeatedRequest;
@@ -15,13 +14,15 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -44,7 +45,7 @@ import picocli.CommandLine.ParameterException;
       "Run this command on any member. Run regent upgrade --to VERSION --check a"
           + " few days in advance.",
       "The check changes nothing and keeps the load off the primary: a standby"
-          + " restores the whole schema into an empty database. The upgrade repeats the"
+          + " runs pg_upgrade on a copy of the system catalogs. The upgrade repeats the"
           + " check before it starts.",
       "Exit status: 0 done or the check passed, 1 failed or the check found a"
           + " problem, 2 wrong usage."
@@ -89,6 +90,15 @@ public final class UpgradeCommand extends ResultCommand {
   private int within;
 
   @Option(
+      names = "--ignore",
+      paramLabel = "CODE",
+      split = ",",
+      description =
+          "With --to: proceed although the check reports problems with this code, such as"
+              + " UPGRADE_DISK_SPACE.")
+  private List<ProblemCode> ignored = new ArrayList<>();
+
+  @Option(
       names = "--accept-data-loss",
       description = "With --back: discard everything that clients have written since the upgrade.")
   private boolean acceptDataLoss;
@@ -112,9 +122,10 @@ public final class UpgradeCommand extends ResultCommand {
     Usage.checkSeconds(spec, "--timeout", timeout);
     Usage.checkSeconds(spec, "--within", within);
     to = action.to;
-    if ((check && to == 0) || (acceptDataLoss && !action.back)) {
+    if (((check || !ignored.isEmpty()) && to == 0) || (acceptDataLoss && !action.back)) {
       throw new ParameterException(
-          spec.commandLine(), "--check requires --to, and --accept-data-loss requires --back");
+          spec.commandLine(),
+          "--check and --ignore require --to, and --accept-data-loss requires --back");
     }
     if (to != 0 && !KnownVersions.include(to)) {
       throw new ParameterException(
@@ -142,18 +153,19 @@ public final class UpgradeCommand extends ResultCommand {
       return notDone(newer.get());
     }
     UpgradeClient client = new UpgradeClient(settings, to, this::show);
-    List<Finding> findings =
-        FindingText.merged(client.check(data, Duration.ofSeconds(timeout))).stream()
-            .sorted((one, other) -> Boolean.compare(blocksUpgrade(other), blocksUpgrade(one)))
-            .toList();
-    boolean possible = findings.stream().noneMatch(UpgradeCommand::blocksUpgrade);
-    if (json && (check || !possible)) {
-      ObjectNode document = PlainJson.NODES.objectNode().put("to", to).put("possible", possible);
-      document.put("outageMillis", client.outageMillis().orElse(null));
-      document.set("findings", PlainJson.mapper().valueToTree(findings));
-      print(document.toPrettyString());
-    } else if (!json) {
-      printFindings(findings, possible, client.outageMillis());
+    List<Finding> findings = new ArrayList<>(client.check(data, Duration.ofSeconds(timeout)));
+    // The check may have taken a long time, so the status is read again.
+    ClusterStatus now = new LocalNodeClient(settings).status().orElse(status);
+    findings.addAll(ClusterObstacles.of(now, client.outageMillis(), Duration.ofSeconds(within)));
+    CheckResult result =
+        new CheckResult(
+            to, FindingText.merged(findings), Set.copyOf(ignored), client.outageMillis());
+    boolean possible = result.isPossible();
+    endProgress();
+    if (!json) {
+      result.paragraphs().forEach(this::print);
+    } else if (check || !possible) {
+      print(result.json().toPrettyString());
     }
     if (check || !possible) {
       return possible ? ExitStatus.OK : ExitStatus.FINDINGS;
@@ -187,6 +199,7 @@ public final class UpgradeCommand extends ResultCommand {
                   .put("blockedMillis", blockedMillis)
                   .put("inSync", safe));
         }
+        say("regent status lists any remaining work, such as a new backup");
         say(
             "run regent upgrade --back to roll back, or regent upgrade --finish to"
                 + " delete the old data");
@@ -198,11 +211,13 @@ public final class UpgradeCommand extends ResultCommand {
   }
 
   private int rollBack(NodeSettings settings, ClusterStatus before) throws InterruptedException {
-    Optional<String> objection =
-        RollbackCheck.objection(settings, formerData(before), acceptDataLoss);
+    // The node repeats this check. The command runs it too, to name the consequences beforehand.
+    RollbackCheck rollback = RollbackCheck.run(settings, before);
+    Optional<String> objection = rollback.objection(acceptDataLoss);
     if (objection.isPresent()) {
       return notDone(objection.get());
     }
+    rollback.consequences().ifPresent(this::say);
     CommandClient.Outcome outcome =
         new CommandClient(settings)
             .sendWithRetries(new OperatorCommand.UndoUpgrade(acceptDataLoss), ORDER_TIMEOUT);
@@ -280,41 +295,6 @@ public final class UpgradeCommand extends ResultCommand {
     return row.postgres()
         .filter(version -> row.majorVersion() >= to)
         .map(version -> "%s already runs PostgreSQL %s".formatted(row.member(), version));
-  }
-
-  private static boolean blocksUpgrade(Finding finding) {
-    return finding.tone() == Tone.BAD;
-  }
-
-  private void printFindings(
-      List<Finding> findings, boolean possible, Optional<Long> outageMillis) {
-    if (Terminal.isAttached()) {
-      CommandOutput.again(spec, "");
-    }
-    findings.stream()
-        .filter(UpgradeCommand::blocksUpgrade)
-        .map(FindingText::of)
-        .forEach(this::paragraph);
-    List<Finding> notes = findings.stream().filter(finding -> !blocksUpgrade(finding)).toList();
-    if (!notes.isEmpty()) {
-      print("Notes:");
-      notes.stream().map(FindingText::of).forEach(this::paragraph);
-    }
-    print(
-        possible
-            ? "Nothing would stop an upgrade to PostgreSQL %d".formatted(to)
-            : "Found %d problem(s) to fix before an upgrade to PostgreSQL %d"
-                .formatted(findings.size() - notes.size(), to));
-    outageMillis.ifPresent(
-        millis ->
-            print(
-                ("Clients would wait for about %d s, mostly to restore the schema; the"
-                        + " amount of data hardly matters")
-                    .formatted(Math.ceilDiv(millis, 1000L))));
-  }
-
-  private void paragraph(String text) {
-    print(text.stripTrailing());
   }
 
   /**

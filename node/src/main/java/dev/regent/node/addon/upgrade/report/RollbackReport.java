@@ -1,6 +1,8 @@
 package dev.regent.node.addon.upgrade.report;
 
+import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
+import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -9,16 +11,52 @@ import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reports whether a member could become primary if a major upgrade were rolled back now.
  *
  * @param obstacle why the member could not take over; empty if it could
  * @param logicalSlots the logical replication slots that the rollback would drop
+ * @param subscriptions the enabled subscriptions, which the rollback would disable
  */
-public record RollbackReport(Optional<String> obstacle, List<String> logicalSlots) {
+public record RollbackReport(
+    Optional<String> obstacle, List<String> logicalSlots, List<String> subscriptions) {
   /** The report of a member without a database. */
   public static final RollbackReport ARBITER = impossible("an arbiter has no data");
+
+  /** Treats a missing list as empty. */
+  public RollbackReport {
+    subscriptions = subscriptions == null ? List.of() : List.copyOf(subscriptions);
+  }
+
+  /**
+   * Adds the checks that are too slow to run regularly, and the logical replication of the running
+   * server. Blocks briefly.
+   */
+  public RollbackReport completed(ServerContext server, FormerCopy files) {
+    try {
+      return new RollbackReport(
+          obstacle.isPresent() ? obstacle : files.startupObstacle(),
+          Stream.concat(logicalSlots.stream(), LogicalSlots.in(server.folder().data).stream())
+              .distinct()
+              .toList(),
+          server
+              .postgres()
+              .ask("select subname from pg_subscription where subenabled")
+              .exceptionally(unavailable -> List.of())
+              .toCompletableFuture()
+              .join()
+              .stream()
+              .map(List::getFirst)
+              .toList());
+    } catch (IOException e) {
+      return impossible("the data directories cannot be read: " + Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return impossible("the check was interrupted");
+    }
+  }
 
   /**
    * Compares the member's pre-upgrade data with the member's latest cluster state. Blocks briefly.
@@ -31,7 +69,9 @@ public record RollbackReport(Optional<String> obstacle, List<String> logicalSlot
     }
     try {
       return new RollbackReport(
-          files.obstacle(former.orElseThrow().id(), recorded.get()), files.logicalSlots());
+          files.obstacle(former.orElseThrow().id(), recorded.get()),
+          files.logicalSlots(),
+          List.of());
     } catch (IOException e) {
       return impossible("the data from before the upgrade cannot be read: " + Failures.describe(e));
     } catch (InterruptedException e) {
@@ -41,6 +81,6 @@ public record RollbackReport(Optional<String> obstacle, List<String> logicalSlot
   }
 
   private static RollbackReport impossible(String obstacle) {
-    return new RollbackReport(Optional.of(obstacle), List.of());
+    return new RollbackReport(Optional.of(obstacle), List.of(), List.of());
   }
 }

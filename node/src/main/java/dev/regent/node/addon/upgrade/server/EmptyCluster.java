@@ -74,6 +74,6 @@ final class EmptyCluster {
             limit,
             major >= ORIGIN_LIMIT_SINCE ? "max_active_replication_origins = " + limit : "",
             server.libraries().replace("'", "''"),
-            server.extensionSettings());
+            server.schemaSettings());
   }
 }

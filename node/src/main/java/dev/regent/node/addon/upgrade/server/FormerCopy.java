@@ -3,10 +3,14 @@ package dev.regent.node.addon.upgrade.server;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.SideFolder;
+import dev.regent.node.postgres.directory.Tablespaces;
+import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.LastLines;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
@@ -14,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +62,17 @@ public final class FormerCopy {
               + " rebooted with unflushed WAL");
     }
     int major = Integer.parseInt(Files.readString(copy.resolve("PG_VERSION")).strip());
-    if (versions.folder(major).isEmpty()) {
+    if (programs(major).isEmpty()) {
       return Optional.of("PostgreSQL %d is no longer installed: install it again".formatted(major));
+    }
+    try (Stream<Path> tablespaces = Files.list(copy.resolve(Tablespaces.FOLDER))) {
+      Optional<Path> broken =
+          Stream.concat(Stream.of(copy.resolve("pg_wal")), tablespaces)
+              .filter(link -> !Files.isDirectory(link))
+              .findFirst();
+      if (broken.isPresent()) {
+        return Optional.of("the directory to which %s links is missing".formatted(broken.get()));
+      }
     }
     List<String> slots = LogicalSlots.in(copy);
     if (copy.equals(data) && !slots.isEmpty()) {
@@ -70,6 +84,34 @@ public final class FormerCopy {
                   .formatted(String.join(", ", slots), data.resolve("pg_replslot")));
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns why the old version would not start in the kept directory, for example because the
+   * package of a preloaded library was removed. Runs {@code postgres -C}.
+   */
+  public Optional<String> startupObstacle() throws IOException, InterruptedException {
+    Path version = former.resolve("PG_VERSION");
+    Optional<Path> programs =
+        Files.exists(version)
+            ? programs(Integer.parseInt(Files.readString(version).strip()))
+            : Optional.empty();
+    try {
+      if (programs.isPresent()) {
+        new OfflineSettings(new Commands(programs.get()), former).sharedMemory();
+      }
+      return Optional.empty();
+    } catch (PostgresException e) {
+      // A stale lock file is no obstacle, because Regent deletes it before a start.
+      return Optional.of(LastLines.reason(String.valueOf(e.getMessage())))
+          .filter(reason -> !reason.contains("postmaster.pid"))
+          .map(reason -> "the old version would not start: " + reason);
+    }
+  }
+
+  /** The file is tested again, because {@code versions} remembers the programs that it has seen. */
+  private Optional<Path> programs(int major) {
+    return versions.folder(major).filter(folder -> Files.isExecutable(folder.resolve("postgres")));
   }
 
   /** Returns the logical replication slots that a rollback would drop. */

@@ -1,6 +1,10 @@
 package dev.regent.node.addon.upgrade.server;
 
+import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
+import dev.regent.node.addon.upgrade.after.AfterUpgrade;
+import dev.regent.node.addon.upgrade.after.FirstWrite;
+import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
@@ -11,15 +15,14 @@ import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,70 +34,95 @@ import org.jspecify.annotations.Nullable;
  * the disk space depends on the amount of data.
  */
 public final class MajorUpgrade implements ServerExtension.Replacement {
-  /** Only a backstop: the upgrade policy cancels the upgrade much earlier if it takes too long. */
-  private static final Duration TIMEOUT = Duration.ofDays(1);
-
-  /** Background workers of extensions must not change data during the upgrade. */
-  private static final String WITHOUT_WORKERS = "-c max_worker_processes=0";
+  /** If no shutdown follows a drain within this time, the upgrade was cancelled. */
+  private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(5);
 
   private final MemberId me;
   private final DataFolder folder;
   private final InstalledVersions versions;
   private final Configuration configuration;
-  private final PersistentSession postgres;
+  private final Sessions sessions;
+  private final Consumers consumers;
+  private final WriterBlock writers;
 
-  private volatile @Nullable Commands running;
-  private Optional<Copy> prepared = Optional.empty();
+  private volatile @Nullable PgUpgrade running;
+  private Optional<Prepared> prepared = Optional.empty();
 
-  public MajorUpgrade(
-      MemberId me,
-      DataFolder folder,
-      InstalledVersions versions,
-      Configuration configuration,
-      PersistentSession postgres) {
+  /** The logical replication slots as they were last seen before the shutdown. */
+  private List<LogicalSlot> slots = List.of();
+
+  private record Prepared(Copy copy, RunningServer server) {}
+
+  MajorUpgrade(MemberId me, ServerContext server) {
     this.me = me;
-    this.folder = folder;
-    this.versions = versions;
-    this.configuration = configuration;
-    this.postgres = postgres;
+    this.folder = server.folder();
+    this.versions = server.versions();
+    this.configuration = server.configuration();
+    this.sessions = server.sessions();
+    this.consumers = new Consumers(folder.data);
+    this.writers = new WriterBlock(folder.data, server.clientAccess());
   }
 
   /** Creates the new, empty database system while the old server is still running. */
   @Override
   public synchronized void prepare(int major) throws Exception {
-    Commands next = programs(major);
-    RunningServer server = RunningServer.ask(postgres);
-    // The upgrade check has already looked for these obstacles, but the database may have changed
-    // since.
-    Query query = sql -> postgres.ask(sql, Session.Reader::texts);
-    int from = folder.binariesMajorVersion();
-    requireNone(OwnSubscriptions.obstacles(from, query));
+    Commands next = new Commands(programs(major));
+    RunningServer server = RunningServer.ask(sessions);
     folder.side.clearUpgrade();
     Copy copy = CopyFile.fresh(me);
     List<String> wal =
         folder.side.walOf(copy).map(place -> List.of("--waldir=" + place)).orElse(List.of());
     EmptyCluster.create(next, major, folder.side.upgrade, folder.data, server, wal);
-    // This is checked last, so that it runs as close to the shutdown as possible.
-    requireNone(UnconsumedChanges.obstacles(folder.data, query));
-    prepared = Optional.of(copy);
+    // The upgrade check may have been skipped or overridden, and the database may have changed.
+    requireNone(OwnSubscriptions.obstacles(new AllDatabases(sessions)));
+    try (Session session = sessions.open(RunningServer.TIMEOUT)) {
+      requireNone(consumers.obstacles(session, Consumers.TIMEOUT));
+      slots = LogicalSlot.all(session);
+    }
+    prepared = Optional.of(new Prepared(copy, server));
+  }
+
+  /**
+   * Blocks writers, and waits until the consumers have confirmed the last change. Does nothing on a
+   * server that has no logical slots and allows no prepared transactions.
+   */
+  @Override
+  public synchronized void drain() throws Exception {
+    sessions.resumeLogins();
+    try (Session session = sessions.open(RunningServer.TIMEOUT)) {
+      slots = LogicalSlot.all(session);
+      if (slots.isEmpty() && session.text("show max_prepared_transactions").equals("0")) {
+        return;
+      }
+      Duration delay = Duration.ZERO;
+      try {
+        writers.begin(session);
+        requireNone(PreparedTransactions.obstacles(session));
+        session.run("checkpoint"); // This flushes asynchronous commits too.
+        requireNone(consumers.obstacles(session, Consumers.TIMEOUT));
+        slots = LogicalSlot.all(session);
+        delay = SHUTDOWN_DELAY;
+      } finally {
+        writers.endAfter(delay);
+      }
+    }
   }
 
   private static void requireNone(List<Finding> obstacles) {
     if (!obstacles.isEmpty()) {
       Finding first = obstacles.getFirst();
-      throw new PostgresException(first.problem() + ": " + first.remedy());
+      throw new PostgresException(first.problem() + "; " + first.remedy());
     }
   }
 
-  private Commands programs(int major) {
-    return new Commands(
-        versions
-            .folder(major)
-            .orElseThrow(
-                () ->
-                    new PostgresException(
-                        "PostgreSQL %d is not installed here: it was not found in %s"
-                            .formatted(major, versions.searchPath(major)))));
+  private Path programs(int major) {
+    return versions
+        .folder(major)
+        .orElseThrow(
+            () ->
+                new PostgresException(
+                    "PostgreSQL %d is not installed here: it was not found in %s"
+                        .formatted(major, versions.searchPath(major))));
   }
 
   /**
@@ -104,78 +132,49 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
    */
   @Override
   public synchronized DataDirectory.Present complete(int major) throws Exception {
-    Copy copy =
+    Prepared plan =
         prepared.orElseThrow(
             () -> new PostgresException("the new database system has not been prepared"));
     prepared = Optional.empty();
+    consumers.requireConfirmed(slots);
     Path made = folder.side.upgrade;
-    Path work = folder.side.createUpgradeFolder();
-    Commands next = programs(major).in(work);
-    running = next;
+    PgUpgrade upgrade =
+        new PgUpgrade(
+            plan.server(),
+            new PgUpgrade.Side(versions.commands().folder(), folder.data),
+            new PgUpgrade.Side(programs(major), made),
+            folder.side.createUpgradeFolder());
+    running = upgrade;
     try {
-      next.run(TIMEOUT, command(next, made, work));
-    } catch (PostgresException e) {
-      killServer();
-      throw new PostgresException(CheckOutput.reason(String.valueOf(e.getMessage())), e);
+      upgrade.run(slots);
     } finally {
       running = null;
     }
-    OldFiles.link(folder.data, made);
     // The new server waits for a synchronous standby from its first start, so that no commit is
     // acknowledged before the cluster state contains the new database system.
     String standbys = configuration.runtime(folder.data).synchronousStandbyNames();
     configuration.changeRuntime(made, old -> RuntimeSettings.EMPTY.waitingFor(standbys, ""));
-    configuration.generate(made, major, ControlFile.of(made).limits());
-    Durable.write(made.resolve(AfterUpgrade.MARK), "");
-    new CopyFile(me, made).write(copy);
     ControlFile control = ControlFile.of(made);
+    configuration.generate(made, major, control.limits());
+    Durable.write(made.resolve(AfterUpgrade.MARK), "");
+    RemainingWork.begin(made, new Commands(programs(major)), plan.server().major(), major);
+    new CopyFile(me, made).write(plan.copy());
     FirstWrite.begin(made, control);
     return new DataDirectory.Present(
         control.systemId(),
         major,
-        Optional.of(copy),
+        Optional.of(plan.copy()),
         control.timeline(),
         Optional.empty(),
         Map.of());
   }
 
-  private List<String> command(Commands next, Path made, Path work) {
-    int port = configuration.port();
-    return new ArrayList<>(
-        List.of(
-            "pg_upgrade",
-            "--link",
-            "--jobs=" + Runtime.getRuntime().availableProcessors(),
-            "--old-bindir=" + versions.commands().folder(),
-            "--new-bindir=" + next.folder(),
-            "--old-datadir=" + folder.data,
-            "--new-datadir=" + made,
-            "--old-options=" + WITHOUT_WORKERS,
-            "--new-options=" + WITHOUT_WORKERS,
-            "--old-port=" + port,
-            // pg_upgrade requires two different ports. The new port is used only in the name of a
-            // Unix socket.
-            "--new-port=" + (port == 1 ? 2 : port - 1),
-            "--socketdir=" + work,
-            "--username=postgres"));
-  }
-
-  /** Kills {@code pg_upgrade} and the servers that it started. May be called from any thread. */
-  public void cancel() throws Exception {
-    Commands current = running;
+  /** Called when the server is stopped or killed. May be called from any thread. */
+  void cancel() throws Exception {
+    writers.keep();
+    PgUpgrade current = running;
     if (current != null) {
       current.cancel();
-      killServer();
     }
-  }
-
-  /**
-   * Kills the new version's server. {@code pg_upgrade} starts that server with {@code pg_ctl}, so
-   * the server is not its descendant and survives when {@code pg_upgrade} is killed. The old
-   * version's server needs no special handling, because it runs in the data directory and is killed
-   * with the other processes there.
-   */
-  private void killServer() throws Exception {
-    Processes.end(folder.side.upgrade);
   }
 }

@@ -75,15 +75,17 @@ record NewPrograms(int major, Commands commands, Path data) {
                             ? "does not recognize"
                             : "rejects the value of",
                         setting.getKey()),
-                "remove it from regent.postgres.settings, or give it a value that both"
-                    + " versions accept"));
+                "remove it from regent.postgres.settings and from the configuration files in %s,"
+                        .formatted(data)
+                    + " or give it a value that both versions accept"));
       }
     }
     return findings;
   }
 
-  /** Checks extensions, preloaded libraries and collations. Takes a few seconds. */
-  List<Finding> ofDatabases(String preloaded) throws IOException, InterruptedException {
+  /** Checks extensions, preloaded libraries, output plugins and collations. Takes a few seconds. */
+  List<Finding> ofDatabases(String preloaded, List<LogicalSlot> slots)
+      throws IOException, InterruptedException {
     List<Finding> findings = new ArrayList<>();
     try (ScratchServer here = new ScratchServer(commands)) {
       Map<String, List<String>> extensions = Extensions.in(data);
@@ -107,6 +109,17 @@ record NewPrograms(int major, Commands commands, Path data) {
                   "shared_preload_libraries names %s, which is not installed for PostgreSQL %d here"
                       .formatted(library, major),
                   "install its package for PostgreSQL %d on every data member".formatted(major)));
+        }
+      }
+      for (LogicalSlot slot : slots) {
+        if (!here.hasLibrary(slot.plugin())) {
+          findings.add(
+              UpgradeFindings.obstacle(
+                  ProblemCode.UPGRADE_PACKAGES_MISSING,
+                  "the slot %s uses the plugin %s, which is not installed for PostgreSQL %d here"
+                      .formatted(slot.name(), slot.plugin(), major),
+                  "install its package for PostgreSQL %d on every data member, or drop the slot"
+                      .formatted(major)));
         }
       }
       int number = 0;

@@ -1,36 +1,92 @@
 package dev.regent.node.addon.upgrade.server;
 
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Finds subscriptions that {@code pg_upgrade} would break. When the old version is below 17, {@code
- * pg_upgrade} migrates a subscription without its table list and its replication position. Once
- * enabled, such a subscription confirms every change to the publisher but applies none.
+ * Migrates this cluster's subscriptions from a version before 17. From such a version, {@code
+ * pg_upgrade} creates a subscription disabled, without its table list and without its position.
+ * Once enabled, it would confirm every change to the publisher but apply none.
  */
 final class OwnSubscriptions {
-  private static final int FIRST_MIGRATED_VERSION = 17;
-
-  private static final String NAMES =
+  /** A table can be migrated before its initial copy (state i) and after it (state r). */
+  private static final String COPYING =
       """
-      select format('%I in the database %I', subname, datname)
-        from pg_subscription join pg_database on pg_database.oid = subdbid order by 1""";
+      select distinct format('%I in the database %I', subname, current_database())
+        from pg_subscription_rel join pg_subscription on oid = srsubid
+        where srsubstate not in ('i', 'r')""";
+
+  private static final String DATABASES =
+      """
+      select distinct encode(namesend(datname), 'hex')
+        from pg_subscription join pg_database on pg_database.oid = subdbid""";
+
+  private static final String STILL_COPYING = "copying";
+
+  /**
+   * Generates the statements for the new version. {@code pg_upgrade} preserves the OIDs of
+   * databases and tables, but not those of subscriptions.
+   */
+  private static final String STATEMENTS =
+      """
+      with subscription as (
+        select oid, subenabled,
+            format('subdbid = %s and encode(namesend(subname), ''hex'') = %L',
+              subdbid, encode(namesend(subname), 'hex')) as condition
+          from pg_subscription
+          where subdbid = (select oid from pg_database where datname = current_database()))
+      select case when srsubstate not in ('i', 'r') then 'copying' else
+          format('insert into pg_subscription_rel select oid, %s, %L, %L from pg_subscription where %s',
+            srrelid, srsubstate, srsublsn, condition) end
+        from subscription join pg_subscription_rel on srsubid = oid
+      union all
+      select format('select pg_replication_origin_advance(''pg_'' || oid, %L) from pg_subscription where %s',
+            remote_lsn, condition)
+        from subscription join pg_replication_origin_status on external_id = 'pg_' || oid
+      union all
+      select 'update pg_subscription set subenabled = true where ' || condition
+        from subscription where subenabled""";
 
   private OwnSubscriptions() {}
 
-  static List<Finding> obstacles(int from, Query query) throws Exception {
-    List<String> names = query.rows(NAMES).stream().map(List::getFirst).toList();
-    if (from >= FIRST_MIGRATED_VERSION || names.isEmpty()) {
-      return List.of();
+  /** Reports the subscriptions that no upgrade can migrate at the moment. */
+  static List<Finding> obstacles(AllDatabases databases) throws SQLException {
+    List<String> names = databases.ask(COPYING);
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            UpgradeFindings.obstacle(
+                ProblemCode.UPGRADE_SUBSCRIPTIONS,
+                "these subscriptions are still copying tables, and cannot be migrated: "
+                    + String.join(", ", names),
+                "wait until the initial copy has finished, or drop the subscriptions"));
+  }
+
+  /**
+   * Reads the subscriptions' final state from the stopped old version. Returns the statements that
+   * restore it in the new version, by database.
+   */
+  static Map<String, List<String>> export(SingleUserServer old)
+      throws IOException, InterruptedException {
+    Map<String, List<String>> statements = new LinkedHashMap<>();
+    for (String encoded : old.ask("template1", DATABASES)) {
+      String database = new String(HexFormat.of().parseHex(encoded), StandardCharsets.UTF_8);
+      List<String> found = old.ask(database, STATEMENTS);
+      if (found.contains(STILL_COPYING)) {
+        throw new PostgresException(
+            "a subscription in the database %s is still copying tables".formatted(database));
+      }
+      statements.put(database, found);
     }
-    return List.of(
-        UpgradeFindings.obstacle(
-            ProblemCode.UPGRADE_SUBSCRIPTIONS,
-            "after an upgrade from PostgreSQL %d, these subscriptions would silently discard changes: %s"
-                .formatted(from, String.join(", ", names)),
-            "disable each subscription, note its remote_lsn in pg_replication_origin_status, set"
-                + " slot_name = NONE and drop it; after the upgrade, create it again on the same"
-                + " slot at that position (regent explain UPGRADE_SUBSCRIPTIONS has the statements)"));
+    return statements;
   }
 }

@@ -2,176 +2,115 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ServerSocketFolder;
-import dev.regent.node.postgres.process.TemporaryServer;
+import dev.regent.node.postgres.process.Processes;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import java.io.IOException;
+import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Rehearses an upgrade while the old server is running: runs {@code pg_upgrade --check}, then
- * restores the whole schema into an empty database system of the new version. The old server is
- * only read.
+ * Rehearses an upgrade while the old server is running: runs the real {@code pg_upgrade} on a
+ * {@link CatalogCopy}, and starts the result with the operator's settings.
  */
-final class Rehearsal implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofHours(2);
+final class Rehearsal {
+  /** The part of the downtime that is not rehearsed: the shutdown, the start and the promotion. */
+  private static final Duration RESTART = Duration.ofSeconds(2);
 
-  /** The number of attempts to dump the schema, because a recovery conflict may cancel the dump. */
-  private static final int ATTEMPTS = 5;
-
-  private static final String CANCELLED = "conflict with recovery";
-  private static final Pattern ERROR = Pattern.compile("ERROR: +(.*)");
-
-  /**
-   * This error is harmless, because {@code initdb} has already created the role in the new system.
-   */
-  private static final String EXPECTED = "role \"postgres\" already exists";
-
-  private static final int NAMED = 5;
-
-  private final Commands old;
-  private final Commands next;
-  private final Path data;
-  private final int port;
+  private final PostgresSettings settings;
+  private final Sessions sessions;
   private final RunningServer server;
-  private final Path folder;
-  private final Path directory;
+  private final Consumer<String> progress;
+  private Optional<Duration> downtime = Optional.empty();
+
+  Rehearsal(
+      PostgresSettings settings,
+      Sessions sessions,
+      RunningServer server,
+      Consumer<String> progress) {
+    this.settings = settings;
+    this.sessions = sessions;
+    this.server = server;
+    this.progress = progress;
+  }
+
+  /** Returns the estimated downtime; empty unless {@code pg_upgrade} has succeeded. */
+  Optional<Duration> downtime() {
+    return downtime;
+  }
 
   /**
-   * Creates an empty working folder for the rehearsal.
+   * Runs the rehearsal in a temporary folder, and returns the problem that stopped it.
    *
-   * @param old the binaries of the running server
-   * @param next the binaries of the new version
-   * @param port the port of the running server
+   * @param starts whether to start the result, which is pointless if a setting is known to be wrong
    */
-  Rehearsal(Commands old, Commands next, Path data, int port, RunningServer server)
-      throws IOException {
-    this.old = old;
-    this.data = data;
-    this.port = port;
-    this.server = server;
-    this.folder = new SideFolder(data).rehearsal();
-    this.directory = folder.resolve("new");
-    this.next = next.in(folder);
-  }
-
-  /** Creates the empty database system with the same checksum and WAL options as the old one. */
-  void create(int major) throws IOException, InterruptedException {
-    EmptyCluster.create(next, major, directory, data, server, List.of());
-  }
-
-  /** Runs {@code pg_upgrade --check}, and returns the problem that it reports, if any. */
-  List<Finding> check() throws IOException, InterruptedException {
-    Path shown = new OldPrograms(old).in(folder.resolve("old"));
+  List<Finding> run(Commands old, NewPrograms next, boolean starts) throws Exception {
+    Path folder = new SideFolder(next.data()).rehearsal();
+    Path copy = folder.resolve("old");
+    Path upgraded = folder.resolve("new");
     try {
-      next.run(
-          TIMEOUT,
-          List.of(
-              "pg_upgrade",
-              "--check",
-              "--old-bindir=" + shown,
-              "--new-bindir=" + next.folder(),
-              "--old-datadir=" + data,
-              "--new-datadir=" + directory,
-              "--old-port=" + port,
-              // pg_upgrade requires two different ports. The new port is used only in the name of a
-              // Unix socket.
-              "--new-port=" + (port == 1 ? 2 : port - 1),
-              "--socketdir=" + folder,
-              "--username=postgres"));
+      progress.accept("copying the catalogs");
+      new CatalogCopy(next.data(), sessions, copy).create(old);
+      EmptyCluster.create(next.commands(), next.major(), upgraded, copy, server, List.of());
+      progress.accept("running pg_upgrade on the copy");
+      List<Finding> findings =
+          upgrade(
+              new PgUpgrade(
+                  server,
+                  new PgUpgrade.Side(old.folder(), copy),
+                  new PgUpgrade.Side(next.commands().folder(), upgraded),
+                  folder));
+      return findings.isEmpty() && starts ? start(next, upgraded) : findings;
+    } finally {
+      Processes.end(copy);
+      Processes.end(upgraded);
+      Durable.deleteTree(folder);
+    }
+  }
+
+  private List<Finding> upgrade(PgUpgrade upgrade) throws Exception {
+    long begin = System.nanoTime();
+    try {
+      upgrade.run(List.of());
+    } catch (PostgresException e) {
+      return List.of(
+          UpgradeFindings.obstacle(
+              ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
+              String.valueOf(e.getMessage()),
+              "fix this problem, then check again: pg_upgrade reports only the first"
+                  + " problem that it finds"));
+    }
+    downtime = Optional.of(RESTART.plusNanos(System.nanoTime() - begin));
+    return List.of();
+  }
+
+  private List<Finding> start(NewPrograms next, Path upgraded) throws Exception {
+    new Configuration(new MemberId("rehearsal"), settings, List.of())
+        .generate(upgraded, next.major(), ControlFile.of(upgraded).limits());
+    Durable.write(upgraded.resolve("regent.runtime.conf"), "");
+    try {
+      new SingleUserServer(next.commands(), upgraded).run("template1", List.of());
       return List.of();
     } catch (PostgresException e) {
-      return List.of(CheckOutput.finding(String.valueOf(e.getMessage())));
+      return List.of(
+          UpgradeFindings.obstacle(
+              ProblemCode.UPGRADE_SETTING_REJECTED,
+              "PostgreSQL %d does not start with this member's settings: %s"
+                  .formatted(
+                      next.major(),
+                      String.valueOf(e.getMessage())
+                          .replace(upgraded.toString(), next.data().toString())),
+              "correct the setting in regent.postgres.settings or in the file that the message"
+                  + " names, on every data member"));
     }
-  }
-
-  /** Restores the schema into the new version, and reports the errors. */
-  List<Finding> schema() throws Exception {
-    Path dump = folder.resolve("schema.sql");
-    dump(dump);
-    String said;
-    try (TemporaryServer trial =
-        TemporaryServer.start(
-            next,
-            directory,
-            folder,
-            Map.of(
-                "port", Integer.toString(port),
-                "fsync", "off",
-                "autovacuum", "off",
-                // Subscriptions and the jobs of extensions must not run in the rehearsal.
-                "max_logical_replication_workers", "0",
-                "max_worker_processes", "0"))) {
-      said =
-          next.run(
-              TIMEOUT,
-              List.of(
-                  "psql",
-                  "--no-psqlrc",
-                  "--quiet",
-                  "--output=/dev/null",
-                  "--host=" + trial.sockets,
-                  "--port=" + port,
-                  "--username=postgres",
-                  "--dbname=postgres",
-                  "--file=" + dump));
-    }
-    Set<String> errors =
-        ERROR
-            .matcher(said)
-            .results()
-            .map(error -> error.group(1))
-            .filter(error -> !error.equals(EXPECTED))
-            .collect(Collectors.toCollection(LinkedHashSet::new));
-    return errors.isEmpty()
-        ? List.of()
-        : List.of(
-            UpgradeFindings.obstacle(
-                ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
-                "the new version rejects parts of the schema: "
-                    + errors.stream().limit(NAMED).collect(Collectors.joining("; "))
-                    + (errors.size() > NAMED ? "; and more" : ""),
-                "change or drop these objects, then check again; for a syntax error, first"
-                    + " update the new version's packages"));
-  }
-
-  /** Dumps the schema without tablespaces, because the running server uses their directories. */
-  private void dump(Path to) throws IOException, InterruptedException {
-    List<String> command =
-        List.of(
-            "pg_dumpall",
-            "--schema-only",
-            "--no-role-passwords",
-            "--no-tablespaces",
-            "--no-sync",
-            "--host=" + new ServerSocketFolder(data, port).folder,
-            "--port=" + port,
-            "--username=postgres",
-            "--file=" + to);
-    for (int attempt = 1; ; attempt++) {
-      try {
-        next.run(TIMEOUT, command);
-        return;
-      } catch (PostgresException e) {
-        if (attempt == ATTEMPTS || !String.valueOf(e.getMessage()).contains(CANCELLED)) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  @Override
-  public void close() throws IOException {
-    Durable.deleteTree(folder);
   }
 }

@@ -1,17 +1,16 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.Session;
-import java.io.IOException;
+import dev.regent.node.postgres.sql.Sessions;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * The facts about the local server that an upgrade needs.
  *
+ * @param major the major version
  * @param checksums whether data checksums are enabled
  * @param libraries the value of {@code shared_preload_libraries}
  * @param installUser the bootstrap superuser, which {@code initdb} created
@@ -20,9 +19,13 @@ import java.util.function.Function;
  * @param databases the number of databases
  * @param archives whether WAL archiving is enabled
  * @param subscriptions the number of subscriptions
- * @param extensionSettings the settings of extensions, as lines for a configuration file
+ * @param schemaSettings the operator's settings that restoring the schema may need, as lines for a
+ *     configuration file
+ * @param locksForDump a value of {@code max_locks_per_transaction} with which {@code pg_dump} can
+ *     lock all tables
  */
 record RunningServer(
+    int major,
     boolean checksums,
     String libraries,
     String installUser,
@@ -31,10 +34,14 @@ record RunningServer(
     int databases,
     boolean archives,
     int subscriptions,
-    String extensionSettings) {
-  private static final String QUERY =
+    String schemaSettings,
+    int locksForDump) {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String FACTS =
       """
-      select current_setting('data_checksums'), current_setting('shared_preload_libraries'),
+      select current_setting('server_version_num')::int / 10000,
+        current_setting('data_checksums'), current_setting('shared_preload_libraries'),
         (select rolname from pg_authid where oid = 10), cast(pg_is_in_recovery() as text),
         (select count(*) from pg_replication_slots where slot_type = 'logical'),
         (select count(*) from pg_database), current_setting('archive_mode'),
@@ -42,32 +49,33 @@ record RunningServer(
         (select string_agg(format('%s = ''%s''', name,
             replace(replace(replace(setting, chr(92), repeat(chr(92), 2)), '''', ''''''),
               chr(10), chr(92) || 'n')), chr(10) order by seqno)
-          from pg_file_settings where error is null and name like '%.%' and name not like 'regent.%')\
+          from pg_file_settings
+          where error is null and (name like '%.%' and name not like 'regent.%'
+            or lower(name) in ('max_locks_per_transaction', 'max_stack_depth', 'dynamic_library_path',
+              'extension_control_path', 'track_commit_timestamp'))),
+        current_setting('max_locks_per_transaction'), current_setting('max_connections')\
       """;
 
-  static RunningServer ask(Function<String, CompletionStage<List<List<String>>>> postgres) {
-    return of(postgres.apply(QUERY).toCompletableFuture().join());
-  }
+  private static final String TABLES = "select count(*) from pg_class where relkind in ('r', 'p')";
 
-  static RunningServer ask(PersistentSession postgres)
-      throws SQLException, IOException, InterruptedException {
-    return of(postgres.ask(QUERY, Session.Reader::texts));
-  }
-
-  private static RunningServer of(List<List<String>> rows) {
-    if (rows.isEmpty()) {
-      throw new PostgresException("PostgreSQL is not running on this member");
+  static RunningServer ask(Sessions sessions) throws SQLException {
+    List<String> row;
+    try (Session session = sessions.open(TIMEOUT)) {
+      row = session.ask(FACTS, Session.Reader::texts).getFirst();
     }
-    List<String> row = rows.getFirst();
+    int tables = new AllDatabases(sessions).ask(TABLES).stream().mapToInt(Integer::parseInt).sum();
     return new RunningServer(
-        row.get(0).equals("on"),
-        row.get(1),
+        Integer.parseInt(row.get(0)),
+        row.get(1).equals("on"),
         row.get(2),
-        row.get(3).equals("true"),
-        Integer.parseInt(row.get(4)),
+        row.get(3),
+        row.get(4).equals("true"),
         Integer.parseInt(row.get(5)),
-        !row.get(6).equals("off"),
-        Integer.parseInt(row.get(7)),
-        row.get(8));
+        Integer.parseInt(row.get(6)),
+        !row.get(7).equals("off"),
+        Integer.parseInt(row.get(8)),
+        row.get(9),
+        // The lock table's capacity is this setting times the number of possible connections.
+        Math.max(Integer.parseInt(row.get(10)), 2 * tables / Integer.parseInt(row.get(11))));
   }
 }

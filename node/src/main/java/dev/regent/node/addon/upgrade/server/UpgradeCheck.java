@@ -1,25 +1,26 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.process.ServerVersion;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,10 +38,11 @@ public final class UpgradeCheck {
   private static final String FROM_FILES =
       """
       select distinct on (lower(name)) name, setting from pg_file_settings
-        where applied and sourcefile not like '%/regent.conf'
-          and sourcefile not like '%/regent.runtime.conf'
+        where sourcefile not like '%/regent.conf' and sourcefile not like '%/regent.runtime.conf'
         order by lower(name), seqno desc\
       """;
+
+  private static final String INSTALL_USER = "postgres";
 
   private static final String SIZE =
       "select cast(sum(pg_database_size(oid)) as bigint) from pg_database";
@@ -51,19 +53,16 @@ public final class UpgradeCheck {
   private static final long INITIAL_WAL = 500L << 20;
 
   private final Supplier<PostgresSettings> settings;
-  private final Function<String, CompletionStage<List<List<String>>>> postgres;
+  private final Sessions sessions;
 
   /**
    * Creates the check without running it.
    *
    * @param settings supplies the current content of the configuration file
-   * @param postgres runs a query on this member's server
    */
-  public UpgradeCheck(
-      Supplier<PostgresSettings> settings,
-      Function<String, CompletionStage<List<List<String>>>> postgres) {
+  public UpgradeCheck(Supplier<PostgresSettings> settings, Sessions sessions) {
     this.settings = settings;
-    this.postgres = postgres;
+    this.sessions = sessions;
   }
 
   /**
@@ -86,10 +85,10 @@ public final class UpgradeCheck {
   }
 
   /**
-   * Checks this member. Blocks for a few seconds, plus the time to restore the schema if {@code
+   * Checks this member. Blocks for a few seconds, plus the time of the rehearsal if {@code
    * rehearse} is set.
    *
-   * @param rehearse whether to restore the whole schema, which only one member needs to do
+   * @param rehearse whether to run a {@link Rehearsal}, which only one member needs to do
    * @param progress receives a short description of each step
    */
   public Result run(int major, boolean rehearse, Consumer<String> progress) {
@@ -129,81 +128,60 @@ public final class UpgradeCheck {
     findings.addAll(unfit);
     RunningServer server;
     try {
-      server = RunningServer.ask(postgres);
-    } catch (PostgresException | CompletionException e) {
+      server = RunningServer.ask(sessions);
+    } catch (SQLException e) {
       findings.add(unknown("the server", e));
       return new Result(version[0], findings, Optional.empty());
     }
     progress.accept("settings, extensions, disk space");
-    findings.addAll(part("the free disk space", () -> diskSpace(server, data, major)));
-    findings.addAll(part("the settings", () -> programs.ofSettings(requested(now))));
-    findings.addAll(part("the extensions", () -> programs.ofDatabases(server.libraries())));
-    findings.addAll(
-        part(
-            "replication and archiving",
-            () ->
-                UpgradeWarnings.notes(
-                    ServerVersion.of(versions.commands()).major(), major, server)));
-    Query query = sql -> postgres.apply(sql).toCompletableFuture().join();
-    findings.addAll(
-        part(
-            "the subscriptions",
-            () ->
-                OwnSubscriptions.obstacles(ServerVersion.of(versions.commands()).major(), query)));
-    findings.addAll(
-        part("the logical replication slots", () -> UnconsumedChanges.obstacles(data, query)));
-    Optional<Duration> outage = Optional.empty();
-    if (rehearse && unfit.isEmpty()) {
-      Rehearsed rehearsed = rehearse(versions.commands(), next, major, now, server, progress);
-      findings.addAll(rehearsed.findings());
-      outage = rehearsed.outage();
+    List<Finding> ofSettings = part("the settings", () -> programs.ofSettings(requested(now)));
+    findings.addAll(ofSettings);
+    findings.addAll(ofServer(programs, server));
+    if (!rehearse || !unfit.isEmpty() || !server.installUser().equals(INSTALL_USER)) {
+      return new Result(version[0], findings, Optional.empty());
     }
-    return new Result(version[0], findings, outage);
-  }
-
-  private record Rehearsed(List<Finding> findings, Optional<Duration> outage) {}
-
-  private static Rehearsed rehearse(
-      Commands old,
-      Commands next,
-      int major,
-      PostgresSettings settings,
-      RunningServer server,
-      Consumer<String> progress) {
-    if (!server.installUser().equals("postgres")) {
-      return new Rehearsed(
-          List.of(
-              UpgradeFindings.obstacle(
-                  ProblemCode.UPGRADE_INSTALL_USER,
-                  ("pg_upgrade must log in as the bootstrap superuser %s, but Regent runs it"
-                          + " only as postgres")
-                      .formatted(server.installUser()),
-                  "migrate to a new cluster with pg_dumpall or logical replication")),
-          Optional.empty());
-    }
-    Path data = settings.dataDirectory().toAbsolutePath().normalize();
-    List<Finding> findings = new ArrayList<>();
-    long[] took = new long[1];
+    Rehearsal rehearsal = new Rehearsal(now, sessions, server, progress);
     findings.addAll(
         part(
             "the schema",
+            () -> rehearsal.run(versions.commands(), programs, ofSettings.isEmpty())));
+    return new Result(version[0], findings, rehearsal.downtime());
+  }
+
+  private List<Finding> ofServer(NewPrograms programs, RunningServer server) {
+    List<Finding> findings = new ArrayList<>();
+    if (!server.installUser().equals(INSTALL_USER)) {
+      findings.add(
+          UpgradeFindings.obstacle(
+              ProblemCode.UPGRADE_INSTALL_USER,
+              "pg_upgrade must log in as the bootstrap superuser %s, but Regent runs it only as postgres"
+                  .formatted(server.installUser()),
+              "migrate to a new cluster with pg_dumpall or logical replication"));
+    }
+    findings.addAll(
+        part("the free disk space", () -> diskSpace(server, programs.data(), programs.major())));
+    findings.addAll(
+        part(
+            "the extensions",
+            () -> programs.ofDatabases(server.libraries(), ask(LogicalSlot::all))));
+    findings.addAll(UpgradeWarnings.notes(server.major(), programs.major(), server));
+    findings.addAll(
+        part("the subscriptions", () -> OwnSubscriptions.obstacles(new AllDatabases(sessions))));
+    findings.addAll(
+        part(
+            "the logical replication slots",
             () -> {
-              try (Rehearsal rehearsal = new Rehearsal(old, next, data, settings.port(), server)) {
-                progress.accept("pg_upgrade --check");
-                rehearsal.create(major);
-                long begin = System.nanoTime();
-                List<Finding> found = new ArrayList<>(rehearsal.check());
-                progress.accept("restoring the schema into the new version");
-                found.addAll(rehearsal.schema());
-                took[0] = System.nanoTime() - begin;
-                return found;
+              try (Session session = sessions.open(RunningServer.TIMEOUT)) {
+                return new Consumers(programs.data()).obstacles(session, Consumers.TIMEOUT);
               }
             }));
-    return new Rehearsed(
-        findings,
-        took[0] == 0
-            ? Optional.empty()
-            : Optional.of(DowntimeEstimate.after(Duration.ofNanos(took[0]))));
+    return findings;
+  }
+
+  private <T> T ask(PersistentSession.Use<T> question) throws SQLException {
+    try (Session session = sessions.open(RunningServer.TIMEOUT)) {
+      return question.of(session);
+    }
   }
 
   private static List<Finding> part(String what, Part part) {
@@ -219,13 +197,9 @@ public final class UpgradeCheck {
   }
 
   private static Finding unknown(String what, Exception failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
     return UpgradeFindings.obstacle(
         ProblemCode.UPGRADE_CHECK_FAILED,
-        "cannot check %s: %s".formatted(what, Failures.describe(cause)),
+        "cannot check %s: %s".formatted(what, Failures.describe(failure)),
         "fix the reported error, then run regent upgrade with --check again");
   }
 
@@ -234,11 +208,7 @@ public final class UpgradeCheck {
    * one for a rollback.
    */
   private List<Finding> diskSpace(RunningServer server, Path data, int major) throws Exception {
-    long needed =
-        server.standby()
-            ? Long.parseLong(
-                postgres.apply(SIZE).toCompletableFuture().join().getFirst().getFirst())
-            : 0;
+    long needed = server.standby() ? Long.parseLong(ask(session -> session.text(SIZE))) : 0;
     long all = needed + INITIAL_WAL + CATALOGS * server.databases();
     Path beside = data.resolveSibling("");
     long free = Files.getFileStore(beside).getUsableSpace();
@@ -254,12 +224,9 @@ public final class UpgradeCheck {
   }
 
   /** Returns the operator's settings, from {@code application.conf} and from adopted files. */
-  private Map<String, String> requested(PostgresSettings now) {
+  private Map<String, String> requested(PostgresSettings now) throws SQLException {
     Map<String, String> requested = new HashMap<>();
-    postgres
-        .apply(FROM_FILES)
-        .toCompletableFuture()
-        .join()
+    ask(session -> session.ask(FROM_FILES, Session.Reader::texts))
         .forEach(row -> requested.put(row.getFirst(), row.getLast()));
     requested.putAll(now.own());
     return requested;

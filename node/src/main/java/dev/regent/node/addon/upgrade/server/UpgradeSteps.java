@@ -3,6 +3,9 @@ package dev.regent.node.addon.upgrade.server;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
+import dev.regent.node.addon.upgrade.after.AfterUpgrade;
+import dev.regent.node.addon.upgrade.after.FirstWrite;
+import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -16,15 +19,15 @@ public final class UpgradeSteps implements ServerExtension {
   private final FirstWrite firstWrite;
   private final AfterUpgrade afterUpgrade;
   private final FormerCopy formerCopy;
+  private final RolledBackSubscriptions subscriptions;
 
   public UpgradeSteps(MemberId me, PostgresSettings settings, ServerContext server) {
     this.server = server;
-    majorUpgrade =
-        new MajorUpgrade(
-            me, server.folder(), server.versions(), server.configuration(), server.questions());
+    majorUpgrade = new MajorUpgrade(me, server);
     firstWrite = new FirstWrite(server.folder().data, server.questions());
     afterUpgrade = new AfterUpgrade(server, firstWrite);
     formerCopy = new FormerCopy(settings);
+    subscriptions = new RolledBackSubscriptions(me, server);
     server.ownTransactions().onBegin(firstWrite::except);
   }
 
@@ -48,6 +51,7 @@ public final class UpgradeSteps implements ServerExtension {
   @Override
   public void prepareFormer() throws IOException {
     formerCopy.dropLogicalSlots();
+    subscriptions.mark(server.folder().side.former);
   }
 
   @Override

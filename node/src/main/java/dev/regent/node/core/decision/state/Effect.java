@@ -135,6 +135,13 @@ public sealed interface Effect {
    */
   record PrepareRestore(String systemId, String keptSystemId) implements ToLifecycle {}
 
+  /**
+   * Blocks writers, runs a checkpoint, and waits until logical replication consumers have confirmed
+   * the last change. The answer is {@link Event.Checkpointed}. Writers are admitted again if this
+   * fails, or if PostgreSQL is not stopped within a few seconds.
+   */
+  record DrainConsumers() implements ToLifecycle {}
+
   /** Shuts PostgreSQL down cleanly, after it has sent its WAL to the standbys. */
   record Stop() implements ToLifecycle {}
 

@@ -512,6 +512,8 @@ public sealed interface Phase {
     public enum Expected {
       /** PostgreSQL makes checkpoints while it serves clients, so that the shutdown is short. */
       CHECKPOINT,
+      /** Writers are blocked, and logical replication consumers are confirming the last change. */
+      DRAIN,
       NOTHING,
       /** PostgreSQL is shut down, and its last processes are about to end. */
       EXIT

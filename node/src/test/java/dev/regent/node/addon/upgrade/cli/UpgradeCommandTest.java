@@ -228,12 +228,40 @@ class UpgradeCommandTest {
     answer = "{\"accepted\": false, \"reason\": \"rejected\"}";
     other.answers("/regent/rollback", 200, asked -> "{\"logicalSlots\": [\"cdc\"]}");
 
+    own.answers(
+        "/regent/rollback",
+        200,
+        asked -> "{\"logicalSlots\": [\"new\"], \"subscriptions\": [\"orders\"]}");
+
     assertThat(own.types(folder, "upgrade", "--back").err())
-        .contains("slots cdc", "--accept-data-loss");
+        .contains("slots cdc, new", "subscriptions orders", "--accept-data-loss");
     assertThat(orders).isEmpty();
 
-    own.types(folder, "upgrade", "--back", "--accept-data-loss");
+    assertThat(own.types(folder, "upgrade", "--back", "--accept-data-loss").out())
+        .contains("slots cdc, new");
     assertThat(orders).containsOnly("{\"order\":\"undo-upgrade\",\"force\":true}");
+  }
+
+  @Test
+  void aProblemIsIgnoredOnlyIfItsCodeIsNamed() {
+    reports("19.0", "19.0", Optional.of(700_000L), OBSTACLE);
+    String command = "upgrade --to 19 --check --ignore UPGRADE_PACKAGES_MISSING";
+    TypedCommand run = own.types(folder, command.split(" "));
+    assertThat(run.out()).contains("about 700 s", "--within 1400", "Found 1 problem");
+    assertThat(run.status()).isEqualTo(1);
+
+    run = own.types(folder, (command + " --within 1400").split(" "));
+
+    assertThat(run.out()).contains("Ignored because of --ignore:\np, s: PostgreSQL 19 is not");
+    assertThat(run.status()).isZero();
+  }
+
+  @Test
+  void theCheckReportsAnUnfinishedUpgrade() {
+    reports("19.0", "19.0", Optional.empty());
+    formerData = "\"s\"";
+    assertThat(own.types(folder, "upgrade", "--to", "19", "--check").out())
+        .contains("[UPGRADE_NOT_FINISHED]", "Found 1 problem");
   }
 
   private void reports(String ofP, String ofS, Optional<Long> outage, Finding... findings) {
@@ -258,7 +286,7 @@ class UpgradeCommandTest {
         {"members": [
           {"member": "p", "role": "primary", "reachable": true, "postgresPort": 5432, "postgres": "%s",
             "host": "127.0.0.1", "managementPort": %d, "ready": true, "phase": "primary"},
-          {"member": "s", "role": "standby", "reachable": true, "postgresPort": 5432, "postgres": "%s",
+          {"member": "s", "role": "standby", "reachable": true, "inSync": true, "postgresPort": 5432, "postgres": "%s",
             "host": "127.0.0.1", "managementPort": %d},
           {"member": "a", "role": "arbiter", "reachable": true, "host": "127.0.0.1", "managementPort": %d}],
          "clusterState": {"epoch": 2, "inSync": [{"member": "s"}], "formerData": [%s]}}

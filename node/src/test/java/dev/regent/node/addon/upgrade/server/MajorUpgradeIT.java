@@ -3,6 +3,8 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.addon.upgrade.after.AfterUpgrade;
+import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
@@ -108,6 +110,8 @@ class MajorUpgradeIT {
         session.run("create table t with (autovacuum_enabled = off) as select 'a'::citext as name");
         session.run("select pg_create_logical_replication_slot('reader', 'test_decoding')");
       }
+      one.app(
+          "create table d (t text); create index words on d using gin (to_tsvector('simple', t))");
 
       one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
       one.ask("stop", one.postgres.stop());
@@ -133,6 +137,10 @@ class MajorUpgradeIT {
                     "select string_agg(data, ' ') from pg_logical_slot_get_changes('reader', null, null)"))
             .contains("INSERT: name[public.citext]:'written since'");
       }
+      RemainingWork remaining = new RemainingWork(one.postgres.context());
+      assertThat(remaining.findings()).singleElement().asString().contains("app.public.words");
+      one.app("reindex index words");
+      assertThat(remaining.findings()).isEmpty();
     }
   }
 

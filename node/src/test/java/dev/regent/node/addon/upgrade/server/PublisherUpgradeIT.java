@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
+import java.sql.SQLException;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,50 +18,50 @@ class PublisherUpgradeIT {
   private static final String CONSUME =
       "select pg_replication_slot_advance('cdc', pg_current_wal_flush_lsn())";
 
+  private static final String CHANGES =
+      "select string_agg(data, ', ') from pg_logical_slot_get_changes('cdc', null, null)"
+          + " where data like 'table%'";
+
   @TempDir Path folder;
 
   @Test
-  void changesInTheSlotsDatabasePreventTheUpgradeUntilTheyAreConsumed() throws Exception {
+  void anUnconfirmedChangeCancelsTheUpgradeAndClientsAreAdmittedAgain() throws Exception {
     Map<String, String> settings = Map.of("wal_level", "logical", "autovacuum", "off");
     try (TestMember one = TestMember.ofVersion(17, "one", folder, settings).asFirstPrimary()) {
-      try (Session app = one.sessions().open("app", Upgrades.TIMEOUT);
-          Session other = one.superuser()) {
-        app.run("create table public.t (n int)");
-        app.run("select pg_create_logical_replication_slot('cdc', 'test_decoding')");
-        app.run("insert into public.t values (1)");
-        assertThatThrownBy(() -> one.ask("prepare", one.postgres.prepareUpgrade(18)))
-            .as("the consumer is behind")
-            .hasMessageContaining("cdc");
+      one.app("create table t (n int)");
+      run(one, "app", "select pg_create_logical_replication_slot('cdc', 'test_decoding')");
+      one.ask("prepare", one.postgres.prepareUpgrade(18));
+      one.app("insert into t values (1)");
 
-        AtomicBoolean writing = new AtomicBoolean(true);
-        FutureTask<Boolean> load =
-            new FutureTask<>(
-                () ->
-                    Polling.until(
-                        Upgrades.TIMEOUT,
-                        Duration.ofMillis(50),
-                        () -> {
-                          app.run("insert into public.t values (2)");
-                          app.run(CONSUME);
-                          return !writing.get();
-                        }));
-        Thread.ofVirtual().start(load);
-        List<String> underLoad = Upgrades.obstacles(one, 18, false);
-        writing.set(false);
-        load.get();
-        assertThat(underLoad)
-            .as("the consumer keeps up")
-            .singleElement()
-            .asString()
-            .contains("cdc");
+      assertThatThrownBy(() -> one.ask("drain", one.postgres.drainConsumers()))
+          .hasMessageContaining("no connected consumer: cdc");
 
-        other.run("create table public.elsewhere as select 1 as n");
-      }
-
-      assertThat(Upgrades.obstacles(one, 18, false)).isEmpty();
+      Upgrades.await("clients are admitted again", () -> writes(one));
+      run(one, "app", CONSUME);
+      // Neither a commit in another database nor an aborted transaction needs a confirmation.
+      run(one, "postgres", "create table public.elsewhere as select 1 as n");
+      one.app("begin; insert into t values (3); rollback");
       Upgrades.upgrade(one, 18);
-      assertThat(one.ask("slots", one.postgres.ask("select slot_name from pg_replication_slots")))
-          .containsExactly(List.of("cdc"));
+
+      one.app("insert into t values (4)");
+      try (Session app = one.sessions().open("app", Upgrades.TIMEOUT)) {
+        assertThat(app.text(CHANGES)).isEqualTo("table public.t: INSERT: n[integer]:4");
+      }
+    }
+  }
+
+  private static void run(TestMember member, String database, String sql) throws SQLException {
+    try (Session session = member.sessions().open(database, Upgrades.TIMEOUT)) {
+      session.run(sql);
+    }
+  }
+
+  private static boolean writes(TestMember member) {
+    try {
+      member.app("insert into t values (2)");
+      return true;
+    } catch (SQLException blocked) {
+      return false;
     }
   }
 }

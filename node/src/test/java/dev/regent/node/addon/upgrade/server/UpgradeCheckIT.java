@@ -7,6 +7,7 @@ import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.ServerVersion;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
@@ -38,9 +39,17 @@ class UpgradeCheckIT {
   @Test
   void aStandbyFindsNothingAndIsLeftAsItWas() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
-      one.app("create table t (a int primary key, b text)");
+      one.app(
+          """
+          create table t (a serial primary key, b text);
+          insert into t select n, md5(n::text) from generate_series(2, 5000) n""");
+      try (Session session = one.sessions().open("app", Upgrades.TIMEOUT)) {
+        session.run("vacuum full pg_proc"); // The catalog gets a file number like a user's table.
+      }
       try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {
+        one.app("update t set b = 'WAL for pages that the rehearsal does not copy'");
         List<String> steps = new ArrayList<>();
+        Upgrades.await("the update is replayed", () -> isUpdated(two));
         List<Path> before = files(two.settings.dataDirectory());
 
         UpgradeCheck.Result result = check(two).run(NEXT, true, steps::add);
@@ -69,21 +78,27 @@ class UpgradeCheckIT {
                   PostgresSettingsBuilder.from(one.settings)
                       .own(Map.of("no_such_setting", "a secret", "work_mem", "much"))
                       .build(),
-              one.postgres::ask);
+              one.postgres.context().sessions());
 
       UpgradeCheck.Result result = check.run(NEXT, true, step -> {});
 
       assertThat(obstacles(result))
           .anyMatch(problem -> problem.endsWith("does not recognize the setting no_such_setting"))
           .anyMatch(problem -> problem.endsWith("rejects the value of the setting work_mem"))
-          .anyMatch(problem -> problem.startsWith("pg_upgrade --check:") && problem.contains("t.a"))
+          .anyMatch(problem -> problem.startsWith("pg_upgrade:") && problem.contains("t.a"))
           .noneMatch(problem -> problem.contains("secret"))
           .hasSize(3);
     }
   }
 
+  private static boolean isUpdated(TestMember standby) throws Exception {
+    try (Session session = standby.sessions().open("app", Upgrades.TIMEOUT)) {
+      return session.isTrue("select bool_and(b like 'WAL%') from public.t");
+    }
+  }
+
   private static UpgradeCheck check(TestMember member) {
-    return new UpgradeCheck(() -> member.settings, member.postgres::ask);
+    return new UpgradeCheck(() -> member.settings, member.postgres.context().sessions());
   }
 
   private static List<String> obstacles(UpgradeCheck.Result result) {

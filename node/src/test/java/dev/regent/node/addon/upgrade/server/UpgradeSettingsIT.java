@@ -26,7 +26,9 @@ class UpgradeSettingsIT {
           create function cron_database() returns text immutable language plpgsql
             as 'begin return current_setting(''cron.database_name''); end';
           create table t (name text);
-          create index on t ((name || cron_database()))""");
+          create index on t ((name || cron_database()));
+          alter database app set statement_timeout = 1;
+          alter database app set default_transaction_read_only = on""");
       try (Session session = one.superuser()) {
         for (int number = 1; number <= 11; number++) {
           session.run(

@@ -21,6 +21,12 @@ final class Upgrades {
   /** Upgrades a primary without a standby, and promotes the new version. */
   static void upgrade(TestMember member, int version) {
     member.ask("prepare", member.postgres.prepareUpgrade(version));
+    member.ask("drain", member.postgres.drainConsumers());
+    complete(member, version);
+  }
+
+  /** Runs the steps that follow the preparation and the drain. */
+  static void complete(TestMember member, int version) {
     member.ask("stop", member.postgres.stop());
     member.ask("upgrade", member.postgres.upgrade(version));
     member.ask("use", member.postgres.useUpgraded());
@@ -32,7 +38,7 @@ final class Upgrades {
 
   /** Runs the upgrade check, and returns the problems that would prevent the upgrade. */
   static List<String> obstacles(TestMember member, int version, boolean rehearse) {
-    return new UpgradeCheck(() -> member.settings, member.postgres::ask)
+    return new UpgradeCheck(() -> member.settings, member.postgres.context().sessions())
         .run(version, rehearse, step -> {}).findings().stream()
             .filter(finding -> finding.tone() == Tone.BAD)
             .map(Finding::problem)

@@ -1,7 +1,8 @@
-package dev.regent.node.addon.upgrade.server;
+package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
@@ -23,13 +24,10 @@ import org.slf4j.LoggerFactory;
  * resumes the work after a failover.
  */
 public final class AfterUpgrade {
-  static final String MARK = "regent.upgraded";
+  public static final String MARK = "regent.upgraded";
 
   private static final Logger LOG = LoggerFactory.getLogger(AfterUpgrade.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private static final String DATABASES =
-      "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
 
   private static final String OUTDATED =
       """
@@ -68,12 +66,14 @@ public final class AfterUpgrade {
   private void work() {
     try {
       long begin = System.nanoTime();
-      List<String> databases =
-          maintenanceSession.ask(DATABASES, Session.Reader::texts).stream()
-              .map(List::getFirst)
-              .toList();
+      List<String> databases = new AllDatabases(sessions).names();
+      Statistics statistics = new Statistics();
       List<Step> steps =
-          List.of(this::updateExtensions, Statistics::collectRough, Statistics::collectFull);
+          List.of(
+              this::updateExtensions,
+              Statistics::collectRough,
+              statistics::collectFull,
+              statistics::collectLocked);
       for (Step step : steps) {
         for (String database : databases) {
           try (Session session = sessions.open(database, TIMEOUT)) {
@@ -83,14 +83,12 @@ public final class AfterUpgrade {
       }
       Durable.delete(data.resolve(MARK));
       LOG.info(
-          "the upgrade is complete: extensions and statistics are up to date, after {} s",
+          "finished updating extensions and collecting statistics after the upgrade, in {} s",
           Duration.ofNanos(System.nanoTime() - begin).toSeconds());
     } catch (SQLException | IOException e) {
       LOG.warn(
           "queries may be slow after the upgrade, because statistics are missing; trying again: {}",
           Failures.describe(e));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } finally {
       working.set(false);
     }
@@ -102,6 +100,7 @@ public final class AfterUpgrade {
   }
 
   private void updateExtensions(Session session, String database) throws SQLException, IOException {
+    session.run("set lock_timeout = '5s'");
     for (List<String> extension : session.ask(OUTDATED, Session.Reader::texts)) {
       String update = "alter extension %s update".formatted(extension.getFirst());
       try {

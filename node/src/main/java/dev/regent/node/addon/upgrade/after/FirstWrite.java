@@ -1,4 +1,4 @@
-package dev.regent.node.addon.upgrade.server;
+package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -38,7 +38,7 @@ public final class FirstWrite {
   }
 
   /** Starts the tracking in a directory that {@code pg_upgrade} has just created. */
-  static void begin(Path made, ControlFile control) throws IOException {
+  public static void begin(Path made, ControlFile control) throws IOException {
     new Seen(control.checkpoint().lsn(), List.of()).write(made.resolve(FILE));
   }
 
@@ -78,7 +78,7 @@ public final class FirstWrite {
   }
 
   /** Records that a transaction is the node's own, and does not count as a client write. */
-  synchronized void except(long transaction) throws IOException {
+  public synchronized void except(long transaction) throws IOException {
     if (isOpen()) {
       Seen seen = Seen.read(file);
       List<Long> own = new ArrayList<>(seen.own());

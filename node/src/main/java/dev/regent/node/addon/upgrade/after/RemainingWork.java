@@ -1,0 +1,161 @@
+package dev.regent.node.addon.upgrade.after;
+
+import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lists what is still to do after an upgrade. A file in the data directory describes the upgrade,
+ * and is deleted when nothing remains. The list itself is derived from the catalogs, so it is also
+ * correct on a new primary after a failover.
+ */
+public final class RemainingWork {
+  static final String FILE = "regent.upgrade-tasks";
+
+  /**
+   * From this version on, full text search and pg_trgm use the database's collation provider
+   * instead of libc.
+   */
+  private static final int SEARCH_USES_DATABASE_PROVIDER = 18;
+
+  private static final Pattern NEXT_OID = Pattern.compile("NextOID: +(\\d+)");
+
+  private static final String WITHOUT_STATISTICS =
+      """
+      select format('%I.%s', current_database(), oid::regclass) from pg_class
+        where relkind in ('r', 'm') and relpersistence = 'p' and relispopulated and reltuples <> 0
+          and relfilenode >= 16384
+          and not exists(select from pg_statistic where starelid = pg_class.oid)
+          and exists(select from pg_attribute where attrelid = pg_class.oid and attnum > 0
+            and not attisdropped and attstattarget is distinct from 0)""";
+
+  private static final String OUTDATED_EXTENSIONS =
+      """
+      select format('%I in the database %I', name, current_database())
+        from pg_available_extensions where installed_version <> default_version""";
+
+  private static final String SEARCH_INDEXES =
+      """
+      select format('%I.%s', current_database(), oid::regclass)
+        from pg_index join pg_class on oid = indexrelid
+        where relfilenode >= 16384
+          and (select datlocprovider <> 'c' from pg_database where datname = current_database())
+          and pg_get_indexdef(oid) ~ '_trgm_ops|to_tsvector\\('""";
+
+  private final ServerContext server;
+  private final Path file;
+
+  public RemainingWork(ServerContext server) {
+    this.server = server;
+    this.file = server.folder().data.resolve(FILE);
+  }
+
+  /** Starts the list in a directory that {@code pg_upgrade} has just created. */
+  public static void begin(Path made, Commands programs, int from, int to)
+      throws IOException, InterruptedException {
+    List<String> command = List.of("pg_controldata", made.toString());
+    Matcher next = NEXT_OID.matcher(programs.run(Duration.ofMinutes(1), command));
+    if (!next.find()) {
+      throw new PostgresException("pg_controldata does not report the next OID");
+    }
+    Instant end = Files.getLastModifiedTime(made.resolve(ControlFile.PATH)).toInstant();
+    long lastOid = Long.parseLong(next.group(1)) - 1;
+    Durable.write(made.resolve(FILE), "%d\n%d\n%d\n%s\n".formatted(from, to, lastOid, end));
+  }
+
+  /** Whether Regent itself is still updating extensions and collecting statistics. */
+  public boolean isCollectingStatistics() {
+    return Files.exists(file.resolveSibling(AfterUpgrade.MARK));
+  }
+
+  /** Returns the remaining work. Call it only on the primary. May query every database. */
+  public List<Finding> findings() throws IOException, SQLException {
+    List<Finding> findings = new ArrayList<>();
+    boolean collecting = isCollectingStatistics();
+    if (collecting) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.UPGRADE_NEEDS_ANALYZE,
+              "is still collecting planner statistics after the upgrade, so queries may be slow",
+              "wait; pg_stat_progress_analyze shows the current table"));
+    }
+    if (!Files.exists(file)) {
+      return findings;
+    }
+    List<String> lines = Files.readAllLines(file);
+    // A relation whose file is newer than the upgrade was created or rebuilt since.
+    String isOld = " and relfilenode <= " + Long.parseLong(lines.get(2));
+    AllDatabases databases = new AllDatabases(server.sessions());
+    if (!collecting) {
+      add(
+          findings,
+          ProblemCode.UPGRADE_NEEDS_ANALYZE,
+          "these tables have had no planner statistics since the upgrade: ",
+          databases.ask(WITHOUT_STATISTICS + isOld),
+          "run ANALYZE on them");
+      add(
+          findings,
+          ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
+          "these extensions were not updated after the upgrade: ",
+          databases.ask(OUTDATED_EXTENSIONS),
+          "run ALTER EXTENSION name UPDATE in those databases");
+    }
+    if (changesSearch(Integer.parseInt(lines.get(0)), Integer.parseInt(lines.get(1)))) {
+      add(
+          findings,
+          ProblemCode.UPGRADE_NEEDS_REINDEX,
+          "these text search indexes may miss rows since the upgrade: ",
+          databases.ask(SEARCH_INDEXES + isOld),
+          "run REINDEX INDEX CONCURRENTLY on them");
+    }
+    if (lacksBackupSince(Instant.parse(lines.get(3)))) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.UPGRADE_NEEDS_BACKUP,
+              "no backup has been taken since the upgrade, so the new version cannot be restored",
+              "take a full backup; with your own pgBackRest configuration, run stanza-upgrade"
+                  + " first"));
+    }
+    if (findings.isEmpty()) {
+      Durable.delete(file);
+    }
+    return findings;
+  }
+
+  /** Whether an upgrade between these versions can invalidate text search indexes. */
+  public static boolean changesSearch(int from, int to) {
+    return from < SEARCH_USES_DATABASE_PROVIDER && to >= SEARCH_USES_DATABASE_PROVIDER;
+  }
+
+  private boolean lacksBackupSince(Instant upgrade) {
+    WalUsage usage = server.postgres().walUsage().toCompletableFuture().join();
+    return usage
+        .archive()
+        .filter(archive -> archive.backup().filter(upgrade::isBefore).isEmpty())
+        .isPresent();
+  }
+
+  private static void add(
+      List<Finding> findings, ProblemCode code, String problem, List<String> names, String remedy) {
+    if (!names.isEmpty()) {
+      findings.add(Finding.warning(code, problem + Names.of(names), remedy));
+    }
+  }
+}

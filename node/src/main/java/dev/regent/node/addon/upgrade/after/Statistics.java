@@ -1,0 +1,93 @@
+package dev.regent.node.addon.upgrade.after;
+
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the planner statistics of one database, one table at a time. This class is used instead
+ * of {@code vacuumdb} because it continues after an error in one table, and because Regent's
+ * sessions ignore the timeouts that are set for the application.
+ */
+final class Statistics {
+  private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
+
+  private static final String WITHOUT_STATISTICS =
+      "not exists(select from pg_statistic where starelid = pg_class.oid)";
+
+  /** The SQLSTATE of an expired {@code lock_timeout}. */
+  private static final String LOCKED = "55P03";
+
+  /** The tables that were locked, by database. They are analyzed after all others. */
+  private final Map<String, List<String>> locked = new HashMap<>();
+
+  /** Quickly gives rough statistics to tables that have none. Never replaces better statistics. */
+  static void collectRough(Session session, String database) throws SQLException {
+    session.run("set default_statistics_target = 1; set vacuum_cost_delay = 0");
+    analyze(session, database, tables(session, WITHOUT_STATISTICS), "100ms");
+  }
+
+  /** Analyzes every table that is not locked, with the configured statistics target. */
+  void collectFull(Session session, String database) throws SQLException {
+    locked.put(database, analyze(session, database, tables(session, "true"), "100ms"));
+  }
+
+  /** Waits for the tables that {@link #collectFull} has skipped. */
+  void collectLocked(Session session, String database) throws SQLException {
+    for (String table :
+        analyze(session, database, locked.getOrDefault(database, List.of()), "1min")) {
+      warn(table, database, "another session holds a lock on it");
+    }
+  }
+
+  /** Small tables come first. Partitioned tables come last, because they sample all partitions. */
+  private static List<String> tables(Session session, String condition) throws SQLException {
+    String query =
+        """
+        select oid::regclass from pg_class
+          where relkind in ('r', 'm', 'p') and relpersistence <> 't' and %s
+          order by relkind = 'p', relpages"""
+            .formatted(condition);
+    return session.ask(query, Session.Reader::texts).stream().map(List::getFirst).toList();
+  }
+
+  /** Returns the tables that could not be locked in time. */
+  private static List<String> analyze(
+      Session session, String database, List<String> tables, String lockTimeout)
+      throws SQLException {
+    session.timeout(Duration.ZERO);
+    session.run("set lock_timeout = '%s'".formatted(lockTimeout));
+    List<String> skipped = new ArrayList<>();
+    for (String table : tables) {
+      try {
+        session.run("analyze " + table);
+      } catch (SQLException e) {
+        if (PersistentSession.hasEnded(e)) {
+          throw e;
+        }
+        if (LOCKED.equals(e.getSQLState())) {
+          skipped.add(table);
+        } else {
+          warn(table, database, Session.reason(e));
+        }
+      }
+    }
+    return skipped;
+  }
+
+  private static void warn(String table, String database, String reason) {
+    LOG.warn(
+        "could not analyze the table {} in the database {} after the upgrade, so its queries"
+            + " may be slow: {}. Fix the cause, then run ANALYZE on that table",
+        table,
+        database,
+        reason);
+  }
+}

@@ -1,0 +1,95 @@
+package dev.regent.node.addon.upgrade.report;
+
+import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.addon.upgrade.after.RemainingWork;
+import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
+import dev.regent.node.addon.upgrade.server.FormerCopy;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.ClusterState;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a data member's findings about a past upgrade up to date: the work that remains on the
+ * primary, and whether a standby can still roll the upgrade back.
+ */
+public final class UpgradeWatch {
+  /** The pause between two calls of {@link #refresh}. */
+  public static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(UpgradeWatch.class);
+
+  /** The remaining work is listed less often, because that opens a session in every database. */
+  private static final Duration LISTING_PERIOD = Duration.ofSeconds(15);
+
+  private final FormerCopy formerCopy;
+  private final RemainingWork remainingWork;
+  private final RolledBackSubscriptions subscriptions;
+  private volatile List<Finding> findings = List.of();
+  private List<Finding> remaining = List.of();
+  private long listedAt;
+  private boolean wasCollecting;
+
+  public UpgradeWatch(
+      ServerContext server, FormerCopy formerCopy, RolledBackSubscriptions subscriptions) {
+    this.formerCopy = formerCopy;
+    this.remainingWork = new RemainingWork(server);
+    this.subscriptions = subscriptions;
+  }
+
+  /** Returns the result of the latest refresh. Does not block. */
+  public List<Finding> findings() {
+    return findings;
+  }
+
+  /** Checks the member again. Must always be called from the same thread. */
+  public void refresh(MemberStatus status) throws IOException, InterruptedException {
+    List<Finding> found = new ArrayList<>(lostRollback(status).stream().toList());
+    try {
+      if (status.role().equals("primary")) {
+        found.addAll(subscriptions.findings());
+        found.addAll(remainingWork());
+      }
+      findings = List.copyOf(found);
+    } catch (SQLException e) {
+      // The status reports separately that PostgreSQL does not answer.
+      LOG.debug("cannot list the work that remains after the upgrade: {}", Failures.describe(e));
+    }
+  }
+
+  private List<Finding> remainingWork() throws IOException, SQLException {
+    boolean collecting = remainingWork.isCollectingStatistics();
+    if (remaining.isEmpty()
+        || collecting != wasCollecting
+        || System.nanoTime() - listedAt > LISTING_PERIOD.toNanos()) {
+      remaining = remainingWork.findings();
+      listedAt = System.nanoTime();
+      wasCollecting = collecting;
+    }
+    return remaining;
+  }
+
+  private Optional<Finding> lostRollback(MemberStatus status) {
+    Optional<ClusterState> state = status.clusterState();
+    return state
+        .flatMap(ClusterState::formerSystem)
+        .filter(former -> !former.precedesRestore())
+        .flatMap(former -> former.inSync().copyOf(status.member()))
+        .flatMap(copy -> RollbackReport.of(status.member(), state, formerCopy).obstacle())
+        .map(
+            obstacle ->
+                Finding.warning(
+                    ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
+                    "the upgrade cannot be rolled back: " + obstacle,
+                    "fix that if you may need a rollback; otherwise run regent upgrade --finish"));
+  }
+}

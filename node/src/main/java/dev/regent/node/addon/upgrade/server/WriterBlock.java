@@ -1,0 +1,128 @@
+package dev.regent.node.addon.upgrade.server;
+
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.server.HbaClientAccess;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.runtime.Failures;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops all writes on the primary while replication connections continue. The fence cannot do that,
+ * because it also disconnects logical replication consumers. The block does not survive a restart,
+ * which regenerates the configuration files.
+ */
+final class WriterBlock {
+  private static final Logger LOG = LoggerFactory.getLogger(WriterBlock.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(30);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /** A terminated worker may be restarted once, so one poll without a writer is not enough. */
+  private static final int QUIET_POLLS = 3;
+
+  /**
+   * These settings stop the writers that do not log in: scheduled jobs, automatic {@code ANALYZE},
+   * and subscriptions, whose workers PostgreSQL restarts only after the retry interval.
+   */
+  private static final String SETTINGS =
+      """
+      default_transaction_read_only = on
+      autovacuum = off
+      wal_retrieve_retry_interval = 20d
+      """;
+
+  /** Idle background workers are spared, because some would not be restarted. */
+  private static final String TERMINATE_WRITERS =
+      """
+      select count(pg_terminate_backend(pid)) from pg_stat_activity
+        where datid is not null and not coalesce(client_port = -1 and application_name = 'regent', false)
+          and case backend_type
+            when 'walsender' then backend_xid is not null
+            when 'client backend' then usename not in ('replicator', 'rewind')
+            else xact_start is not null or backend_type like 'logical replication%worker' end""";
+
+  private final Path settings;
+  private final HbaClientAccess access;
+
+  /** Increases whenever a pending {@link #endAfter} must not take effect any more. */
+  private final AtomicLong generation = new AtomicLong();
+
+  /** The original content of the settings file while writers are blocked. */
+  private Optional<String> original = Optional.empty();
+
+  WriterBlock(Path data, HbaClientAccess access) {
+    this.settings = data.resolve(FormerConfiguration.AUTO);
+    this.access = access;
+  }
+
+  /** Returns when no transaction can write any more. Follow it with {@link #endAfter}. */
+  void begin(Session session) throws Exception {
+    synchronized (this) {
+      generation.incrementAndGet();
+      original = Optional.of(Files.readString(settings).replace(SETTINGS, ""));
+      Durable.write(settings, original.get() + SETTINGS);
+      access.suspendLogins(true);
+    }
+    AtomicInteger quietPolls = new AtomicInteger();
+    Polling.Condition isQuiet =
+        () -> {
+          boolean none = session.text(TERMINATE_WRITERS).equals("0");
+          return quietPolls.updateAndGet(polls -> none ? polls + 1 : 0) == QUIET_POLLS;
+        };
+    if (!Polling.until(TIMEOUT, POLL_INTERVAL, isQuiet)) {
+      throw new PostgresException(
+          "some sessions did not end within %d s: look for them in pg_stat_activity"
+              .formatted(TIMEOUT.toSeconds()));
+    }
+  }
+
+  /** Admits writers again after the delay, unless {@link #keep} is called first. */
+  void endAfter(Duration delay) {
+    long mine = generation.get();
+    Thread.ofVirtual()
+        .name("admitting writers again")
+        .start(
+            () -> {
+              try {
+                Thread.sleep(delay);
+                while (!end(mine)) {
+                  Thread.sleep(RETRY_DELAY);
+                }
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
+  }
+
+  /** Keeps writers blocked until the server has stopped. */
+  synchronized void keep() {
+    generation.incrementAndGet();
+    original = Optional.empty();
+  }
+
+  private synchronized boolean end(long mine) {
+    if (generation.get() != mine || original.isEmpty()) {
+      return true;
+    }
+    try {
+      Durable.write(settings, original.get());
+      access.suspendLogins(false);
+      original = Optional.empty();
+      LOG.info("the upgrade has not started, so clients are admitted again");
+      return true;
+    } catch (Exception e) {
+      LOG.warn("cannot admit clients again, and will retry: {}", Failures.describe(e));
+      return false;
+    }
+  }
+}

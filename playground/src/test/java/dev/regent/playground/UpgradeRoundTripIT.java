@@ -1,0 +1,174 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.playground.Operator.Outcome;
+import dev.regent.playground.cluster.Cluster;
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Status;
+import dev.regent.playground.load.Load;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Upgrades an awkward database to PostgreSQL 18 under load, rolls the upgrade back, and upgrades
+ * again. Run {@code .ci/extensions.sh} first, which installs pgvector and pg_cron.
+ */
+@OnPlayground(started = false)
+@Slow
+final class UpgradeRoundTripIT {
+  private static final Logger LOG = LoggerFactory.getLogger(UpgradeRoundTripIT.class);
+  private static final Path VERSIONS =
+      Path.of("../target/postgresql-extensions").toAbsolutePath().normalize();
+
+  private static final String SETTINGS =
+      """
+      regent.timing.lease = 5s
+      regent.postgres.settings {
+        wal_level = logical
+        shared_preload_libraries = pg_cron
+        "cron.database_name" = app
+        max_worker_processes = 16
+      }
+      """;
+
+  @Test
+  void from15() throws Exception {
+    roundTrip(15);
+  }
+
+  @Test
+  void from17() throws Exception {
+    roundTrip(17);
+  }
+
+  private static void roundTrip(int from) throws Exception {
+    assumeTrue(
+        Files.exists(VERSIONS.resolve("18/lib/pg_cron.so")), "SKIPPED: run .ci/extensions.sh");
+    OnPlayground wanted = UpgradeRoundTripIT.class.getAnnotation(OnPlayground.class);
+    TestCluster trial = TestCluster.open(wanted, VERSIONS.resolve(from + "/bin"));
+    try {
+      Files.writeString(trial.cluster().configuration(), SETTINGS, StandardOpenOption.APPEND);
+      trial.cluster().start();
+      createTablespace(trial);
+      try (PartnerServer partner = new PartnerServer(trial.cluster(), VERSIONS.resolve("18/bin"));
+          TwoWayReplication replication = new TwoWayReplication(trial, partner)) {
+        roundTrip(from, trial, partner, replication);
+      }
+    } catch (Exception | AssertionError e) {
+      trial.keepEvidence();
+      throw e;
+    }
+    trial.close();
+  }
+
+  private static void roundTrip(
+      int from, TestCluster trial, PartnerServer partner, TwoWayReplication replication)
+      throws Exception {
+    boolean failoverSlot = from >= 17;
+    try (Client client = replication.superuser()) {
+      client.run(Files.readString(Path.of("src/test/resources/awkward.sql")));
+    }
+    replication.start(failoverSlot);
+    List<String> original = dump(trial, partner);
+
+    upgrade(trial, replication);
+    assertThat(dump(trial, partner)).containsExactlyElementsOf(original);
+
+    Operator operator = new Operator(trial.cluster(), "arbiter");
+    assertThat(operator.types("upgrade", "--back").err())
+        .contains("slots from_cluster", "subscriptions from_partner", "--accept-data-loss");
+    Outcome back = operator.types("upgrade", "--back", "--accept-data-loss");
+    assertThat(back.out()).as("%s", back).contains("serves clients with PostgreSQL " + from);
+    replication.awaitSubscriberError();
+    trial.await("the status lists it", now -> lists(now, ProblemCode.UPGRADE_SUBSCRIPTIONS));
+    replication.resynchronize(failoverSlot);
+    assertThat(dump(trial, partner)).containsExactlyElementsOf(original);
+
+    upgrade(trial, replication);
+    assertThat(dump(trial, partner)).containsExactlyElementsOf(original);
+    assertThat(operator.types("doctor").out()).doesNotContain("version differs");
+    try (Client legacy = Client.of(trial.primary(), "app", "legacy", "legacy");
+        Client client = replication.superuser()) {
+      assertThat(legacy.text("show statement_timeout")).isEqualTo("2s");
+      client.run("set enable_seqscan = off");
+      assertThat(client.text("select id from awkward.embeddings order by embedding <-> '[9,2,9]'"))
+          .isEqualTo("9");
+    }
+  }
+
+  /**
+   * Members on one machine can share a tablespace path only if the standby is cloned afterwards.
+   */
+  private static void createTablespace(TestCluster trial) throws Exception {
+    Cluster cluster = trial.cluster();
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    standby.stop();
+    new FormerServer(cluster, standby).remove();
+    Path location = cluster.folder().resolve("far");
+    cluster.plan().account().makeFolder(location);
+    try (Client client = Client.superuser(primary, "app", cluster.passwordFile())) {
+      client.run("create tablespace far location '%s'".formatted(location));
+    }
+    standby.start();
+  }
+
+  private static void upgrade(TestCluster trial, TwoWayReplication replication) throws Exception {
+    replication.awaitEveryRow();
+    trial.await("the standby has copied the slot", UpgradeRoundTripIT::hasNoUncopiedSlot);
+    try (Load load = trial.write()) {
+      Outcome outcome = new Operator(trial.cluster(), "arbiter").types("upgrade", "--to", "18");
+      LOG.info("{}", outcome);
+      assertThat(outcome.out()).as("%s", outcome).contains("serves clients with PostgreSQL 18");
+      trial.nothingLost(load);
+    }
+    replication.awaitEveryRow();
+    trial.await(
+        "the statistics are complete", now -> !lists(now, ProblemCode.UPGRADE_NEEDS_ANALYZE));
+  }
+
+  private static boolean hasNoUncopiedSlot(Status status) {
+    return status.primary().flatMap(status::row).stream()
+        .flatMap(row -> row.slots().orElse(List.of()).stream())
+        .noneMatch(slot -> slot.state().equals("not-copied-yet"));
+  }
+
+  private static boolean lists(Status status, ProblemCode code) {
+    return status.primary().flatMap(status::row).stream()
+        .flatMap(row -> row.findings().stream())
+        .anyMatch(finding -> finding.code() == code);
+  }
+
+  /** Dumps roles, tablespaces and the database, without the rows that the load changes. */
+  private static List<String> dump(TestCluster trial, PartnerServer partner) throws IOException {
+    String password = Files.readString(trial.cluster().passwordFile().resolveSibling("superuser"));
+    String uri =
+        "--dbname=postgresql://%s/app?user=postgres&password=%s"
+            .formatted(trial.primary().postgresAddress(), password.strip());
+    String globals = partner.run("pg_dumpall", "--globals-only", uri);
+    String database =
+        partner.run(
+            "pg_dump",
+            "--create",
+            "--exclude-table=regent_writes",
+            "--exclude-table-data=public.*",
+            "--exclude-table-data=cron.(job_run_details|runid_seq)",
+            uri);
+    return (globals + database)
+        .lines()
+        .filter(line -> !line.isEmpty() && !line.matches("--.*|\\\\(un)?restrict .*"))
+        // Each clone has its own subdirectory in a tablespace.
+        .map(line -> line.replaceFirst("/far/regent\\.\\w+", "/far"))
+        .toList();
+  }
+}
