@@ -181,7 +181,7 @@ class Members {
       return new MemberStatus(
           me.name(), "standby", "simulated", Epoch.NONE, Optional.empty(), true, 1, Lsn.ZERO, "", 0,
           new MemberStatus.Fence("", false, 0, ""), List.of(), Set.of(), "17", "remote_apply", 1, "", List.of(), "", "", 0, "",
-          PhaseCode.FOLLOWING, List.of());
+          PhaseCode.FOLLOWING, List.of(), Optional.empty());
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {

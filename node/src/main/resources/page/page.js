@@ -54,6 +54,8 @@ function show(status, origin) {
   say(find('cluster'), status.cluster);
   say(find('source'), `${status.clusterState?.paused ? 'paused; ' : ''}live, as seen by ${status.answeredBy}`);
   status.summary.forEach((line, row) => change(rows[row], line));
+  find('backups').hidden = !status.backups;
+  say(find('backups'), status.backups ? `Backups: ${status.backups.text}` : '');
   const command = status.findings?.find(finding => finding.command && !finding.members.length)?.command;
   find('command').hidden = !command;
   say(find('command').firstElementChild, command ?? '');

@@ -1,6 +1,7 @@
 package dev.regent.node;
 
 import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.addon.backup.BackupAddOn;
 import dev.regent.node.addon.fleet.ClusterFolder;
 import dev.regent.node.addon.pooler.PoolerAddOn;
 import dev.regent.node.addon.upgrade.UpgradeAddOn;
@@ -35,7 +36,7 @@ public final class Main {
 
   /** Returns the optional features. No other class names them. */
   public static List<AddOn> addOns() {
-    return List.of(new UpgradeAddOn(), new PoolerAddOn());
+    return List.of(new UpgradeAddOn(), new BackupAddOn(), new PoolerAddOn());
   }
 
   /**

@@ -44,6 +44,7 @@ final class SettingsDraft {
   private static final String IPV4 = "|\\d{1,3}(\\.\\d{1,3}){3}";
   private static final int MAX_CONFIRMATIONS = 100;
 
+  private static final String REPOSITORY = "backup.repository";
   private static final String DELAY = "delay";
   private static final String UPSTREAM = "upstream";
 
@@ -60,10 +61,14 @@ final class SettingsDraft {
   private final ConfiguredMembers members;
   private final NodeSettings settings;
 
+  /** Whether a node will derive {@code restore_command}, which commands do not do. */
+  private final boolean derivesRestoreCommand;
+
   /** Reads the configuration, and adds every unknown key and invalid value to the problems. */
   SettingsDraft(Config config, Problems problems) {
     Section regent = Section.of(FormerNames.replaced(config), problems).section("regent");
     members = ConfiguredMembers.read(regent);
+    derivesRestoreCommand = regent.has(REPOSITORY) && !regent.isDefault(REPOSITORY);
     String cluster = cluster(regent);
     regent.text(
         // This key is only validated here. Pekko's configuration refers to it directly.
@@ -143,6 +148,7 @@ final class SettingsDraft {
               .formatted(postgres.text("probe-deadline")));
     }
     if (settings.postgres().remote().readsArchive()
+        && !derivesRestoreCommand
         && !settings.postgres().own().containsKey("restore_command")) {
       replication.reportError(
           UPSTREAM, "archive requires regent.postgres.settings.restore_command: set that too");

@@ -47,7 +47,8 @@ final class MemberAddOns {
             data.map(it -> it.postgres().context()),
             () -> started.thenCompose(handles -> handles.status().get()),
             event -> started.thenAccept(handles -> handles.coordinator().tell(event)),
-            observers::record);
+            observers::record,
+            node.services().shared());
     List<MemberExtension> all =
         node.services().addOns().stream().map(addOn -> addOn.extend(member)).toList();
     data.ifPresent(it -> all.forEach(each -> it.postgres().extend(each.server())));

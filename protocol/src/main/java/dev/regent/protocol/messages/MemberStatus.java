@@ -1,5 +1,6 @@
 package dev.regent.protocol.messages;
 
+import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.PhaseCode;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  *     archive}
  * @param phaseCode the stable name of the {@code phase}
  * @param findings the problems that this member has found on itself
+ * @param backups what the backup repository can restore; empty if none is configured
  */
 @RecordBuilder
 public record MemberStatus(
@@ -64,7 +66,8 @@ public record MemberStatus(
     long replayDelayMillis,
     String upstream,
     PhaseCode phaseCode,
-    List<Finding> findings) {
+    List<Finding> findings,
+    Optional<BackupStatus> backups) {
 
   /** The longest text of {@code trouble} in characters. It may contain messages of PostgreSQL. */
   private static final int MAX_TEXT_LENGTH = 4000;
@@ -80,6 +83,7 @@ public record MemberStatus(
     loss = loss == null ? "" : PlainText.of(loss, MAX_TEXT_LENGTH);
     upstream = upstream == null ? "" : upstream;
     lastBackup = lastBackup == null ? "" : lastBackup;
+    backups = backups == null ? Optional.empty() : backups;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;

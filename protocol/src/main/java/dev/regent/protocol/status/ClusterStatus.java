@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param members all members, including unreachable ones
  * @param summary the three lines that an operator reads first
  * @param findings the current problems, most severe first
+ * @param backups what the backup repository can restore; empty if none is configured
  */
 @RecordBuilder
 public record ClusterStatus(
@@ -24,7 +25,8 @@ public record ClusterStatus(
     Optional<RecordedState> clusterState,
     List<MemberRow> members,
     List<SummaryLine> summary,
-    List<Finding> findings) {
+    List<Finding> findings,
+    Optional<BackupStatus> backups) {
 
   /** Fills in the fields that another version does not send. */
   public ClusterStatus {
@@ -34,6 +36,7 @@ public record ClusterStatus(
     members = list(members);
     summary = list(summary);
     findings = list(findings);
+    backups = backups == null ? Optional.empty() : backups;
   }
 
   /**

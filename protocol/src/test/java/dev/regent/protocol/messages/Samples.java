@@ -174,7 +174,8 @@ final class Samples {
         3_600_000,
         "pg-slave",
         PhaseCode.ACCEPTING_CLIENTS,
-        List.of(Finding.warning(ProblemCode.DISK_ALMOST_FULL, "the disk is full", "enlarge it")));
+        List.of(Finding.warning(ProblemCode.DISK_ALMOST_FULL, "the disk is full", "enlarge it")),
+        Optional.empty());
   }
 
   private static MemberStatus arbiter() {
@@ -202,6 +203,7 @@ final class Samples {
         0,
         "",
         PhaseCode.VOTING,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 }

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param clusterStatus asks all members for their status
  * @param events passes an event to the failover policy
  * @param history adds an entry to the log and to the event history
+ * @param isShared whether the member is one of many in a shared arbiter
  */
 public record MemberContext(
     NodeSettings settings,
@@ -34,4 +35,5 @@ public record MemberContext(
     Optional<ServerContext> server,
     Supplier<CompletionStage<ClusterStatus>> clusterStatus,
     Consumer<Event> events,
-    Consumer<Change> history) {}
+    Consumer<Change> history,
+    boolean isShared) {}

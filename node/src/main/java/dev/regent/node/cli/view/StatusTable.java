@@ -62,6 +62,7 @@ final class StatusTable {
         // Just after a switchover, both the old and the new primary report a last backup.
         .max(Comparator.naturalOrder())
         .ifPresent(last -> text.append(line("Last backup", last)));
+    status.backups().ifPresent(backups -> text.append(line("Backups", backups.text())));
     text.append('\n');
     for (int i = 0; i < rows.size(); i++) {
       text.append(line(rows.get(i), widths, i == 0 ? PLAIN : colour(members.get(i - 1))));

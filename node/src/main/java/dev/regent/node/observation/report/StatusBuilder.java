@@ -81,7 +81,8 @@ public final class StatusBuilder {
             state.phase() instanceof Phase.Standby ? facts.data().remote().delay().toMillis() : 0,
             state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "",
             phase.code(),
-            List.of());
+            List.of(),
+            Optional.empty());
     return status.withFindings(finding(rules, state, now).stream().toList());
   }
 

@@ -8,6 +8,7 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatus.SlotState;
 import dev.regent.protocol.messages.MemberStatus.Standby;
+import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.CopyRow;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
@@ -61,7 +62,8 @@ public final class StatusDocument {
             document.clusterState.map(StatusDocument::recorded),
             shown(currentMembers).map(member -> document.row(settings, member)).toList(),
             List.of(),
-            List.of());
+            List.of(),
+            document.backups());
     Diagnosis diagnosis = new Diagnosis(status);
     return ClusterStatusBuilder.from(status)
         .summary(diagnosis.summary())
@@ -86,6 +88,14 @@ public final class StatusDocument {
         currentMembers.isMember()
             ? Stream.of()
             : currentMembers.member(currentMembers.me()).stream());
+  }
+
+  /** Returns the primary's view of the backup repository, or else that of any other member. */
+  private Optional<BackupStatus> backups() {
+    return clusterState
+        .flatMap(known -> answerOf(known.primary()))
+        .flatMap(MemberStatus::backups)
+        .or(() -> answers.stream().flatMap(answer -> answer.backups().stream()).findFirst());
   }
 
   private static RecordedState recorded(ClusterState clusterState) {

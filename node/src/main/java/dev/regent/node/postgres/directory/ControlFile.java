@@ -46,6 +46,7 @@ public record ControlFile(
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private static final int VERSION = 8;
+  private static final int BLOCK = 8192;
 
   /**
    * The byte offsets in pg_control that differ between PostgreSQL versions.
@@ -154,6 +155,23 @@ public record ControlFile(
             "max_wal_senders", bytes.getInt(minimum + 52),
             "max_prepared_transactions", bytes.getInt(minimum + 56),
             "max_locks_per_transaction", bytes.getInt(minimum + 60)));
+  }
+
+  /**
+   * Returns a control file that has only the fields by which backup tools recognize a database
+   * system. No server can start with it.
+   */
+  public static byte[] identifying(String systemId, int major, int segmentSize) {
+    int version = major <= 16 ? 1300 : major == 19 ? 1905 : major * 100;
+    Layout layout = Layout.of(version);
+    ByteBuffer bytes = ByteBuffer.allocate(BLOCK).order(ByteOrder.nativeOrder());
+    bytes.putLong(0, Long.parseUnsignedLong(systemId)).putInt(VERSION, version);
+    // The size of a data block comes two fields before that of a WAL block.
+    bytes.putInt(layout.sizes() - 8, BLOCK).putInt(layout.sizes(), BLOCK);
+    bytes.putInt(layout.sizes() + 4, segmentSize);
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.slice(0, layout.checksum()));
+    return bytes.putInt(layout.checksum(), (int) crc.getValue()).array();
   }
 
   /** Returns the newest timeline in this file. */

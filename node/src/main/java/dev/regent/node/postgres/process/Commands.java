@@ -130,7 +130,7 @@ public final class Commands {
   }
 
   /** Prepares a process for one of the programs, with the {@link ServerEnvironment}. */
-  ProcessBuilder builder(List<String> command) {
+  public ProcessBuilder builder(List<String> command) {
     List<String> full = new ArrayList<>(command);
     full.set(0, folder().resolve(command.getFirst()).toString());
     ProcessBuilder builder = new ProcessBuilder(Unprivileged.command(full));

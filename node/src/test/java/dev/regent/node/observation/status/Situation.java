@@ -54,7 +54,8 @@ final class Situation {
               Optional.empty(),
               List.of(silent(primary(M), LONG), arbiter(A)),
               List.of(),
-              List.of()),
+              List.of(),
+              Optional.empty()),
           three(
               phase(
                   primary(M), "lets clients in, but PostgreSQL does not answer: no answer for 3 s"),
@@ -170,7 +171,14 @@ final class Situation {
             .map(row -> MemberRowBuilder.from(row).inSync(inSync.contains(row.member())).build())
             .toList();
     return new ClusterStatus(
-        "regent", primary, 1000, Optional.of(state), members, List.of(), List.of());
+        "regent",
+        primary,
+        1000,
+        Optional.of(state),
+        members,
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 
   static MemberRow primary(String name) {

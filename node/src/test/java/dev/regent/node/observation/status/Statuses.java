@@ -113,7 +113,8 @@ public final class Statuses {
         0,
         "",
         PhaseCode.ACCEPTING_CLIENTS,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   public static MemberStatus standby(String copy) {
@@ -141,7 +142,8 @@ public final class Statuses {
         0,
         "",
         PhaseCode.FOLLOWING,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   /** It knows an older cluster state than the others. */
@@ -170,6 +172,7 @@ public final class Statuses {
         0,
         "",
         PhaseCode.VOTING,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 }

@@ -1,0 +1,127 @@
+package dev.regent.node.addon.backup.command;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.repository.Catalog.Range;
+import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.protocol.text.PlainJson;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+
+/** Lists the backups and the times that can be restored. */
+@Command(
+    name = "list",
+    description = "Lists the backups, and the time ranges that can be restored, with their gaps.",
+    mixinStandardHelpOptions = true,
+    footer = {"", "This command needs only the repository. The cluster does not have to run."})
+final class ListCommand extends RepositoryCommand {
+  private static final String ROW = "%-33s  %-4s  %-22s  %-10s  %-9s  %-9s  %s";
+
+  ListCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Repository repository = repository();
+    Catalog catalog = repository.catalog();
+    if (json) {
+      print(json(repository, catalog));
+    } else if (catalog.backups().isEmpty()) {
+      print("The repository %s has no backup.".formatted(repository));
+    } else {
+      print(
+          ROW.formatted("BACKUP", "TYPE", "FINISHED", "POSTGRESQL", "SIZE", "STORED", "VERIFIED"));
+      catalog.backups().forEach(backup -> print(row(backup)));
+      print("");
+      printRanges(catalog.ranges());
+    }
+    return ExitStatus.OK;
+  }
+
+  private void printRanges(List<Range> ranges) {
+    if (ranges.isEmpty()) {
+      print("No time can be restored yet, because the archive has no WAL that follows a backup.");
+      return;
+    }
+    for (int i = 0; i < ranges.size(); i++) {
+      if (i > 0) {
+        print(line("Gap", ranges.get(i - 1).until(), ranges.get(i).from()));
+      }
+      print(line("Restorable", ranges.get(i).from(), ranges.get(i).until()));
+    }
+    print("For a later time, regent restore first archives the running primary's newest WAL.");
+  }
+
+  private static String line(String kind, Instant start, Instant end) {
+    return "%-10s  from %s to %s".formatted(kind, Formats.time(start), Formats.time(end));
+  }
+
+  private static String row(Backup backup) {
+    String verified =
+        backup
+            .verification()
+            .map(
+                test ->
+                    test.failure().isPresent()
+                        ? "FAILED " + Formats.time(test.time())
+                        : "%s, restored in %s"
+                            .formatted(Formats.time(test.time()), Formats.duration(test.took())))
+            .orElse("-");
+    return ROW.formatted(
+        backup.label(),
+        backup.type(),
+        Formats.time(backup.stop()),
+        backup.system().major(),
+        Formats.bytes(backup.bytes()),
+        Formats.bytes(backup.storedBytes()),
+        verified + (backup.hasPageErrors() ? ", has pages with wrong checksums" : ""));
+  }
+
+  private static ObjectNode json(Repository repository, Catalog catalog) {
+    ObjectNode document = PlainJson.NODES.objectNode().put("repository", repository.toString());
+    ArrayNode backups = document.putArray("backups");
+    catalog.backups().forEach(backup -> backups.add(json(backup)));
+    ArrayNode ranges = document.putArray("ranges");
+    for (Range range : catalog.ranges()) {
+      ranges
+          .addObject()
+          .put("from", range.from().toString())
+          .put("until", range.until().toString());
+    }
+    return document;
+  }
+
+  static ObjectNode json(Backup backup) {
+    ObjectNode node =
+        PlainJson.NODES
+            .objectNode()
+            .put("label", backup.label())
+            .put("type", backup.type())
+            .put("start", backup.start().toString())
+            .put("stop", backup.stop().toString())
+            .put("postgres", backup.system().major())
+            .put("timeline", backup.timeline())
+            .put("bytes", backup.bytes())
+            .put("storedBytes", backup.storedBytes())
+            .put("pageErrors", backup.hasPageErrors());
+    node.set("verification", backup.verification().map(ListCommand::json).orElse(null));
+    return node;
+  }
+
+  static ObjectNode json(Backup.Verification test) {
+    return PlainJson.NODES
+        .objectNode()
+        .put("time", test.time().toString())
+        .put("restoreMillis", test.took().toMillis())
+        .put("failure", test.failure().orElse(null));
+  }
+}

@@ -1,0 +1,164 @@
+package dev.regent.node.addon.backup.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.restore.Dump;
+import dev.regent.node.addon.backup.restore.KeptCopies;
+import dev.regent.node.addon.backup.restore.Restored;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.protocol.text.PlainJson;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Restores data as of an earlier time. */
+@Command(
+    name = "restore",
+    description = {
+      "Restores data as of an earlier time (point-in-time recovery).",
+      "Regent chooses the backup, the timeline and the PostgreSQL version. The restore reaches the"
+          + " time or fails, and it never deletes a backup. regent backup list shows the times that"
+          + " can be restored."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Run this command on a member that has a database, preferably a standby. It needs disk"
+          + " space for a copy of the database.",
+      "Exit status: 0 restored, 1 failed."
+    })
+public final class RestoreCommand extends RepositoryCommand {
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      converter = TargetTime.class,
+      description =
+          "Restore every commit up to this time. It needs a time zone, as in '2026-12-20"
+              + " 15:04:05+01'.")
+  private @Nullable Instant time;
+
+  @Option(
+      names = "--database",
+      paramLabel = "DATABASE",
+      description = "Write a dump of this database to standard output. The cluster is not changed.")
+  private @Nullable String database;
+
+  @Option(
+      names = "--table",
+      paramLabel = "TABLE",
+      description =
+          "With --database, dump only this table and its partitions. The option can be repeated,"
+              + " and accepts the patterns of pg_dump.")
+  private List<String> tables = new ArrayList<>();
+
+  @Option(
+      names = "--keep",
+      description =
+          "Leave a read-only PostgreSQL server running on this member. The cluster is not changed.")
+  private boolean keep;
+
+  @Option(
+      names = "--remove",
+      description =
+          "Stop and delete the copy that --keep made for --time, or else all such copies.")
+  private boolean remove;
+
+  public RestoreCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    require(tables.isEmpty() || database != null, "--table requires --database");
+    require(
+        (keep ? 1 : 0) + (remove ? 1 : 0) + (database != null ? 1 : 0) <= 1,
+        "use only one of --database, --keep and --remove");
+    if (remove) {
+      return remove();
+    }
+    Instant target = time;
+    if (target == null) {
+      throw new ParameterException(spec.commandLine(), "--time is required");
+    }
+    if (database != null) {
+      return dump(target, new Dump(database, tables));
+    }
+    require(keep, "use --database or --keep");
+    return keep(target);
+  }
+
+  private int dump(Instant target, Dump dump) throws Exception {
+    require(!json, "--json cannot be used with --database, because the output is the dump");
+    Repository repository = repository();
+    // System.out would hide a write error, such as a full disk.
+    FileOutputStream out = new FileOutputStream(FileDescriptor.out);
+    Restored restored = dump.write(repository, plan(repository, target), out, this::progress);
+    progress(restored.summary());
+    return ExitStatus.OK;
+  }
+
+  private int keep(Instant target) throws Exception {
+    Repository repository = repository();
+    KeptCopies copies = new KeptCopies(repository.settings());
+    KeptCopies.Connection copy = copies.keep(repository, plan(repository, target), this::progress);
+    if (json) {
+      print(
+          PlainJson.NODES
+              .objectNode()
+              .put("time", target.toString())
+              .put("directory", copies.directory(target).toString())
+              .put("host", copy.socketDirectory().toString())
+              .put("user", copy.user()));
+    }
+    say(
+        "A read-only PostgreSQL as of %s is running on this member."
+            .formatted(Formats.time(target)));
+    say(
+        "Connect as the operating system user %s:\n  %s -h %s -U %s DATABASE"
+            .formatted(
+                System.getProperty("user.name"),
+                BackupSettings.quoted(copy.binaries().resolve("psql").toString()),
+                BackupSettings.quoted(copy.socketDirectory().toString()),
+                copy.user()));
+    say("Remove it with:\n  regent restore --time '%s' --remove".formatted(Formats.time(target)));
+    return ExitStatus.OK;
+  }
+
+  private int remove() throws Exception {
+    KeptCopies copies = new KeptCopies(backupSettings());
+    List<Path> chosen = new ArrayList<>(copies.all());
+    if (time != null) {
+      chosen.retainAll(List.of(copies.directory(time)));
+    }
+    ObjectNode result = PlainJson.NODES.objectNode();
+    result.putArray("removed");
+    for (Path copy : chosen) {
+      copies.remove(copy);
+      result.withArray("removed").add(copy.toString());
+      say("Removed " + copy + ".");
+    }
+    if (json) {
+      print(result);
+    }
+    return chosen.isEmpty()
+        ? notDone("this member has no such copy: run the command where you used --keep")
+        : ExitStatus.OK;
+  }
+
+  private void require(boolean condition, String mistake) {
+    if (!condition) {
+      throw new ParameterException(spec.commandLine(), mistake);
+    }
+  }
+}

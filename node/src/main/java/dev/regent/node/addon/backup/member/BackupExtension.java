@@ -1,0 +1,158 @@
+package dev.regent.node.addon.backup.member;
+
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.api.Job;
+import dev.regent.node.addon.api.MemberContext;
+import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.DatabaseHost;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.WrittenSettings;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Connects the backup work to a running member. */
+public final class BackupExtension implements MemberExtension {
+  private static final String PREFIX = "backup.";
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private final MemberContext member;
+  private final Problems problems = new Problems();
+  private final PgBackRestServer server = new PgBackRestServer(problems);
+  private final RepositoryWatch watch = new RepositoryWatch(problems);
+  private final ScheduledWork work;
+  private final BackupReport report;
+
+  /** The settings from which {@link #settings} was read. A reload replaces the object. */
+  private WrittenSettings written;
+
+  private volatile BackupSettings settings;
+
+  /** Empty on an arbiter, and if no repository is set. */
+  private volatile Optional<Repository> repository = Optional.empty();
+
+  private BackupExtension(MemberContext member) {
+    this.member = member;
+    this.work = new ScheduledWork(member, watch, problems);
+    this.report = new BackupReport(watch, problems);
+    this.written = member.inForce().now();
+    this.settings = read(written, member);
+    openRepository(); // PostgreSQL may need the configuration file as soon as it starts.
+  }
+
+  /** Creates the extension. The members of a shared arbiter get none, because they cost threads. */
+  public static MemberExtension of(MemberContext member) {
+    return member.isShared() ? MemberExtension.NONE : new BackupExtension(member);
+  }
+
+  private static BackupSettings read(WrittenSettings written, MemberContext member) {
+    Map<String, Object> values = new HashMap<>();
+    written
+        .values()
+        .forEach(
+            (key, value) -> {
+              if (key.startsWith(PREFIX)) {
+                values.put("regent." + key, value);
+              }
+            });
+    return BackupSettings.read(
+        ConfigFactory.parseMap(values)
+            .withFallback(ConfigFactory.parseString("regent.backup.options {}")),
+        member.settings());
+  }
+
+  @Override
+  public boolean isReloadable(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  @Override
+  public Map<Job, Duration> backgroundJobs() {
+    Map<Job, Duration> jobs = new HashMap<>();
+    jobs.put(new Job("applying the backup settings", this::applySettings), TICK);
+    if (member.server().isPresent()) {
+      jobs.put(new Job("reading the backup repository", this::readRepository), TICK);
+      jobs.put(new Job("running the backup schedule", this::runSchedule), TICK);
+    }
+    return jobs;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each reload must reread the files with the secrets.
+  private void applySettings() throws IOException, InterruptedException {
+    WrittenSettings now = member.inForce().now();
+    if (now != written) {
+      BackupSettings next = read(now, member);
+      written = now;
+      if (!next.equals(settings)) {
+        problems.clear();
+        watch.forget();
+      }
+      settings = next;
+      openRepository();
+    } else if (repository.isEmpty()) {
+      openRepository();
+    }
+    List<MemberId> clients = member.members().memberList().names(Member.Role.DATA);
+    server.update(settings, clients.stream().map(MemberId::name).toList());
+  }
+
+  private void openRepository() {
+    try {
+      repository =
+          settings.repository().isPresent() && member.server().isPresent()
+              ? Optional.of(Repository.ofNode(settings))
+              : Optional.empty();
+    } catch (IOException e) {
+      repository = Optional.empty();
+      problems.report(
+          Activity.READING,
+          Finding.warning(
+              ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
+              "pgBackRest's configuration cannot be generated: " + Failures.describe(e),
+              "fix the permissions of that file, or free disk space"));
+    }
+  }
+
+  private void readRepository() throws InterruptedException {
+    Optional<Repository> current = repository;
+    if (current.isPresent()) {
+      watch.poll(current.get(), member.state().observe().status());
+    }
+  }
+
+  private void runSchedule() throws Exception {
+    Optional<Repository> current = repository;
+    if (current.isPresent()) {
+      work.run(current.get());
+    }
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        BackupRoutes.of(() -> DatabaseHost.of(member.settings().postgres(), server.port())));
+  }
+
+  @Override
+  public MemberStatus describe(MemberStatus status) {
+    return settings.repository().isEmpty() ? status : report.describe(status);
+  }
+
+  @Override
+  public void registerMetrics(PrometheusRegistry registry) {
+    report.registerMetrics(registry);
+  }
+}

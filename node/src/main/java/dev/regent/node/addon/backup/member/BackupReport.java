@@ -1,0 +1,153 @@
+package dev.regent.node.addon.backup.member;
+
+import dev.regent.node.addon.backup.member.RepositoryWatch.View;
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.MemberStatusBuilder;
+import dev.regent.protocol.status.BackupStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Presents the last view of the repository in the status and the metrics. Nothing here blocks. */
+final class BackupReport {
+  private final RepositoryWatch watch;
+  private final Problems problems;
+
+  BackupReport(RepositoryWatch watch, Problems problems) {
+    this.watch = watch;
+    this.problems = problems;
+  }
+
+  /** Adds this member's problems. Only the primary adds those of the backups themselves. */
+  MemberStatus describe(MemberStatus status) {
+    List<Finding> findings = new ArrayList<>(problems.all());
+    if (status.role().equals("primary")) {
+      watch.view().filter(View::isOwn).ifPresent(view -> findings.addAll(findings(view.catalog())));
+    }
+    return MemberStatusBuilder.from(status.withFindings(findings))
+        .backups(watch.view().map(view -> status(view.catalog())))
+        .build();
+  }
+
+  private static List<Finding> findings(Catalog catalog) {
+    if (catalog.backups().isEmpty()) {
+      return List.of(); // BACKUP_OVERDUE reports this.
+    }
+    List<Finding> findings = new ArrayList<>();
+    Backup newest = catalog.backups().getLast();
+    if (!catalog.newestBackupReachesEnd()
+        || !catalog.stanza().current().equals(Optional.of(newest.system()))) {
+      findings.add(
+          Finding.warning(
+                  ProblemCode.BACKUP_NOT_RESTORABLE,
+                  "the newest backup, %s, cannot be replayed to the present"
+                      .formatted(newest.label()),
+                  "take a new backup, unless the schedule has started one")
+              .withCommand("regent backup"));
+    }
+    catalog
+        .stanza()
+        .lastVerification()
+        .flatMap(Backup.Verification::failure)
+        .map("the last restore test failed: "::concat)
+        .or(
+            () ->
+                Optional.of("backup %s has pages with wrong checksums".formatted(newest.label()))
+                    .filter(problem -> newest.hasPageErrors()))
+        .ifPresent(
+            problem ->
+                findings.add(
+                    Finding.warning(
+                        ProblemCode.BACKUP_VERIFICATION_FAILED,
+                        problem,
+                        "fix the cause, then run regent backup and regent backup verify")));
+    return findings;
+  }
+
+  static BackupStatus status(Catalog catalog) {
+    List<Catalog.Range> ranges = catalog.ranges();
+    Optional<Backup.Verification> passed = catalog.stanza().lastPassedVerification();
+    int gaps = Math.max(0, ranges.size() - 1);
+    String reach =
+        ranges.isEmpty()
+            ? "nothing can be restored yet"
+            : "restorable back to "
+                + Formats.time(
+                    ranges.getFirst().from().plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS))
+                + (gaps == 0 ? "" : gaps == 1 ? ", with 1 gap" : ", with %d gaps".formatted(gaps));
+    String tested =
+        passed
+            .map(
+                test ->
+                    "last verified %s, restored in %s"
+                        .formatted(Formats.time(test.time()), Formats.duration(test.took())))
+            .orElse("no restore has been verified");
+    return new BackupStatus(
+        reach + "; " + tested,
+        ranges.stream().findFirst().map(range -> range.from().toString()),
+        ranges.reversed().stream().findFirst().map(range -> range.until().toString()),
+        gaps,
+        passed.map(test -> test.time().toString()),
+        passed.map(test -> test.took().toMillis()));
+  }
+
+  void registerMetrics(PrometheusRegistry registry) {
+    gauge(
+        registry,
+        "regent_backup_restorable_from_timestamp_seconds",
+        "The earliest time that can be restored.",
+        status -> status.restorableFrom().map(BackupReport::seconds));
+    gauge(
+        registry,
+        "regent_backup_restorable_until_timestamp_seconds",
+        "The latest time that can be restored from the repository alone.",
+        status -> status.restorableUntil().map(BackupReport::seconds));
+    gauge(
+        registry,
+        "regent_backup_gaps",
+        "The number of gaps between the earliest and the latest time that can be restored.",
+        status -> Optional.of((double) status.gaps()));
+    gauge(
+        registry,
+        "regent_backup_verified_timestamp_seconds",
+        "When a restore test last passed; 0 before the first.",
+        status -> Optional.of(status.verifiedAt().map(BackupReport::seconds).orElse(0.0)));
+    gauge(
+        registry,
+        "regent_backup_restore_duration_seconds",
+        "How long the restore took in the last test that passed.",
+        status -> status.restoreMillis().map(millis -> millis / 1000.0));
+  }
+
+  private void gauge(
+      PrometheusRegistry registry,
+      String name,
+      String help,
+      Function<BackupStatus, Optional<Double>> value) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .callback(
+            gauge ->
+                watch
+                    .view()
+                    .map(view -> status(view.catalog()))
+                    .flatMap(value)
+                    .ifPresent(gauge::call))
+        .register(registry);
+  }
+
+  private static double seconds(String time) {
+    return Instant.parse(time).toEpochMilli() / 1000.0;
+  }
+}

@@ -1,0 +1,138 @@
+package dev.regent.node.addon.backup.member;
+
+import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.BackupSettings.Location;
+import dev.regent.node.addon.backup.repository.ChildProcess;
+import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.PgBackRestOptions;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.network.tls.Credentials;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Member;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs {@code pgbackrest server} for the data members. A standby needs the primary's server to take
+ * a backup, and all data members need the server of an arbiter that has the repository.
+ */
+final class PgBackRestServer implements AutoCloseable {
+  /** A server that runs this long has opened its port. */
+  private static final Duration STARTUP = Duration.ofMillis(500);
+
+  private final Problems problems;
+  private final Backoff backoff = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
+  private @Nullable ChildProcess process;
+
+  /** Everything that the running server has read. A change requires a restart. */
+  private List<Object> inputs = List.of();
+
+  private volatile int port;
+  private volatile String lastOutput = "";
+
+  PgBackRestServer(Problems problems) {
+    this.problems = problems;
+  }
+
+  /** Returns the port on which the server listens; 0 if it does not run. */
+  int port() {
+    return port;
+  }
+
+  /**
+   * Starts, restarts or stops the server as the settings require.
+   *
+   * @param clients the names of the members that may connect
+   */
+  void update(BackupSettings settings, List<String> clients)
+      throws IOException, InterruptedException {
+    if (!isNeeded(settings)) {
+      close();
+      problems.clear(Activity.SERVER);
+      return;
+    }
+    Path tls = settings.node().tls().folder();
+    List<Object> wanted =
+        List.of(
+            settings.program(),
+            new PgBackRestOptions(settings).ofServer(settings.port(), clients),
+            Stream.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY)
+                .map(name -> tls.resolve(name).toFile().lastModified())
+                .toList());
+    if (!wanted.equals(inputs) || (backoff.mayTry() && (process == null || !process.isRunning()))) {
+      close();
+      inputs = wanted;
+      start(settings, clients);
+    }
+  }
+
+  private static boolean isNeeded(BackupSettings settings) {
+    Member me = settings.node().me();
+    return settings.node().tls().enabled()
+        && settings
+            .repository()
+            .filter(
+                location ->
+                    me.role() == Member.Role.DATA
+                        || (location instanceof Location.OnMember remote
+                            && remote.member().equals(me.name())))
+            .isPresent();
+  }
+
+  private void start(BackupSettings settings, List<String> clients)
+      throws IOException, InterruptedException {
+    int chosen = settings.port() > 0 ? settings.port() : freePort();
+    Path file = Repository.makeFolder(settings).resolve("server.conf");
+    Durable.write(file, new PgBackRestOptions(settings).ofServer(chosen, clients));
+    lastOutput = "";
+    Output output = Output.lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
+    // The processes that serve clients read the configuration again, so an option is not enough.
+    Map<String, String> environment = Map.of("PGBACKREST_CONFIG", file.toString());
+    ChildProcess started =
+        new ChildProcess(
+            new Program(List.of(settings.program(), "server"), "TERM", environment),
+            output,
+            output);
+    process = started;
+    if (started.await(STARTUP)) {
+      backoff.failed();
+      problems.report(
+          Activity.SERVER,
+          Finding.warning(
+              ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
+              "the pgBackRest server cannot start on port %d: %s"
+                  .formatted(chosen, PgBackRest.oneLine(lastOutput)),
+              "install pgbackrest, or free the port or change regent.backup.port"));
+    } else {
+      backoff.reset();
+      problems.clear(Activity.SERVER);
+      port = chosen;
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0)) {
+      return socket.getLocalPort();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    port = 0;
+    if (process != null) {
+      process.close();
+      process = null;
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package dev.regent.node.addon.backup.member;
+
+import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a data member's view of the repository current. On the primary, it also creates the stanza,
+ * and upgrades it when the cluster has changed to another database system.
+ */
+final class RepositoryWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(RepositoryWatch.class);
+
+  /** The file with which a restore on new machines marks the data directory. */
+  private static final String RESTORED = "regent.restored";
+
+  private static final Duration BACKUPS_INTERVAL = Duration.ofSeconds(30);
+
+  /** How often the archive is listed. That is slow, because it has a file for every segment. */
+  private static final Duration ARCHIVE_INTERVAL = Duration.ofMinutes(5);
+
+  /** How long a standby waits for the primary to create the stanza before it reports a problem. */
+  private static final Duration STANZA_GRACE = Duration.ofMinutes(2);
+
+  private final Problems problems;
+
+  /** Reads the repository again soon after a change, and then less often. */
+  private final Backoff polling = new Backoff(Duration.ofSeconds(2), BACKUPS_INTERVAL);
+
+  private List<Object> situation = List.of();
+  private long listedAt;
+  private long stanzaSeenAt = System.nanoTime();
+  private volatile Optional<View> view = Optional.empty();
+
+  /**
+   * The repository as last read.
+   *
+   * @param isOwn whether the stanza accepts this member's database system
+   */
+  record View(Catalog catalog, boolean isOwn) {}
+
+  RepositoryWatch(Problems problems) {
+    this.problems = problems;
+  }
+
+  /** Returns the last view; empty if the repository has not been read. */
+  Optional<View> view() {
+    return view;
+  }
+
+  /** Forgets the view, because the repository has changed or is no longer configured. */
+  void forget() {
+    view = Optional.empty();
+  }
+
+  /** Reads the repository if the member's situation has changed or the view is old. */
+  synchronized void poll(Repository repository, MemberStatus status) throws InterruptedException {
+    List<Object> now =
+        List.of(repository, status.role(), status.ready(), status.copy(), status.timeline());
+    if (!now.equals(situation)) {
+      situation = now;
+      polling.reset();
+    }
+    if (polling.mayTry()) {
+      polling.failed();
+      read(repository, status, System.nanoTime() - listedAt >= ARCHIVE_INTERVAL.toNanos());
+    }
+  }
+
+  /** Reads the repository now. Returns empty if that fails. */
+  synchronized Optional<View> read(Repository repository, MemberStatus status, boolean listsArchive)
+      throws InterruptedException {
+    try {
+      Scratch.deleteAbandoned(repository.settings().folder());
+      Path data = repository.settings().node().postgres().dataDirectory();
+      Optional<DatabaseSystem> own = status.ready() ? system(data) : Optional.empty();
+      Stanza stanza = repository.stanza();
+      problems.clear(Activity.READING);
+      if (own.isPresent() && prepare(repository, stanza, own.get(), status)) {
+        stanza = repository.stanza();
+      }
+      Optional<Catalog> known = view.map(View::catalog);
+      if (listsArchive
+          || known.isEmpty()
+          || !known.get().stanza().equals(stanza)
+          || known.get().ranges().isEmpty()) {
+        known = Optional.of(repository.catalog());
+        listedAt = System.nanoTime();
+      }
+      view = Optional.of(new View(known.get(), own.isPresent() && stanza.current().equals(own)));
+      return view;
+    } catch (IOException e) {
+      problems.report(Activity.READING, unavailable(Failures.describe(e)));
+      return Optional.empty();
+    }
+  }
+
+  /** Makes the stanza accept this system, if that is allowed. Returns whether it was changed. */
+  private boolean prepare(
+      Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
+      throws InterruptedException {
+    if (stanza.current().equals(Optional.of(own))) {
+      stanzaSeenAt = System.nanoTime();
+      problems.clear(Activity.STANZA);
+      return false;
+    }
+    if (!status.role().equals("primary")) {
+      if (!stanza.exists() && System.nanoTime() - stanzaSeenAt > STANZA_GRACE.toNanos()) {
+        problems.report(
+            Activity.STANZA,
+            unavailable("this member finds no stanza in the backup repository " + repository));
+      } else {
+        problems.clear(Activity.STANZA);
+      }
+      return false;
+    }
+    if (stanza.exists() && !isSuccessor(repository, stanza, own, status)) {
+      problems.report(Activity.STANZA, foreign(repository));
+      return false;
+    }
+    String command = stanza.exists() ? "stanza-upgrade" : "stanza-create";
+    try {
+      repository.pgBackRest().run(List.of(command));
+      LOG.info("{}: the backup repository {} accepts this database", command, repository);
+      problems.clear(Activity.STANZA);
+      return true;
+    } catch (IOException e) {
+      problems.report(Activity.STANZA, unavailable(Failures.describe(e)));
+      return false;
+    }
+  }
+
+  /**
+   * Whether this database came from the stanza's current one, by an upgrade, a restore or their
+   * reversal. Any other database must not take over the stanza, because its backups would in time
+   * expire those of the rightful owner.
+   */
+  private boolean isSuccessor(
+      Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {
+    String current = stanza.current().orElseThrow().id();
+    Path mark = repository.settings().node().postgres().dataDirectory().resolve(RESTORED);
+    return status.clusterState().filter(state -> state.hasHad(current)).isPresent()
+        // If the stanza has had this system before, another cluster has taken over since.
+        || (Files.exists(mark) && !stanza.systems().containsValue(own));
+  }
+
+  private static Optional<DatabaseSystem> system(Path data) throws InterruptedException {
+    try {
+      int major = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
+      return Optional.of(new DatabaseSystem(ControlFile.of(data).systemId(), major));
+    } catch (IOException | PostgresException | NumberFormatException e) {
+      return Optional.empty(); // The data directory is being replaced.
+    }
+  }
+
+  private static Finding unavailable(String problem) {
+    return Finding.warning(
+        ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
+        problem,
+        "make the same repository readable and writable on every data member; until then, this"
+            + " member cannot archive WAL or restore");
+  }
+
+  private static Finding foreign(Repository repository) {
+    return Finding.warning(
+        ProblemCode.BACKUP_REPOSITORY_FOREIGN,
+        "the backup repository %s belongs to another database, so this one is not backed up"
+            .formatted(repository),
+        "to get that database back, use regent restore; to keep this one, set another"
+            + " regent.backup.stanza");
+  }
+}

@@ -1,0 +1,103 @@
+package dev.regent.node.addon.backup.member;
+
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides what is due, and on which member. The decision depends only on the repository and the
+ * cluster's status, so all members agree and a failover loses no state.
+ */
+record Schedule(BackupSettings.Schedule settings) {
+
+  /**
+   * A backup that is due.
+   *
+   * @param expires whether old backups may be deleted afterwards. That is not done after a restore
+   *     or an upgrade, which the operator may still want to repeat or undo
+   */
+  record DueBackup(String type, boolean expires, String reason) {}
+
+  /**
+   * Returns the backup that is due.
+   *
+   * @param needsNewBase whether the newest backup cannot be replayed to the end of the archive
+   */
+  Optional<DueBackup> backup(Stanza stanza, boolean needsNewBase, Instant now) {
+    Optional<DatabaseSystem> system = stanza.current();
+    if (settings.interval().isEmpty() || system.isEmpty()) {
+      return Optional.empty();
+    }
+    Duration interval = settings.interval().get();
+    List<Backup> backups = stanza.backups();
+    if (backups.isEmpty() || !backups.getLast().system().equals(system.get())) {
+      return Optional.of(new DueBackup("full", false, "this database has no current backup"));
+    }
+    Backup newest = backups.getLast();
+    if (needsNewBase) {
+      return Optional.of(
+          new DueBackup("full", false, "the newest backup cannot reach the present"));
+    }
+    if (!newest.stop().isBefore(lastSlot(interval, now))) {
+      return Optional.empty();
+    }
+    // The half interval keeps a full backup that started late from being postponed by a whole one.
+    Instant fullSince = now.minus(settings.fullInterval()).plus(interval.dividedBy(2));
+    boolean hasFailed = newest.verification().flatMap(Backup.Verification::failure).isPresent();
+    boolean hasRecentFull =
+        backups.stream().anyMatch(it -> it.isFull() && it.start().isAfter(fullSince));
+    // While the newest backup is known to be bad, an older one may be the only good one.
+    return Optional.of(
+        new DueBackup(
+            hasRecentFull && !hasFailed ? "diff" : "full", !hasFailed, "it is scheduled"));
+  }
+
+  /** Whether a restore test is due. A failed test is repeated as soon as there is a new backup. */
+  boolean isVerificationDue(Stanza stanza, Instant now) {
+    if (settings.verifyInterval().isEmpty() || stanza.backups().isEmpty()) {
+      return false;
+    }
+    Instant since = now.minus(settings.verifyInterval().get());
+    Backup newest = stanza.backups().getLast();
+    boolean systemIsTested =
+        stanza.backups().stream()
+            .anyMatch(it -> it.system().equals(newest.system()) && it.verification().isPresent());
+    return stanza
+        .lastVerification()
+        .filter(last -> systemIsTested && last.time().isAfter(since))
+        .map(last -> last.failure().isPresent() && newest.verification().isEmpty())
+        .orElse(true);
+  }
+
+  private Instant lastSlot(Duration interval, Instant now) {
+    long sinceFirst = now.getEpochSecond() - settings.startTime().toSecondOfDay();
+    return Instant.ofEpochSecond(
+        now.getEpochSecond() - Math.floorMod(sinceFirst, interval.toSeconds()));
+  }
+
+  /**
+   * Returns the member that does the scheduled work: a current standby in the primary's site, or
+   * else the primary. Returns empty while no primary accepts clients.
+   */
+  static Optional<String> worker(ClusterStatus status) {
+    return status
+        .servingPrimary()
+        .map(
+            primary ->
+                status.members().stream()
+                    .filter(row -> row.isStandby() && row.ready() && !row.leaving())
+                    .filter(row -> !status.isRemote(row) && row.replayDelayMillis().isEmpty())
+                    .filter(row -> row.timeline().equals(primary.timeline()))
+                    .min(Comparator.comparing(MemberRow::member))
+                    .orElse(primary)
+                    .member());
+  }
+}

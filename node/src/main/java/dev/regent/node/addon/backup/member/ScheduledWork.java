@@ -1,0 +1,216 @@
+package dev.regent.node.addon.backup.member;
+
+import dev.regent.node.addon.api.MemberContext;
+import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.RepositoryWatch.View;
+import dev.regent.node.addon.backup.member.Schedule.DueBackup;
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.restore.Verifier;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the backups and runs the restore tests that the {@link Schedule} assigns to this member.
+ */
+final class ScheduledWork {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledWork.class);
+
+  /** How long the primary leaves a due backup to the standby, which may be unable to take it. */
+  private static final Duration STANDBY_GRACE = Duration.ofMinutes(5);
+
+  private final MemberContext member;
+  private final RepositoryWatch watch;
+  private final Problems problems;
+  private final Backoff backups = new Backoff(Duration.ofSeconds(10), Duration.ofHours(1));
+  private final Backoff verifications = new Backoff(Duration.ofMinutes(10), Duration.ofHours(12));
+
+  /** Limits how often the cluster's status is requested while another member does the work. */
+  private final Backoff waiting = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(20));
+
+  /** Prevents an endless series of backups if a new backup does not close a gap. */
+  private final Backoff newBases = new Backoff(Duration.ofMinutes(15), Duration.ofDays(1));
+
+  /** The OIDs of the tablespaces in the newest backup, by the backup's label. */
+  private Map<String, Set<String>> tablespaces = Map.of();
+
+  private Optional<Instant> dueSince = Optional.empty();
+
+  ScheduledWork(MemberContext member, RepositoryWatch watch, Problems problems) {
+    this.member = member;
+    this.watch = watch;
+    this.problems = problems;
+  }
+
+  /** Does the work that is due, which may take hours. */
+  void run(Repository repository) throws InterruptedException, ExecutionException {
+    Optional<View> view = watch.view().filter(View::isOwn);
+    if (view.isEmpty() || !status().ready()) {
+      return;
+    }
+    Catalog catalog = view.get().catalog();
+    if (!needsNewBase(repository, catalog)) {
+      newBases.reset();
+    }
+    if (dueBackup(repository, catalog).isPresent()) {
+      dueSince = dueSince.or(() -> Optional.of(Instant.now()));
+      if (backups.mayTry() && waiting.mayTry()) {
+        backUpIfChosen(repository);
+      }
+      return;
+    }
+    dueSince = Optional.empty();
+    backups.reset();
+    problems.clear(Activity.BACKUP);
+    if (!isVerificationDue(repository, catalog)) {
+      waiting.reset();
+      verifications.reset();
+      problems.clear(Activity.VERIFICATION);
+    } else if (verifications.mayTry() && waiting.mayTry()) {
+      verifyIfChosen(repository);
+    }
+  }
+
+  private void backUpIfChosen(Repository repository)
+      throws InterruptedException, ExecutionException {
+    waiting.failed();
+    ClusterStatus cluster = member.clusterStatus().get().toCompletableFuture().get();
+    boolean isPrimary = status().role().equals("primary");
+    // Without TLS, a standby cannot reach the primary's pgBackRest.
+    boolean isChosen =
+        member.settings().tls().enabled()
+            ? isWorker(cluster)
+                || (isPrimary && dueSince.orElseThrow().plus(STANDBY_GRACE).isBefore(Instant.now()))
+            : isPrimary;
+    Optional<Catalog> catalog = isChosen ? current(repository) : Optional.empty();
+    Optional<DueBackup> due =
+        catalog.isEmpty() ? Optional.empty() : dueBackup(repository, catalog.get());
+    if (due.isEmpty()) {
+      return;
+    }
+    try {
+      LOG.info("starting a {} backup, because {}", due.get().type(), due.get().reason());
+      Backup backup =
+          LiveCluster.of(repository, cluster)
+              .backUp(due.get().type(), due.get().expires(), LOG::debug);
+      LOG.info("backup {} is complete ({})", backup.label(), Formats.bytes(backup.bytes()));
+      newBases.failed();
+      waiting.reset();
+      var unused = current(repository);
+    } catch (IOException e) {
+      backups.failed();
+      if (PgBackRest.isLocked(e)) {
+        LOG.info("the backup was not started, because another one is running");
+      } else {
+        problems.report(
+            Activity.BACKUP,
+            Finding.warning(
+                ProblemCode.BACKUP_FAILED,
+                "the scheduled backup failed: " + Failures.describe(e),
+                "fix the cause; the backup is retried, or run regent backup on this member"));
+      }
+    }
+  }
+
+  private void verifyIfChosen(Repository repository)
+      throws InterruptedException, ExecutionException {
+    waiting.failed();
+    if (!isWorker(member.clusterStatus().get().toCompletableFuture().get())) {
+      return;
+    }
+    Optional<Catalog> catalog = current(repository).filter(it -> isVerificationDue(repository, it));
+    if (catalog.isEmpty()) {
+      return;
+    }
+    verifications.failed(); // The pause ends as soon as the result is in the repository.
+    try {
+      LOG.info("starting a restore test of the newest backup");
+      Backup.Verification result =
+          new Verifier(repository, LOG::debug).verify(catalog.get()).verification();
+      LOG.info(
+          "the restore test {}",
+          result
+              .failure()
+              .map("failed: "::concat)
+              .orElse("passed; the restore took " + Formats.duration(result.took())));
+      var unused = current(repository);
+    } catch (IOException e) {
+      problems.report(
+          Activity.VERIFICATION,
+          Finding.warning(
+              ProblemCode.BACKUP_VERIFICATION_FAILED,
+              "the scheduled restore test cannot run: " + Failures.describe(e),
+              "fix the cause, and run regent backup verify"));
+    }
+  }
+
+  /** Reads the repository again, because another member may have done the work in the meantime. */
+  private Optional<Catalog> current(Repository repository) throws InterruptedException {
+    return watch.read(repository, status(), true).filter(View::isOwn).map(View::catalog);
+  }
+
+  private Optional<DueBackup> dueBackup(Repository repository, Catalog catalog)
+      throws InterruptedException {
+    return new Schedule(repository.settings().schedule())
+        .backup(
+            catalog.stanza(),
+            newBases.mayTry() && needsNewBase(repository, catalog),
+            Instant.now());
+  }
+
+  private static boolean isVerificationDue(Repository repository, Catalog catalog) {
+    return new Schedule(repository.settings().schedule())
+        .isVerificationDue(catalog.stanza(), Instant.now());
+  }
+
+  private boolean needsNewBase(Repository repository, Catalog catalog) throws InterruptedException {
+    return !catalog.newestBackupReachesEnd()
+        || lacksTablespace(repository, catalog.backups().getLast());
+  }
+
+  /** Such a backup is of little use, because a restore cannot replay a tablespace's creation. */
+  private boolean lacksTablespace(Repository repository, Backup backup)
+      throws InterruptedException {
+    File folder = member.settings().postgres().dataDirectory().resolve("pg_tblspc").toFile();
+    String[] links =
+        folder.list((parent, name) -> Files.isSymbolicLink(parent.toPath().resolve(name)));
+    if (links == null || links.length == 0) {
+      return false;
+    }
+    if (!tablespaces.containsKey(backup.label())) {
+      try {
+        tablespaces = Map.of(backup.label(), repository.tablespaces(backup).keySet());
+      } catch (IOException e) {
+        tablespaces = Map.of(backup.label(), Set.of(links)); // The watch reports the failure.
+      }
+    }
+    return !tablespaces.getOrDefault(backup.label(), Set.of()).containsAll(List.of(links));
+  }
+
+  private boolean isWorker(ClusterStatus cluster) {
+    return Schedule.worker(cluster).equals(Optional.of(member.settings().me().name().name()));
+  }
+
+  private MemberStatus status() {
+    return member.state().observe().status();
+  }
+}

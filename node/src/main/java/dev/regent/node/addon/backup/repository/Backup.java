@@ -1,0 +1,49 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.protocol.values.Lsn;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A complete backup in the repository.
+ *
+ * @param type {@code full}, {@code diff} or {@code incr}
+ * @param stop when the backup ended, truncated to seconds
+ * @param startLsn the position from which a restore needs WAL
+ * @param stopLsn the position at which a restored copy becomes consistent
+ * @param bytes the size of the restored database
+ * @param storedBytes the space that this backup added to the repository
+ * @param hasPageErrors whether pgBackRest found pages with wrong checksums
+ * @param verification the result of the last restore test of this backup
+ */
+public record Backup(
+    String label,
+    String type,
+    DatabaseSystem system,
+    Instant start,
+    Instant stop,
+    int timeline,
+    Lsn startLsn,
+    Lsn stopLsn,
+    long bytes,
+    long storedBytes,
+    boolean hasPageErrors,
+    Optional<Verification> verification) {
+
+  /**
+   * The result of a restore test.
+   *
+   * @param failure why the test failed; empty if it passed
+   */
+  public record Verification(Instant time, Duration took, Optional<String> failure) {}
+
+  public boolean isFull() {
+    return type.equals("full");
+  }
+
+  /** Returns the earliest time that is certainly after every commit in the backup. */
+  public Instant restorableFrom() {
+    return stop.plusSeconds(1);
+  }
+}

@@ -1,0 +1,190 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.node.addon.backup.repository.BackupSettings.Location;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.Section;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the block {@code regent.backup}, and derives PostgreSQL's archiving parameters from it. */
+final class BackupSection {
+  private static final String REPOSITORY = "repository";
+  private static final String PATH = "/[^\\p{Cntrl}?]*";
+  private static final Pattern ON_MEMBER =
+      Pattern.compile("(?<member>[a-z][a-z0-9-]{0,39}):(?!//)(?<path>%s)".formatted(PATH));
+  private static final Pattern BUCKET =
+      Pattern.compile(
+          "s3://(?<name>[\\w.-]+)(?<path>%s)?(\\?(?<query>%s(&%2$s)*))?"
+              .formatted(PATH, "(endpoint|region)=[\\w.:\\[\\]-]+"));
+  private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
+  private static final List<String> DERIVED =
+      List.of("archive_command", "archive_library", "restore_command");
+
+  private final Section section;
+
+  BackupSection(Section section) {
+    this.section = section;
+  }
+
+  BackupSettings read(NodeSettings node) {
+    String stanza =
+        section.text(
+            "stanza",
+            "|[A-Za-z0-9][\\w.-]*",
+            "a name of letters, digits, '.', '_' and '-' is expected");
+    BackupSettings settings =
+        new BackupSettings(
+            node,
+            location(section.text(REPOSITORY).strip()),
+            stanza.isEmpty() ? node.cluster() : stanza,
+            retentionDays(),
+            schedule(),
+            section.text(
+                "pgbackrest", ".*\\S.*", "the path or name of the pgbackrest program is expected"),
+            section.integer("port", 0, 65_535),
+            options());
+    if (settings.repository().orElse(null) instanceof Location.OnMember remote) {
+      check(remote, settings);
+    }
+    return settings;
+  }
+
+  /** Returns the PostgreSQL parameters that the repository needs and the operator has not set. */
+  Map<String, String> archiving(NodeSettings node) {
+    BackupSettings settings = read(node);
+    if (settings.repository().isEmpty()) {
+      return Map.of();
+    }
+    Map<String, String> own = node.postgres().own();
+    List<String> conflicts = new ArrayList<>(DERIVED);
+    conflicts.removeIf(name -> !own.containsKey(name));
+    if (!own.getOrDefault("archive_mode", "on").matches("(?i)on|true|yes|1")) {
+      conflicts.add("archive_mode");
+    }
+    if (!conflicts.isEmpty()) {
+      section.reportError(
+          REPOSITORY,
+          ("Regent configures WAL archiving for this repository: remove %s from"
+                  + " regent.postgres.settings, or remove this setting to keep your own archiving")
+              .formatted(String.join(" and ", conflicts)));
+    }
+    String command =
+        "%s --config=%s --stanza=%s"
+            .formatted(
+                BackupSettings.quoted(settings.program()),
+                BackupSettings.quoted(settings.configurationFile().toString()),
+                settings.stanza())
+            .replace("%", "%%");
+    Map<String, String> parameters = new HashMap<>();
+    parameters.put("archive_mode", "on");
+    parameters.put("archive_command", command + " archive-push %p");
+    parameters.put("restore_command", command + " archive-get %f \"%p\"");
+    // An adopted database may have a library, which PostgreSQL would use instead of the command.
+    parameters.put("archive_library", "");
+    // This limits the commits that are lost with the whole cluster. An idle server ignores it.
+    parameters.put("archive_timeout", "5min");
+    parameters.keySet().removeAll(own.keySet());
+    return parameters;
+  }
+
+  private void check(Location.OnMember remote, BackupSettings settings) {
+    if (!settings.node().memberList().names(Member.Role.ARBITER).contains(remote.member())) {
+      section.reportError(
+          REPOSITORY,
+          "%s is not an arbiter in regent.members: use the name of an arbiter"
+              .formatted(remote.member().name()));
+    } else if (!settings.node().tls().enabled()) {
+      section.reportError(REPOSITORY, "a repository on an arbiter requires tls.enabled = true");
+    } else if (settings.port() == 0) {
+      section.reportError("port", "a repository on an arbiter requires a fixed port");
+    }
+  }
+
+  private Optional<Location> location(String text) {
+    Matcher member = ON_MEMBER.matcher(text);
+    Matcher bucket = BUCKET.matcher(text);
+    if (text.matches(PATH)) {
+      return Optional.of(new Location.Directory(Path.of(text).normalize()));
+    } else if (bucket.matches()) {
+      return Optional.of(bucket(bucket));
+    } else if (member.matches()) {
+      return Optional.of(
+          new Location.OnMember(
+              new MemberId(member.group("member")), Path.of(member.group("path")).normalize()));
+    } else if (!text.isEmpty()) {
+      section.reportError(
+          REPOSITORY,
+          "one of \"/DIRECTORY\", \"ARBITER:/DIRECTORY\" and"
+              + " \"s3://BUCKET/PATH?endpoint=HOST:PORT&region=REGION\" is expected");
+    }
+    return Optional.empty();
+  }
+
+  private static Location bucket(Matcher url) {
+    Map<String, String> query = new HashMap<>();
+    if (url.group("query") != null) {
+      for (String parameter : url.group("query").split("&", -1)) {
+        String[] parts = parameter.split("=", 2);
+        query.put(parts[0], parts[1]);
+      }
+    }
+    return new Location.Bucket(
+        url.group("name"),
+        Path.of(Optional.ofNullable(url.group("path")).orElse("/")).normalize().toString(),
+        Optional.ofNullable(query.get("endpoint")),
+        query.getOrDefault("region", "us-east-1"));
+  }
+
+  private int retentionDays() {
+    Duration retention = section.duration("retention");
+    long days = retention.toDays();
+    if (section.has("retention")
+        && (days < 1 || days > 36_500 || !retention.equals(Duration.ofDays(days)))) {
+      section.reportError("retention", "a whole number of days is expected, such as 14d");
+    }
+    return (int) days;
+  }
+
+  private BackupSettings.Schedule schedule() {
+    String time = section.text("start-time", TIME, "a time of day is expected, such as \"01:00\"");
+    return new BackupSettings.Schedule(
+        time.matches(TIME) ? LocalTime.parse(time) : LocalTime.MIDNIGHT,
+        interval("interval"),
+        section.duration("full-interval"),
+        interval("verify-interval"));
+  }
+
+  private Optional<Duration> interval(String key) {
+    if (section.text(key).equalsIgnoreCase("off")) {
+      return Optional.empty();
+    }
+    Duration interval = section.duration(key);
+    if (section.has(key) && interval.toSeconds() < 60) {
+      section.reportError(key, "off or a duration of at least 1m is expected, such as 6h or 1d");
+    }
+    return Optional.of(interval);
+  }
+
+  private Map<String, String> options() {
+    Map<String, String> options = section.texts("options");
+    options.forEach(
+        (name, value) -> {
+          if (!name.matches("[a-z][a-z0-9-]*") || value.lines().count() > 1) {
+            section.reportError(name + " in options is not a valid pgBackRest option");
+          } else if (name.matches("stanza|config.*|lock-path|pg\\d.*|repo([2-9]|1\\d).*")) {
+            section.reportError("Regent sets the pgBackRest option %s: remove it".formatted(name));
+          }
+        });
+    return options;
+  }
+}

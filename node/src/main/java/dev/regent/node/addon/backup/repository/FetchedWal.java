@@ -1,0 +1,86 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Reads WAL with {@code pgbackrest archive-get}. Results are cached, because WAL never changes. */
+final class FetchedWal implements WalArchive {
+  private static final int MAX_CACHED = 10_000;
+  private static final int ANY_SEGMENT_SIZE = 16 << 20;
+
+  private final PgBackRest pgBackRest;
+  private final Path folder;
+  private final Map<List<Object>, String> histories = new ConcurrentHashMap<>();
+  private final Map<List<Object>, SegmentSummary> summaries = new ConcurrentHashMap<>();
+
+  FetchedWal(PgBackRest pgBackRest, Path folder) {
+    this.pgBackRest = pgBackRest;
+    this.folder = folder;
+  }
+
+  @Override
+  public String history(DatabaseSystem system, int timeline)
+      throws IOException, InterruptedException {
+    List<Object> key = List.of(system, timeline);
+    String history = histories.get(key);
+    if (history == null) {
+      try (Scratch scratch = new Scratch(folder)) {
+        history = Files.readString(fetch(system, "%08X.history".formatted(timeline), scratch));
+      }
+      remember(histories, key, history);
+    }
+    return history;
+  }
+
+  @Override
+  public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before)
+      throws IOException, InterruptedException {
+    long end = Math.min(before.value(), segment.start().value() + segment.size());
+    List<Object> key = List.of(system, segment, end);
+    SegmentSummary summary = summaries.get(key);
+    if (summary == null) {
+      try (Scratch scratch = new Scratch(folder)) {
+        Path file = fetch(system, SegmentReader.name(segment), scratch);
+        summary = SegmentReader.read(file, segment, before);
+      }
+      remember(summaries, key, summary);
+    }
+    return summary;
+  }
+
+  private static <T> void remember(Map<List<Object>, T> cache, List<Object> key, T value) {
+    if (cache.size() >= MAX_CACHED) {
+      cache.clear();
+    }
+    cache.put(key, value);
+  }
+
+  /**
+   * Fetches a file. pgBackRest selects the archive by the control file of a data directory, and
+   * this machine may have none of that system. The scratch directory therefore gets a stand-in.
+   */
+  private Path fetch(DatabaseSystem system, String name, Scratch scratch)
+      throws IOException, InterruptedException {
+    Files.createDirectory(scratch.path.resolve("global"));
+    Files.write(
+        scratch.path.resolve(ControlFile.PATH),
+        ControlFile.identifying(system.id(), system.major(), ANY_SEGMENT_SIZE));
+    Path file = scratch.path.resolve(name);
+    pgBackRest.run(
+        List.of(
+            "archive-get",
+            "--no-archive-async",
+            "--pg1-path=" + scratch.path,
+            "--pg-version-force=" + system.major(),
+            name,
+            file.toString()));
+    return file;
+  }
+}

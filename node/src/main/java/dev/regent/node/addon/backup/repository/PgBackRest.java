@@ -1,0 +1,129 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.protocol.text.BoundedText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs pgBackRest's commands.
+ *
+ * @param words the program, and the options that select its configuration and the stanza
+ */
+public record PgBackRest(List<String> words) {
+  /** The timeout of a command that copies no data. */
+  private static final Duration SHORT = Duration.ofMinutes(10);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final int NOT_FOUND = 127;
+
+  /** Matches the progress in the line that pgBackRest logs for each copied file. */
+  private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})(?:\\.\\d+)?%\\)");
+
+  private static final Pattern LOG_PREFIX =
+      Pattern.compile("(?m)^(\\d{4}-\\S+ \\S+ )?(P\\d\\d)? +");
+
+  public PgBackRest {
+    words = List.copyOf(words);
+  }
+
+  /** Checks during a long command whether it may continue. */
+  @FunctionalInterface
+  public interface Watchdog {
+    /** Throws to cancel the command. */
+    void check() throws IOException;
+  }
+
+  /** Runs a command that copies no data, and passes its standard output to the reader. */
+  public void run(List<String> arguments, Output output) throws IOException, InterruptedException {
+    BoundedText errors = new BoundedText();
+    List<String> quiet = List.of("--log-level-console=off", "--log-level-stderr=warn");
+    try (ChildProcess child =
+        new ChildProcess(program(quiet, arguments), output, in -> in.transferTo(errors))) {
+      if (!child.await(SHORT)) {
+        throw new BackupException(
+            "pgbackrest %s did not finish within %d minutes"
+                .formatted(arguments.getFirst(), SHORT.toMinutes()));
+      }
+      requireSuccess(child, arguments, errors);
+    }
+  }
+
+  /** Runs a command that copies no data and has no output. */
+  public void run(List<String> arguments) throws IOException, InterruptedException {
+    run(arguments, Output.lines(line -> {}));
+  }
+
+  /** Runs a backup or a restore, without a timeout, and reports its progress in percent. */
+  public void copy(List<String> arguments, IntConsumer percent, Watchdog watchdog)
+      throws IOException, InterruptedException {
+    BoundedText errors = new BoundedText();
+    List<String> detailed = List.of("--log-level-console=detail", "--log-level-stderr=warn");
+    Consumer<String> log =
+        line -> {
+          Matcher progress = PERCENT.matcher(line);
+          if (progress.find()) {
+            percent.accept(Integer.parseInt(progress.group(1)));
+          }
+        };
+    try (ChildProcess child =
+        new ChildProcess(
+            program(detailed, arguments), Output.lines(log), in -> in.transferTo(errors))) {
+      while (!child.await(POLL_INTERVAL)) {
+        watchdog.check();
+      }
+      requireSuccess(child, arguments, errors);
+    }
+  }
+
+  /** Returns a shell command that runs pgBackRest with these arguments. */
+  public String shellCommand(List<String> arguments) {
+    return Stream.concat(words.stream(), arguments.stream())
+        .map(BackupSettings::quoted)
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Whether a command failed because another backup holds the cluster's lock. */
+  public static boolean isLocked(IOException failure) {
+    return String.valueOf(failure.getMessage()).contains("ERROR: [050]");
+  }
+
+  /** Removes timestamps and line breaks from pgBackRest's log output. */
+  public static String oneLine(String log) {
+    return LOG_PREFIX.matcher(log).replaceAll("").strip().replaceAll("\\s+", " ");
+  }
+
+  private Program program(List<String> logging, List<String> arguments) {
+    List<String> all = new ArrayList<>(words);
+    all.add("--log-level-file=off");
+    all.addAll(logging);
+    all.addAll(arguments);
+    return new Program(all);
+  }
+
+  private void requireSuccess(ChildProcess child, List<String> arguments, BoundedText errors)
+      throws BackupException {
+    if (child.status() == NOT_FOUND) {
+      throw new BackupException(
+          "%s is not installed on this machine: run apt install pgbackrest"
+              .formatted(words.getFirst()));
+    }
+    if (child.status() != 0) {
+      String output = oneLine(errors.toString());
+      throw new BackupException(
+          "pgbackrest %s failed: %s"
+              .formatted(
+                  arguments.getFirst(),
+                  output.isEmpty() ? "exit status " + child.status() : output));
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package dev.regent.node.addon.backup.repository;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.text.BoundedText;
+import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.text.PlainText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
+public final class Repository {
+  private static final int MAX_INFO_BYTES = 8 << 20;
+  private static final int MAX_ANNOTATION = 500;
+
+  /** The status code of {@code pgbackrest info} for a repository that it cannot read. */
+  private static final int UNREADABLE = 99;
+
+  /** Matches a history file or a complete segment in the listing of the archive. */
+  private static final Pattern ARCHIVED =
+      Pattern.compile(
+          "[\\d.]+-(?<system>\\d{1,9})/(?:(?<history>[0-7][0-9A-F]{7})\\.history"
+              + "|[0-9A-F]{16}/(?<segment>[0-7][0-9A-F]{23})-[0-9a-f]{40}(?:\\.\\w+)?)");
+
+  /** Matches a hand-written {@code restore_command} that calls pgBackRest directly. */
+  private static final Pattern HAND_WRITTEN =
+      Pattern.compile("\\s*(?<program>(?:/\\S*/)?pgbackrest)\\s.*archive-get.*");
+
+  private static final Pattern SELECTING_OPTION =
+      Pattern.compile("--(stanza|config|config-path|config-include-path)[= ]+[\"']?([^\\s\"']+)");
+
+  private final String description;
+  private final PgBackRest pgBackRest;
+  private final String stanza;
+  private final BackupSettings settings;
+  private final FetchedWal wal;
+
+  private Repository(
+      String description, List<String> words, String stanza, BackupSettings settings) {
+    this.description = description;
+    this.pgBackRest = new PgBackRest(words);
+    this.stanza = stanza;
+    this.settings = settings;
+    this.wal = new FetchedWal(pgBackRest, settings.folder());
+  }
+
+  /**
+   * Opens the repository for a command. The command gets its own configuration file, so that an
+   * edited setting does not redirect archiving before {@code regent reload}. Without {@code
+   * regent.backup.repository}, a hand-written pgBackRest configuration is used.
+   */
+  public static Repository of(BackupSettings settings) throws IOException {
+    return settings.repository().isPresent()
+        ? managed(settings, makeFolder(settings).resolve("command.conf"))
+        : handWritten(settings);
+  }
+
+  /** Opens the repository for the node, and writes the file that {@code archive_command} uses. */
+  public static Repository ofNode(BackupSettings settings) throws IOException {
+    makeFolder(settings);
+    return managed(settings, settings.configurationFile());
+  }
+
+  /** Creates the directory for pgBackRest's files and for restored copies, and returns it. */
+  public static Path makeFolder(BackupSettings settings) throws IOException {
+    Path folder = settings.folder();
+    Files.createDirectories(folder.resolveSibling(""));
+    OwnerOnly.makeFolder(folder);
+    return folder;
+  }
+
+  private static Repository managed(BackupSettings settings, Path file) throws IOException {
+    BackupSettings.Location location = settings.repository().orElseThrow();
+    String text = new PgBackRestOptions(settings).ofClient(location);
+    if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+      Durable.write(file, text);
+    }
+    return new Repository(
+        location.toString(),
+        List.of(settings.program(), "--config=" + file, "--stanza=" + settings.stanza()),
+        settings.stanza(),
+        settings);
+  }
+
+  private static Repository handWritten(BackupSettings settings) throws IOException {
+    String command = settings.node().postgres().own().getOrDefault("restore_command", "");
+    Matcher call = HAND_WRITTEN.matcher(command);
+    Map<String, String> options = new HashMap<>();
+    SELECTING_OPTION
+        .matcher(command)
+        .results()
+        .forEach(it -> options.put(it.group(1), it.group(2)));
+    String stanza = options.get("stanza");
+    if (!call.matches() || stanza == null) {
+      throw new BackupException(
+          "no backup repository is configured: set regent.backup.repository on every member"
+              + " (docs/backup/backups.md)");
+    }
+    List<String> words = new ArrayList<>(List.of(call.group("program")));
+    options.forEach((name, value) -> words.add("--" + name + "=" + value));
+    makeFolder(settings);
+    return new Repository("of stanza " + stanza, words, stanza, settings);
+  }
+
+  public PgBackRest pgBackRest() {
+    return pgBackRest;
+  }
+
+  public BackupSettings settings() {
+    return settings;
+  }
+
+  /** Lists the backups. Fails if the repository cannot be reached. */
+  public Stanza stanza() throws IOException, InterruptedException {
+    return Stanza.parse(info("--io-timeout=15"));
+  }
+
+  private JsonNode info(String option) throws IOException, InterruptedException {
+    AtomicReference<String> json = new AtomicReference<>("");
+    try {
+      pgBackRest.run(
+          List.of("info", "--output=json", option),
+          in -> json.set(BoundedText.readAll(in, MAX_INFO_BYTES)));
+    } catch (BackupException e) {
+      throw unreadable(String.valueOf(e.getMessage()));
+    }
+    JsonNode info = PlainJson.mapper().readTree(json.get()).path(0);
+    if (info.at("/repo/0/status/code").asInt(UNREADABLE) == UNREADABLE) {
+      throw unreadable(info.at("/repo/0/status/message").asText("pgbackrest info gave no result"));
+    }
+    return info;
+  }
+
+  private BackupException unreadable(String reason) {
+    return new BackupException(
+        "the backup repository %s cannot be read: %s"
+            .formatted(description, PgBackRest.oneLine(reason)));
+  }
+
+  /** Lists the backups and the archive, and reads the first and last WAL of the timelines. */
+  public Catalog catalog() throws IOException, InterruptedException {
+    Stanza info = stanza();
+    Map<DatabaseSystem, WalFiles> files = new HashMap<>();
+    if (info.exists()) {
+      pgBackRest.run(
+          List.of("repo-ls", "--recurse", "archive/" + stanza),
+          Output.lines(line -> add(line, info, files)));
+    }
+    return new Catalog(info, files, wal);
+  }
+
+  private static void add(String line, Stanza info, Map<DatabaseSystem, WalFiles> files) {
+    Matcher name = ARCHIVED.matcher(line);
+    DatabaseSystem system =
+        name.matches() ? info.systems().get(Integer.parseInt(name.group("system"))) : null;
+    if (system == null) {
+      return;
+    }
+    WalFiles own = files.computeIfAbsent(system, it -> new WalFiles());
+    if (name.group("history") != null) {
+      own.addHistory(Integer.parseInt(name.group("history"), 16));
+    } else {
+      WalSegment segment = WalSegment.named(name.group("segment"), info.segmentSize());
+      own.addSegment(segment.timeline(), segment.number());
+    }
+  }
+
+  /** Returns the original location of each tablespace in a backup, by its OID. */
+  public Map<String, Path> tablespaces(Backup backup) throws IOException, InterruptedException {
+    Map<String, Path> locations = new HashMap<>();
+    for (JsonNode each : info("--set=" + backup.label()).at("/backup/0/tablespace")) {
+      locations.put(each.path("oid").asText(), Path.of(each.path("destination").asText()));
+    }
+    return locations;
+  }
+
+  /** Stores the result of a restore test with the backup, where every member can read it. */
+  public void record(Backup backup, Backup.Verification result)
+      throws IOException, InterruptedException {
+    String outcome =
+        result.failure().map(it -> PlainText.of(it, MAX_ANNOTATION)).orElse(Stanza.PASSED);
+    pgBackRest.run(
+        List.of(
+            "annotate",
+            "--set=" + backup.label(),
+            "--annotation=%s=%s".formatted(Stanza.VERIFIED_AT, result.time()),
+            "--annotation=%s=%d".formatted(Stanza.VERIFIED_MILLIS, result.took().toMillis()),
+            "--annotation=%s=%s".formatted(Stanza.VERIFY_RESULT, outcome)));
+  }
+
+  @Override
+  public String toString() {
+    return description;
+  }
+}

@@ -1,0 +1,26 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.protocol.values.Lsn;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * How to restore the database as of a given time.
+ *
+ * @param timeline the timeline that was current at that time
+ * @param history the timelines that recovery follows. It may end with a later timeline, whose first
+ *     segment contains the last records of {@code timeline}
+ * @param lastRecord the record after which recovery stops. It is present if no commit follows the
+ *     time, because PostgreSQL reaches a time target only at such a commit
+ * @param lastCommit the time of the last commit up to {@code lastRecord}, if both exist
+ * @param segments the maximum number of WAL segments to replay
+ */
+public record RestorePlan(
+    Backup backup,
+    Instant time,
+    int timeline,
+    TimelineHistory history,
+    Optional<Lsn> lastRecord,
+    Optional<Instant> lastCommit,
+    long segments,
+    int segmentSize) {}

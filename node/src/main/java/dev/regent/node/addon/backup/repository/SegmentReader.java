@@ -1,0 +1,153 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the times from an archived WAL segment, because {@code pg_waldump} does not print those of
+ * restore points. The layout is that of PostgreSQL's {@code xlog_internal.h}, {@code xlogrecord.h}
+ * and {@code xact.h}, REL_15_STABLE to REL_19_STABLE. Records that continue in another segment are
+ * ignored.
+ */
+final class SegmentReader {
+  private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+  private static final int LONG_PAGE_HEADER = 40;
+  private static final int PAGE_HEADER = 24;
+  private static final int RECORD_HEADER = 24;
+
+  /** How many bytes of a record are kept. They cover its headers and its timestamp. */
+  private static final int KEPT = 64;
+
+  private static final int XLOG = 0;
+  private static final int SWITCH = 0x40;
+  private static final int RESTORE_POINT = 0x70;
+  private static final int END_OF_RECOVERY = 0x90;
+  private static final int TRANSACTION = 1;
+  private static final int COMMIT = 0x00;
+  private static final int COMMIT_PREPARED = 0x30;
+
+  private final FileChannel file;
+  private final WalSegment segment;
+  private final ByteBuffer page;
+  private final ByteBuffer record = ByteBuffer.allocate(KEPT).order(ByteOrder.nativeOrder());
+  private final Map<Integer, Instant> promotions = new HashMap<>();
+  private long pageOffset;
+  private @Nullable Instant lastCommit;
+  private @Nullable Instant lastTime;
+
+  private SegmentReader(FileChannel file, WalSegment segment) throws IOException {
+    this.file = file;
+    this.segment = segment;
+    ByteBuffer header = ByteBuffer.allocate(LONG_PAGE_HEADER).order(ByteOrder.nativeOrder());
+    file.read(header, 0);
+    int pageSize = header.getInt(36);
+    if (header.getInt(32) != segment.size() || pageSize < 1024 || pageSize > 65_536) {
+      throw new BackupException("the archived WAL segment %s is damaged".formatted(name(segment)));
+    }
+    page = ByteBuffer.allocate(pageSize).order(ByteOrder.nativeOrder());
+    pageOffset = -pageSize;
+  }
+
+  /** Returns a segment's file name. */
+  static String name(WalSegment segment) {
+    long perNumber = (1L << 32) / segment.size();
+    return "%08X%08X%08X"
+        .formatted(segment.timeline(), segment.number() / perNumber, segment.number() % perNumber);
+  }
+
+  /** Summarizes the records that start before the given position. */
+  static SegmentSummary read(Path path, WalSegment segment, Lsn before) throws IOException {
+    try (FileChannel file = FileChannel.open(path)) {
+      return new SegmentReader(file, segment).read(before);
+    }
+  }
+
+  private SegmentSummary read(Lsn before) throws IOException {
+    Optional<Lsn> lastRecord = Optional.empty();
+    // The first page says how much remains of the previous segment's last record.
+    boolean more = nextPage() && consume(Integer.toUnsignedLong(page.getInt(16)));
+    while (more && (page.hasRemaining() || nextPage())) {
+      Lsn position = new Lsn(segment.start().value() + pageOffset + page.position());
+      int length = page.getInt(page.position());
+      more = before.isAfter(position) && length >= RECORD_HEADER && consume(length);
+      if (more) {
+        lastRecord = Optional.of(position);
+        more = examine();
+      }
+    }
+    return new SegmentSummary(
+        promotions, Optional.ofNullable(lastCommit), Optional.ofNullable(lastTime), lastRecord);
+  }
+
+  /** Notes the current record's time. Returns false if the record ends the segment. */
+  private boolean examine() {
+    int operation = record.get(16) & 0xF0;
+    int manager = record.get(17) & 0xFF;
+    if (manager == TRANSACTION
+        && ((operation & 0x70) == COMMIT || (operation & 0x70) == COMMIT_PREPARED)) {
+      lastCommit = later(lastCommit, time());
+      lastTime = later(lastTime, lastCommit);
+    } else if (manager == XLOG && (operation == RESTORE_POINT || operation == END_OF_RECOVERY)) {
+      lastTime = later(lastTime, time());
+      if (operation == END_OF_RECOVERY) {
+        promotions.put(record.getInt(mainData() + Long.BYTES), time());
+      }
+    }
+    return manager != XLOG || operation != SWITCH;
+  }
+
+  private Instant time() {
+    return POSTGRES_EPOCH.plus(record.getLong(mainData()), ChronoUnit.MICROS);
+  }
+
+  /** Returns the offset of the main data in a record that refers to no blocks. */
+  private int mainData() {
+    int offset = RECORD_HEADER;
+    if ((record.get(offset) & 0xFF) == 253) {
+      offset += 1 + Short.BYTES; // The replication origin.
+    }
+    if ((record.get(offset) & 0xFF) == 252) {
+      offset += 1 + Integer.BYTES; // The top-level transaction.
+    }
+    return offset + 1 + ((record.get(offset) & 0xFF) == 254 ? Integer.BYTES : Byte.BYTES);
+  }
+
+  /** Reads a record and its padding. Returns false if the segment ends first. */
+  private boolean consume(long length) throws IOException {
+    record.clear();
+    for (long left = (length + 7) & ~7L; left > 0; ) {
+      if (!page.hasRemaining() && !nextPage()) {
+        return false;
+      }
+      int count = (int) Math.min(left, page.remaining());
+      record.put(page.array(), page.position(), Math.min(count, record.remaining()));
+      page.position(page.position() + count);
+      left -= count;
+    }
+    return true;
+  }
+
+  private boolean nextPage() throws IOException {
+    pageOffset += page.capacity();
+    if (file.read(page.clear(), pageOffset) < page.capacity()) {
+      return false;
+    }
+    page.position(pageOffset == 0 ? LONG_PAGE_HEADER : PAGE_HEADER);
+    return page.getLong(8) == segment.start().value() + pageOffset;
+  }
+
+  private static Instant later(@Nullable Instant one, Instant other) {
+    return one == null || other.isAfter(one) ? other : one;
+  }
+}

@@ -1,0 +1,20 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.protocol.values.Lsn;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The times that the records of one WAL segment contain.
+ *
+ * @param promotions the time of each promotion, by the timeline that it started
+ * @param lastCommit the latest time of a commit
+ * @param lastTime the latest time of a commit, a promotion or a restore point
+ * @param lastRecord the position of the last record that ends in this segment
+ */
+record SegmentSummary(
+    Map<Integer, Instant> promotions,
+    Optional<Instant> lastCommit,
+    Optional<Instant> lastTime,
+    Optional<Lsn> lastRecord) {}

@@ -1,0 +1,128 @@
+package dev.regent.node.addon.backup.repository;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What {@code pgbackrest info} reports about the cluster's part of the repository.
+ *
+ * @param systems the stanza's database systems by pgBackRest's number for them; empty if the stanza
+ *     does not exist. A system appears twice if the cluster returned to it after an upgrade
+ * @param backups the backups, oldest first
+ * @param segmentSize the size of a WAL segment in bytes
+ */
+public record Stanza(
+    NavigableMap<Integer, DatabaseSystem> systems, List<Backup> backups, int segmentSize) {
+  static final String VERIFIED_AT = "regent-verified-at";
+  static final String VERIFIED_MILLIS = "regent-verified-millis";
+  static final String VERIFY_RESULT = "regent-verify-result";
+  static final String PASSED = "ok";
+
+  private static final int USUAL_SEGMENT_SIZE = 16 << 20;
+
+  /** Whether the stanza has been created. */
+  public boolean exists() {
+    return !systems.isEmpty();
+  }
+
+  /** Returns the only system whose WAL and backups the stanza currently accepts. */
+  public Optional<DatabaseSystem> current() {
+    return exists() ? Optional.of(systems.lastEntry().getValue()) : Optional.empty();
+  }
+
+  /** Returns the most recent restore test of any backup. */
+  public Optional<Backup.Verification> lastVerification() {
+    return backups.stream()
+        .flatMap(backup -> backup.verification().stream())
+        .max(Comparator.comparing(Backup.Verification::time));
+  }
+
+  /** Returns the most recent restore test that passed. */
+  public Optional<Backup.Verification> lastPassedVerification() {
+    return backups.stream()
+        .flatMap(backup -> backup.verification().stream())
+        .filter(verification -> verification.failure().isEmpty())
+        .max(Comparator.comparing(Backup.Verification::time));
+  }
+
+  /** Parses one element of the output of {@code pgbackrest info --output=json}. */
+  static Stanza parse(JsonNode stanza) {
+    NavigableMap<Integer, DatabaseSystem> systems = new TreeMap<>();
+    for (JsonNode db : stanza.path("db")) {
+      if (isInFirstRepository(db)) {
+        systems.put(
+            db.path("id").asInt(),
+            new DatabaseSystem(db.path("system-id").asText(), db.path("version").asInt()));
+      }
+    }
+    List<Backup> backups = new ArrayList<>();
+    int segmentSize = USUAL_SEGMENT_SIZE;
+    for (JsonNode backup : stanza.path("backup")) {
+      DatabaseSystem system = systems.get(backup.at("/database/id").asInt());
+      // An offline backup has no WAL position, so it cannot be the base of a recovery.
+      if (system != null
+          && isInFirstRepository(backup.path("database"))
+          && backup.at("/lsn/start").isTextual()) {
+        backups.add(backup(backup, system));
+        segmentSize = segmentSize(backup.at("/archive/start").asText(), backups.getLast());
+      }
+    }
+    return new Stanza(systems, List.copyOf(backups), segmentSize);
+  }
+
+  private static boolean isInFirstRepository(JsonNode node) {
+    return node.path("repo-key").asInt(1) == 1;
+  }
+
+  private static Backup backup(JsonNode backup, DatabaseSystem system) {
+    return new Backup(
+        backup.path("label").asText(),
+        backup.path("type").asText(),
+        system,
+        Instant.ofEpochSecond(backup.at("/timestamp/start").asLong()),
+        Instant.ofEpochSecond(backup.at("/timestamp/stop").asLong()),
+        Integer.parseUnsignedInt(backup.at("/archive/start").asText(), 0, 8, 16),
+        Lsn.parse(backup.at("/lsn/start").asText()),
+        Lsn.parse(backup.at("/lsn/stop").asText()),
+        backup.at("/info/size").asLong(),
+        backup.at("/info/repository/delta").asLong(),
+        backup.path("error").asBoolean(),
+        verification(backup.path("annotation")));
+  }
+
+  private static Optional<Backup.Verification> verification(JsonNode annotations) {
+    try {
+      return Optional.of(
+          new Backup.Verification(
+              Instant.parse(annotations.path(VERIFIED_AT).asText()),
+              Duration.ofMillis(annotations.path(VERIFIED_MILLIS).asLong()),
+              Optional.of(annotations.path(VERIFY_RESULT).asText())
+                  .filter(result -> !result.equals(PASSED))));
+    } catch (DateTimeException e) {
+      return Optional.empty(); // The backup has not been verified.
+    }
+  }
+
+  /** Finds the size for which the backup's start position lies in the segment with this name. */
+  private static int segmentSize(String name, Backup backup) {
+    long position = backup.startLsn().value();
+    if (WalSegment.named(name, USUAL_SEGMENT_SIZE).number() != position / USUAL_SEGMENT_SIZE) {
+      for (int size = 1 << 20; size > 0; size <<= 1) {
+        if (WalSegment.named(name, size).number() == position / size) {
+          return size;
+        }
+      }
+    }
+    return USUAL_SEGMENT_SIZE;
+  }
+}

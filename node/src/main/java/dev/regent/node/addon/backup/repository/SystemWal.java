@@ -1,0 +1,162 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
+final class SystemWal {
+  /** A forced promotion skips at least this many timeline numbers, and an election skips few. */
+  private static final int FORCED_GAP = 50;
+
+  private final DatabaseSystem system;
+  private final WalFiles files;
+  private final WalArchive archive;
+  private final int segmentSize;
+
+  /** The history of each timeline that has segments. */
+  private final NavigableMap<Integer, TimelineHistory> histories = new TreeMap<>();
+
+  private final Map<Integer, Instant> promotions = new HashMap<>();
+
+  /**
+   * A timeline on which the cluster served clients.
+   *
+   * @param path the history along which the most of this timeline's WAL can be read
+   * @param end the position at which that WAL ends
+   * @param completeUntil the time of the election that continued this timeline, if there was one.
+   *     After a forced promotion or a restore, the archive may lack the timeline's last commits
+   */
+  record Period(
+      DatabaseSystem system,
+      int timeline,
+      Instant start,
+      TimelineHistory path,
+      Lsn end,
+      Optional<Instant> completeUntil) {}
+
+  SystemWal(DatabaseSystem system, WalFiles files, WalArchive archive, int segmentSize)
+      throws IOException, InterruptedException {
+    this.system = system;
+    this.files = files;
+    this.archive = archive;
+    this.segmentSize = segmentSize;
+    for (int timeline : files.timelines()) {
+      String text = files.hasHistory(timeline) ? archive.history(system, timeline) : "";
+      TimelineHistory history = TimelineHistory.parse(timeline, text);
+      histories.put(timeline, history);
+      long first = history.start().value() / segmentSize;
+      if (files.has(timeline, first)) {
+        // The segment also has the promotions of timelines that ended before it was complete.
+        summary(history, first, new Lsn(Long.MAX_VALUE))
+            .promotions()
+            .forEach(promotions::putIfAbsent);
+      }
+    }
+  }
+
+  int highestTimeline() {
+    return files.highestTimeline();
+  }
+
+  /** Returns the periods. If the WAL of a promotion has expired, a backup dates its timeline. */
+  List<Period> periods(List<Backup> backups) {
+    Map<Integer, Instant> starts = new TreeMap<>(promotions);
+    backups.stream()
+        .filter(backup -> backup.system().equals(system))
+        .forEach(backup -> starts.putIfAbsent(backup.timeline(), backup.start()));
+    List<Period> periods = new ArrayList<>();
+    starts.forEach((timeline, start) -> period(timeline, start).ifPresent(periods::add));
+    return periods;
+  }
+
+  private Optional<Period> period(int timeline, Instant start) {
+    TimelineHistory path = histories.get(timeline);
+    Lsn end = new Lsn(files.end(timeline) * segmentSize);
+    Optional<Instant> completeUntil = Optional.empty();
+    Lsn electionPoint = Lsn.ZERO;
+    for (TimelineHistory later : histories.tailMap(timeline, false).values()) {
+      Lsn fork = later.end(timeline).orElse(Lsn.ZERO);
+      if (fork.equals(Lsn.ZERO)) {
+        continue;
+      }
+      long segment = fork.value() / segmentSize;
+      if (fork.isAfter(end) && files.has(later.timelineOfSegment(segment, segmentSize), segment)) {
+        path = later;
+        end = fork;
+      }
+      int successor = later.starts().higherKey(timeline);
+      if (successor - timeline < FORCED_GAP && promotions.containsKey(successor)) {
+        completeUntil = Optional.of(promotions.get(successor));
+        electionPoint = fork;
+      }
+    }
+    return path == null
+        ? Optional.empty()
+        : Optional.of(
+            new Period(
+                system,
+                timeline,
+                start,
+                path,
+                end,
+                electionPoint.isAfter(end) ? Optional.empty() : completeUntil));
+  }
+
+  /**
+   * Returns the position up to which a backup can be replayed into a period without a missing
+   * segment. Returns empty if the backup is on another branch, or lacks WAL to become consistent.
+   */
+  Optional<Lsn> reach(Backup backup, Period period) {
+    TimelineHistory path = period.path();
+    if (!backup.system().equals(system)
+        || backup.timeline() > period.timeline()
+        || !path.starts().containsKey(backup.timeline())
+        || backup.stopLsn().isAfter(path.end(backup.timeline()).orElse(period.end()))) {
+      return Optional.empty();
+    }
+    long segment = backup.startLsn().value() / segmentSize;
+    while (segment * segmentSize < period.end().value()) {
+      int timeline = path.timelineOfSegment(segment, segmentSize);
+      long next =
+          Math.min(
+              files.firstMissing(timeline, segment),
+              path.end(timeline).map(end -> end.value() / segmentSize).orElse(Long.MAX_VALUE));
+      if (next == segment) {
+        break;
+      }
+      segment = next;
+    }
+    Lsn reach = new Lsn(Math.min(segment * segmentSize, period.end().value()));
+    return backup.stopLsn().isAfter(reach) ? Optional.empty() : Optional.of(reach);
+  }
+
+  /** Searches backwards from a position to the end of a backup, for the last value of a kind. */
+  <T> Optional<T> last(
+      Function<SegmentSummary, Optional<T>> kind, TimelineHistory path, Backup backup, Lsn before)
+      throws IOException, InterruptedException {
+    long first = Math.max(backup.startLsn().value(), backup.stopLsn().value() - 1) / segmentSize;
+    for (long segment = (before.value() - 1) / segmentSize; segment >= first; segment--) {
+      Optional<T> found = kind.apply(summary(path, segment, before));
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private SegmentSummary summary(TimelineHistory path, long number, Lsn before)
+      throws IOException, InterruptedException {
+    int timeline = path.timelineOfSegment(number, segmentSize);
+    return archive.summary(system, new WalSegment(timeline, number, segmentSize), before);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.regent.node.addon.backup.repository;
+
+import dev.regent.protocol.values.Lsn;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The timelines that lead to a timeline, as its history file lists them.
+ *
+ * @param starts the position at which each timeline starts. The last one is the file's own
+ */
+public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
+
+  /**
+   * Parses a history file. If a recovery stops before it reaches its target timeline, PostgreSQL
+   * still lists the timelines that it did not reach. Those are left out.
+   */
+  public static TimelineHistory parse(int timeline, String text) {
+    NavigableMap<Integer, Lsn> starts = new TreeMap<>();
+    Lsn start = Lsn.ZERO;
+    for (String line : text.lines().map(String::strip).toList()) {
+      if (!line.isEmpty() && !line.startsWith("#")) {
+        String[] fields = line.split("\\s+", 3);
+        starts.put(Integer.parseInt(fields[0]), start);
+        start = Lsn.parse(fields[1]);
+      }
+    }
+    Lsn ownStart = start;
+    starts.values().removeIf(it -> !it.equals(Lsn.ZERO) && !ownStart.isAfter(it));
+    starts.put(timeline, ownStart);
+    return new TimelineHistory(starts);
+  }
+
+  public int timeline() {
+    return starts.lastKey();
+  }
+
+  /** Returns the position at which the last timeline starts. */
+  public Lsn start() {
+    return starts.lastEntry().getValue();
+  }
+
+  /** Returns the position at which this history leaves an earlier timeline. */
+  public Optional<Lsn> end(int ancestor) {
+    return starts.containsKey(ancestor)
+        ? Optional.ofNullable(starts.higherEntry(ancestor)).map(Map.Entry::getValue)
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the timeline whose file recovery reads for this segment. A segment in which a timeline
+   * starts belongs to the new timeline, whose file also contains the earlier records.
+   */
+  int timelineOfSegment(long number, int segmentSize) {
+    for (Map.Entry<Integer, Lsn> each : starts.descendingMap().entrySet()) {
+      if (each.getValue().value() / segmentSize <= number) {
+        return each.getKey();
+      }
+    }
+    return starts.firstKey();
+  }
+
+  /** Returns the content of the history file. */
+  public String text() {
+    StringBuilder text = new StringBuilder();
+    for (int ancestor : starts.headMap(timeline()).keySet()) {
+      text.append(
+          "%d\t%s\tno recovery target specified\n"
+              .formatted(ancestor, end(ancestor).orElseThrow()));
+    }
+    return text.toString();
+  }
+}

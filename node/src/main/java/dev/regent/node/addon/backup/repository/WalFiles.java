@@ -1,0 +1,64 @@
+package dev.regent.node.addon.backup.repository;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The names of one database system's archived files. Consecutive segments are stored as ranges,
+ * because an archive may have millions.
+ */
+final class WalFiles {
+  /** For each timeline, maps the first segment of each range to the segment after the range. */
+  private final NavigableMap<Integer, NavigableMap<Long, Long>> ranges = new TreeMap<>();
+
+  private final NavigableSet<Integer> histories = new TreeSet<>();
+
+  void addSegment(int timeline, long number) {
+    if (has(timeline, number)) {
+      return;
+    }
+    NavigableMap<Long, Long> own = ranges.computeIfAbsent(timeline, it -> new TreeMap<>());
+    Long following = own.remove(number + 1);
+    long first = has(timeline, number - 1) ? own.floorKey(number) : number;
+    own.put(first, following == null ? number + 1 : following);
+  }
+
+  void addHistory(int timeline) {
+    histories.add(timeline);
+  }
+
+  boolean has(int timeline, long number) {
+    return firstMissing(timeline, number) > number;
+  }
+
+  boolean hasHistory(int timeline) {
+    return histories.contains(timeline);
+  }
+
+  /** Returns the first segment, from the given one on, that this timeline lacks. */
+  long firstMissing(int timeline, long number) {
+    NavigableMap<Long, Long> own = ranges.get(timeline);
+    Map.Entry<Long, Long> range = own == null ? null : own.floorEntry(number);
+    return range == null ? number : Math.max(number, range.getValue());
+  }
+
+  /** Returns the segment after this timeline's last one; 0 if it has none. */
+  long end(int timeline) {
+    NavigableMap<Long, Long> own = ranges.get(timeline);
+    return own == null ? 0 : own.lastEntry().getValue();
+  }
+
+  /** Returns the timelines that have segments. */
+  NavigableSet<Integer> timelines() {
+    return ranges.navigableKeySet();
+  }
+
+  /** Returns the highest timeline number that any file uses. */
+  int highestTimeline() {
+    return Math.max(
+        ranges.isEmpty() ? 0 : ranges.lastKey(), histories.isEmpty() ? 0 : histories.last());
+  }
+}

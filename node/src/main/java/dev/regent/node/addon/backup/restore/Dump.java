@@ -1,0 +1,97 @@
+package dev.regent.node.addon.backup.restore;
+
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.addon.backup.restore.Restore.Destination;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Dumps tables or a database as of an earlier time, from a temporary copy.
+ *
+ * @param tables patterns for {@code pg_dump --table}; empty for the whole database
+ */
+public record Dump(String database, List<String> tables) {
+  /** The first version whose {@code pg_dump} can include the partitions of a table. */
+  private static final int WITH_CHILDREN = 16;
+
+  /** Restores the plan, and writes the dump as SQL with that version's {@code pg_dump}. */
+  public Restored write(
+      Repository repository, RestorePlan plan, OutputStream out, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Restore restore = new Restore(repository, progress);
+    try (Scratch scratch = new Scratch(repository.settings().folder())) {
+      Restored restored = restore.run(plan, Destination.in(scratch.path));
+      try (SideServer server =
+          new SideServer(
+              restore.binaries(plan.backup()), restored.directory(), Map.of(), line -> {})) {
+        server.awaitReady(() -> {});
+        copy(server.client(), plan.backup().system().major(), out);
+      }
+      return restored;
+    }
+  }
+
+  private void copy(SideClient client, int major, OutputStream out)
+      throws IOException, InterruptedException {
+    // In a connection string, a name that contains "=" cannot select another server.
+    String quoted = database.replace("\\", "\\\\").replace("'", "\\'");
+    List<String> arguments =
+        new ArrayList<>(List.of("--dbname=dbname='" + quoted + "'", "--strict-names"));
+    for (String table : tables) {
+      if (major >= WITH_CHILDREN) {
+        arguments.add("--table-and-children=" + table);
+      } else {
+        arguments.add("--table=" + table);
+        partitions(client, arguments.getFirst(), table)
+            .forEach(it -> arguments.add("--table=" + it));
+      }
+    }
+    CompletableFuture<String> failure = new CompletableFuture<>();
+    BackupException dumpFailure = null;
+    try {
+      client.run(
+          "pg_dump",
+          arguments,
+          in -> {
+            try {
+              in.transferTo(out);
+              out.flush();
+              failure.complete("");
+            } catch (IOException e) {
+              failure.complete(String.valueOf(e.getMessage()));
+            }
+          });
+    } catch (BackupException e) {
+      dumpFailure = e;
+    }
+    // The reader of the output may be slow, so the end of pg_dump is not the end of the dump.
+    if (!failure.join().isEmpty()) {
+      throw new BackupException(
+          "the dump is incomplete, because writing it failed: " + failure.join());
+    } else if (dumpFailure != null) {
+      throw dumpFailure;
+    }
+  }
+
+  /** Lists a table's partitions, without which its dump would have no rows. */
+  private static List<String> partitions(SideClient client, String database, String table)
+      throws IOException, InterruptedException {
+    List<String> names = new CopyOnWriteArrayList<>();
+    if (table.matches("[^*?\\[|']+")) { // A pattern is not the name of one table.
+      String query =
+          "select relid from pg_partition_tree(to_regclass('%s')) where level > 0".formatted(table);
+      client.run("psql", List.of(database, "-XAtc", query), Output.lines(names::add));
+    }
+    return names;
+  }
+}

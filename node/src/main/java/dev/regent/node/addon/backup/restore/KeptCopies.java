@@ -1,0 +1,135 @@
+package dev.regent.node.addon.backup.restore;
+
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.LastLines;
+import dev.regent.node.postgres.process.Processes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Manages restored copies that keep running, read-only, beside the cluster. */
+public final class KeptCopies {
+  private static final String PREFIX = "kept-";
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+
+  /** The file that marks a copy whose restore has finished. */
+  private static final String COMPLETE = "complete";
+
+  private final Path folder;
+
+  /**
+   * How to connect to a running copy.
+   *
+   * @param socketDirectory the value for libpq's {@code host}
+   */
+  public record Connection(Path binaries, Path socketDirectory, String user) {}
+
+  public KeptCopies(BackupSettings settings) {
+    this.folder = settings.folder();
+  }
+
+  /** Returns the directory of the copy for this time. */
+  public Path directory(Instant time) {
+    return folder.resolve(PREFIX + time.toString().replaceAll("[-:]", ""));
+  }
+
+  /** Returns the directories of all copies, including incomplete ones. */
+  public List<Path> all() throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.filter(it -> it.toFile().getName().startsWith(PREFIX)).sorted().toList();
+    }
+  }
+
+  /** Restores the plan and starts a server on the result. An existing copy is only started. */
+  public Connection keep(Repository repository, RestorePlan plan, Consumer<String> progress)
+      throws Exception {
+    Path home = directory(plan.time());
+    Destination destination = Destination.in(home);
+    Path data = destination.directory();
+    Restore restore = new Restore(repository, progress);
+    Path binaries = restore.binaries(plan.backup());
+    if (!Files.exists(home.resolve(COMPLETE))) {
+      restore.check(plan, data);
+      remove(home);
+      OwnerOnly.makeFolder(home);
+      try {
+        progress.accept(restore.run(plan, destination).summary());
+      } catch (IOException e) {
+        remove(home);
+        throw e;
+      }
+      // A standby without a source of WAL cannot be made writable by a session.
+      Durable.write(data.resolve("standby.signal"), "");
+      Durable.write(home.resolve(COMPLETE), "");
+    }
+    if (!Processes.any(data)) {
+      start(binaries, data, home.resolve("server.log"));
+    }
+    Path sockets = SideServer.sockets(data);
+    return new Connection(
+        binaries,
+        sockets,
+        SideClient.connect(binaries, sockets, HostAuthentication.SUPERVISORS).user());
+  }
+
+  private static void start(Path binaries, Path data, Path log)
+      throws IOException, InterruptedException {
+    Files.deleteIfExists(data.resolve("postmaster.pid")); // Its process id may be in use again.
+    Map<String, String> standby =
+        Map.of(
+            "hot_standby", "on",
+            "recovery_target_timeline", "current",
+            "wal_retrieve_retry_interval", "1h");
+    String options =
+        SideServer.prepare(data, standby).stream()
+            .map(BackupSettings::quoted)
+            .collect(Collectors.joining(" "));
+    try {
+      new Commands(binaries)
+          .in(data)
+          .run(
+              START_TIMEOUT,
+              List.of(
+                  "pg_ctl",
+                  "start",
+                  "--timeout=" + START_TIMEOUT.toSeconds(),
+                  "--pgdata=" + data,
+                  "--log=" + log,
+                  "--options=" + options));
+    } catch (PostgresException e) {
+      String reason = Files.exists(log) ? LastLines.reason(Files.readString(log)) : e.getMessage();
+      throw new BackupException("PostgreSQL failed on the restored copy: " + reason, e);
+    }
+  }
+
+  /** Stops a copy's server, and deletes the copy. */
+  public void remove(Path home) throws Exception {
+    Path data = Destination.in(home).directory();
+    Files.deleteIfExists(home.resolve(COMPLETE));
+    if (Files.exists(data)) {
+      Processes.end(data);
+      Durable.deleteTree(SideServer.sockets(data));
+    }
+    Scratch.delete(home);
+  }
+}

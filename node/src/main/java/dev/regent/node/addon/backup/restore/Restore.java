@@ -1,0 +1,215 @@
+package dev.regent.node.addon.backup.restore;
+
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.addon.backup.repository.Progress;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.addon.backup.repository.TimelineHistory;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.settings.PostgresSettings;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Restores a backup into a side directory and replays WAL to the planned time. It reaches that time
+ * or fails, and it never writes to the repository.
+ */
+public final class Restore {
+  /** The disk space that is left to the member's own server. */
+  private static final long RESERVE = 256L << 20;
+
+  /** The most WAL that the copy keeps at a time: twice its {@code max_wal_size}. */
+  private static final long MAX_WAL = 2L << 30;
+
+  private static final String PREPARED = "max_prepared_transactions";
+
+  private final PostgresSettings postgres;
+  private final Repository repository;
+  private final Consumer<String> progress;
+
+  /**
+   * Where a restore goes.
+   *
+   * @param directory the data directory, which must be absent or empty
+   * @param tablespaces the parent of all tablespaces, which must be absent or empty. It is created
+   *     only if the backup has tablespaces
+   * @param timeline the number of the new timeline; 0 for any
+   * @param mapped other directories for single tablespaces, by OID. The caller deletes them after a
+   *     failure
+   */
+  public record Destination(
+      Path directory, Path tablespaces, int timeline, Map<String, Path> mapped) {
+    public Destination(Path directory, Path tablespaces, int timeline) {
+      this(directory, tablespaces, timeline, Map.of());
+    }
+
+    /** Returns a destination whose files are all in one folder. */
+    public static Destination in(Path folder) {
+      return new Destination(folder.resolve("data"), folder.resolve("tablespaces"), 0);
+    }
+  }
+
+  /** Creates the engine. It reports each step as a sentence, possibly from other threads. */
+  public Restore(Repository repository, Consumer<String> progress) {
+    this.postgres = repository.settings().node().postgres();
+    this.repository = repository;
+    this.progress = progress;
+  }
+
+  /** Fails if PostgreSQL's programs or disk space are missing. Changes nothing. */
+  public void check(RestorePlan plan, Path directory) throws IOException {
+    var unused = binaries(plan.backup());
+    long needed =
+        plan.backup().bytes() + Math.min(MAX_WAL, plan.segments() * plan.segmentSize()) + RESERVE;
+    long free = disk(directory).getUsableSpace();
+    if (free < needed) {
+      throw new BackupException(
+          ("the restore needs %s of disk space in %s, but only %s are free: free some space, or"
+                  + " run the command on another member")
+              .formatted(Formats.bytes(needed), directory.resolveSibling(""), Formats.bytes(free)));
+    }
+  }
+
+  /** Restores the plan. After a failure, the destination's directories are deleted. */
+  public Restored run(RestorePlan plan, Destination destination)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    Scratch.deleteAbandoned(repository.settings().folder());
+    requireEmpty(destination.directory());
+    requireEmpty(destination.tablespaces());
+    check(plan, destination.directory());
+    boolean done = false;
+    try {
+      Watchdog diskSpace = diskSpaceWatchdog(destination.directory());
+      restoreFiles(plan.backup(), destination, diskSpace);
+      Recovery recovery = new Recovery(plan, destination.directory());
+      TimelineHistory history = replay(plan, destination, recovery, diskSpace);
+      done = true;
+      return new Restored(
+          destination.directory(),
+          plan.backup(),
+          history.timeline(),
+          history.start(),
+          recovery.lastCommit(),
+          Duration.ofNanos(System.nanoTime() - start));
+    } finally {
+      if (!done) {
+        Scratch.delete(destination.directory());
+        Scratch.delete(destination.tablespaces());
+      }
+    }
+  }
+
+  /** Returns the directory of the programs of the backup's major version. */
+  Path binaries(Backup backup) throws BackupException {
+    int major = backup.system().major();
+    return new InstalledVersions(postgres.binaries(), postgres.dataDirectory())
+        .folder(major)
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    ("the database ran on PostgreSQL %d at that time, and that version is not"
+                            + " installed on this machine: run apt install postgresql-%d, or use an"
+                            + " image that has it")
+                        .formatted(major, major)));
+  }
+
+  private void restoreFiles(Backup backup, Destination destination, Watchdog watchdog)
+      throws IOException, InterruptedException {
+    progress.accept(
+        "Restoring backup %s (PostgreSQL %d, %s)."
+            .formatted(backup.label(), backup.system().major(), Formats.bytes(backup.bytes())));
+    Files.createDirectories(destination.directory().resolveSibling(""));
+    OwnerOnly.makeFolder(destination.directory());
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "restore",
+                "--set=" + backup.label(),
+                "--pg1-path=" + destination.directory(),
+                "--tablespace-map-all=" + destination.tablespaces(),
+                "--no-link-all",
+                // With any other type, pgBackRest insists on a path to the newest timeline.
+                "--type=immediate"));
+    if (!repository.settings().options().containsKey("process-max")) {
+      arguments.add(
+          "--process-max=" + Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8));
+    }
+    destination
+        .mapped()
+        .forEach((oid, path) -> arguments.add("--tablespace-map=%s=%s".formatted(oid, path)));
+    Progress files = new Progress(progress);
+    repository
+        .pgBackRest()
+        .copy(
+            arguments,
+            percent -> files.report("Restored %d %% of the files.".formatted(percent)),
+            watchdog);
+  }
+
+  private TimelineHistory replay(
+      RestorePlan plan, Destination destination, Recovery recovery, Watchdog watchdog)
+      throws IOException, InterruptedException {
+    progress.accept(
+        "Replaying WAL to %s on timeline %d."
+            .formatted(Formats.time(plan.time()), plan.timeline()));
+    recovery.prepare(
+        destination.timeline(), Files.exists(postgres.dataDirectory().resolve("PG_VERSION")));
+    Map<String, String> settings = recovery.settings(repository.pgBackRest());
+    // Replay needs a slot for each prepared transaction, and the limit may have been raised.
+    String configured = postgres.own().getOrDefault(PREPARED, "").strip();
+    if (configured.matches("\\d{1,6}")
+        && Integer.parseInt(configured)
+            > ControlFile.of(destination.directory()).limits().getOrDefault(PREPARED, 0)) {
+      settings.put(PREPARED, configured);
+    }
+    Progress wal = new Progress(progress);
+    return recovery.run(
+        binaries(plan.backup()),
+        settings,
+        count ->
+            wal.report("Replayed %d of at most %d WAL segments.".formatted(count, plan.segments())),
+        watchdog);
+  }
+
+  /** Cancels the restore before it fills a disk that the member's own server may use. */
+  private static Watchdog diskSpaceWatchdog(Path directory) throws IOException {
+    FileStore disk = disk(directory);
+    return () -> {
+      if (disk.getUsableSpace() < RESERVE) {
+        throw new BackupException(
+            "the restore was canceled, because the disk of %s is almost full: free some space"
+                .formatted(directory));
+      }
+    };
+  }
+
+  private static FileStore disk(Path path) throws IOException {
+    Path parent = path.toAbsolutePath().getParent();
+    return Files.exists(path) || parent == null ? Files.getFileStore(path) : disk(parent);
+  }
+
+  private static void requireEmpty(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> entries = Files.list(directory)) {
+        if (entries.findAny().isPresent()) {
+          throw new BackupException("cannot restore into %s: it is not empty".formatted(directory));
+        }
+      }
+    }
+  }
+}

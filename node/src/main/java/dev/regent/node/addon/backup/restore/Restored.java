@@ -1,0 +1,36 @@
+package dev.regent.node.addon.backup.restore;
+
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.protocol.values.Lsn;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A restored data directory that is shut down cleanly.
+ *
+ * @param timeline the new timeline, which has never been archived
+ * @param end the position at which recovery ended and the new timeline starts
+ * @param lastCommit the time of the last transaction that was replayed; empty if there was none
+ *     since the backup started
+ */
+public record Restored(
+    Path directory,
+    Backup backup,
+    int timeline,
+    Lsn end,
+    Optional<Instant> lastCommit,
+    Duration took) {
+
+  /** Returns a sentence that says how far the restore got. */
+  public String summary() {
+    return "Restored in %s. %s"
+        .formatted(
+            Formats.duration(took),
+            lastCommit
+                .map(time -> "The last commit is from %s.".formatted(Formats.time(time)))
+                .orElse("No transaction committed between the backup and the target time."));
+  }
+}
