@@ -8,7 +8,7 @@
 #   docker compose --profile pooler up --build --wait   PgBouncer, too: port 6432, for applications
 #   docker compose --profile haproxy up --build --wait  HAProxy, too: port 5000 is the primary, 5001 the standbys
 #   docker compose --profile observe up --build --wait  Prometheus, too: http://localhost:9090
-#   docker compose --profile backup up --build --wait   pgBackRest, too: docs/backup/backups.md
+#   docker compose --profile backup up --build --wait   your own pgBackRest setup, too: docs/backup/other-tools.md
 # You can set the ports, the subnet, the PostgreSQL version and more in the environment or in a .env file in this folder.
 # docs/reference/environment.md lists them all.
 name: regent
@@ -67,6 +67,12 @@ x-environment: &environment
   REGENT_PG_SLAVE_NEW_PAGE_PORT:
   REGENT_ARBITER_NEW_PAGE_PORT:
 
+x-data-environment: &data-environment
+  <<: *environment
+  # The keys of a backup repository in an S3-compatible store.
+  PGBACKREST_REPO1_S3_KEY:
+  PGBACKREST_REPO1_S3_KEY_SECRET:
+
 # Mount the folder instead of application.conf itself. Many editors save by replacing the file, and a mounted file would
 # keep its old content.
 x-configuration: &configuration "${REGENT_CONFIGURATION:-./}:/etc/regent:ro"
@@ -74,7 +80,7 @@ x-members: &members members:/run/regent/members:ro
 # A member that is added later must be in its own member list, even if the cluster was created without the profile.
 x-newcomers: &newcomers ./quorum.conf:/run/regent/members/members.conf:ro
 x-passwords: &passwords secrets:/run/regent/secrets:ro
-# The pgBackRest repository, to which members archive if archive_mode is on. In production, use a separate server.
+# The volume for regent.backup.repository = "/var/lib/pgbackrest". In production, keep backups on another machine.
 x-backups: &backups backups:/var/lib/pgbackrest
 
 services:
@@ -143,7 +149,7 @@ services:
   pg-master:
     <<: *data
     hostname: pg-master
-    environment: {<<: *environment, REGENT_MEMBER: pg-master}
+    environment: {<<: *data-environment, REGENT_MEMBER: pg-master}
     networks: {regent: {ipv4_address: "${REGENT_SUBNET:-172.28.76}.11"}}
     ports: ["${REGENT_PG_MASTER_PORT:-5432}:5432", "127.0.0.1:${REGENT_PG_MASTER_PAGE_PORT:-7626}:7626"]
     volumes: ["pg-master:/var/lib/regent", "tls-pg-master:/run/regent/tls:ro", *configuration, *members, *passwords, *backups]
@@ -151,7 +157,7 @@ services:
   pg-slave:
     <<: *data
     hostname: pg-slave
-    environment: {<<: *environment, REGENT_MEMBER: pg-slave}
+    environment: {<<: *data-environment, REGENT_MEMBER: pg-slave}
     networks: {regent: {ipv4_address: "${REGENT_SUBNET:-172.28.76}.12"}}
     ports: ["${REGENT_PG_SLAVE_PORT:-15432}:5432", "127.0.0.1:${REGENT_PG_SLAVE_PAGE_PORT:-17626}:7626"]
     volumes: ["pg-slave:/var/lib/regent", "tls-pg-slave:/run/regent/tls:ro", *configuration, *members, *passwords, *backups]
@@ -173,7 +179,7 @@ services:
       secrets: {condition: service_completed_successfully}
       certificates: {condition: service_completed_successfully}
     hostname: pg-slave-new
-    environment: {<<: *environment, REGENT_MEMBER: pg-slave-new}
+    environment: {<<: *data-environment, REGENT_MEMBER: pg-slave-new}
     networks: {regent: {ipv4_address: "${REGENT_SUBNET:-172.28.76}.14"}}
     ports: ["${REGENT_PG_SLAVE_NEW_PORT:-25432}:5432", "127.0.0.1:${REGENT_PG_SLAVE_NEW_PAGE_PORT:-37626}:7626"]
     volumes: ["pg-slave-new:/var/lib/regent", "tls-pg-slave-new:/run/regent/tls:ro", *configuration, *newcomers, *passwords, *backups]

@@ -61,6 +61,13 @@ final class SetupCommand implements Callable<Integer> {
                     + " these machines also run another cluster. Default: 7355,7356,7626,5432"))
         .addOption(
             option(
+                "--backup",
+                "REPOSITORY",
+                "Enable backups to /DIRECTORY (shared by the data members), ARBITER:/DIRECTORY or"
+                    + " s3://BUCKET/PATH?endpoint=HOST:PORT&region=REGION. For S3, export"
+                    + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."))
+        .addOption(
+            option(
                 "--join",
                 "BUNDLE",
                 "Set up this machine as the member that BUNDLE describes. If BUNDLE is"

@@ -48,7 +48,7 @@ public final class ArchiveCheck {
           Finding.warning(
               ProblemCode.ARCHIVE_COMMAND_MISSING,
               "archive_mode is on without an archive_command: WAL stays on the disk until it fills up",
-              "set archive_command (docs/backup/backups.md), or archive_mode = off"));
+              "set archive_command (docs/backup/other-tools.md), or archive_mode = off"));
     }
     return ArchiveCommand.missingProgram(command.get().isEmpty() ? inForce : command.get())
         .map(
