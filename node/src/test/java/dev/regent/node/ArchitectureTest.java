@@ -285,6 +285,7 @@ class ArchitectureTest {
           .resideOutsideOfPackages(
               "dev.regent.node.network.certificates..", // They are good for some years.
               "dev.regent.node.cli..",
+              "dev.regent.node.addon.backup..", // Schedules and restore targets are times of day.
               "dev.regent.node.observation.doctor..", // It compares the members' clocks.
               "dev.regent.node.observation.history..",
               "dev.regent.node.network.tls..") // Certificates expire by that clock.

@@ -7,7 +7,7 @@ import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.backup.command.BackupCommand;
 import dev.regent.node.addon.backup.command.RestoreCommand;
 import dev.regent.node.addon.backup.member.BackupExtension;
-import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.BackupSection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ public final class BackupAddOn implements AddOn {
 
   @Override
   public Config configure(Config configuration) {
-    return BackupSettings.withArchiving(configuration);
+    return BackupSection.withArchiving(configuration);
   }
 
   @Override

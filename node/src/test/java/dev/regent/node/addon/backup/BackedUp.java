@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.postgres.TestMember;
@@ -37,12 +37,12 @@ public final class BackedUp implements AutoCloseable {
         "SKIPPED: pgbackrest is not installed");
     Config draft = configuration(name, folder, 5432, lines);
     Map<String, String> own =
-        SettingsReader.read(BackupSettings.withArchiving(draft)).postgres().own();
+        SettingsReader.read(BackupSection.withArchiving(draft)).postgres().own();
     member = TestMember.member(name, folder, own);
     String binaries = "\npostgres.binaries = \"%s\"".formatted(member.settings.binaries());
     repository =
         Repository.ofNode(
-            BackupSettings.read(
+            BackupSection.read(
                 configuration(name, folder, member.settings.port(), lines + binaries)));
   }
 

@@ -199,7 +199,8 @@ class StatusDocumentTest {
                 "tone": "good",
                 "code": null
               } ],
-              "findings": [ ]
+              "findings": [ ],
+              "backups": null
             }\
             """);
   }

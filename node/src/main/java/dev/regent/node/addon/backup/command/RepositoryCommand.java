@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Catalog;
 import dev.regent.node.addon.backup.repository.Formats;
@@ -25,7 +26,7 @@ abstract class RepositoryCommand extends ResultCommand {
 
   /** Reads the settings, and fails if this member or user cannot run pgBackRest. */
   BackupSettings backupSettings() throws IOException {
-    BackupSettings settings = BackupSettings.read(configuration.get());
+    BackupSettings settings = BackupSection.read(configuration.get());
     Member me = settings.node().me();
     if (me.role() != Member.Role.DATA) {
       throw new BackupException(

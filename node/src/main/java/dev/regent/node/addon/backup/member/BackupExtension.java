@@ -5,6 +5,7 @@ import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -68,7 +69,7 @@ public final class BackupExtension implements MemberExtension {
                 values.put("regent." + key, value);
               }
             });
-    return BackupSettings.read(
+    return BackupSection.read(
         ConfigFactory.parseMap(values)
             .withFallback(ConfigFactory.parseString("regent.backup.options {}")),
         member.settings());

@@ -1,8 +1,12 @@
 package dev.regent.node.addon.backup.repository;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
+import dev.regent.node.settings.AddOnSettings;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.Section;
+import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
@@ -17,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the block {@code regent.backup}, and derives PostgreSQL's archiving parameters from it. */
-final class BackupSection {
+public final class BackupSection {
   private static final String REPOSITORY = "repository";
   private static final String PATH = "/[^\\p{Cntrl}?]*";
   private static final Pattern ON_MEMBER =
@@ -32,11 +36,36 @@ final class BackupSection {
 
   private final Section section;
 
-  BackupSection(Section section) {
+  private BackupSection(Section section) {
     this.section = section;
   }
 
-  BackupSettings read(NodeSettings node) {
+  /** Reads and validates a configuration to which {@link #withArchiving} was not applied. */
+  public static BackupSettings read(Config config) {
+    return read(config, SettingsReader.read(config));
+  }
+
+  /** Reads the block {@code regent.backup} for a member whose other settings are known. */
+  public static BackupSettings read(Config config, NodeSettings node) {
+    return AddOnSettings.read(config, "backup", section -> new BackupSection(section).read(node));
+  }
+
+  /**
+   * Validates the settings and, if a repository is set, adds PostgreSQL's archiving parameters to
+   * the configuration.
+   */
+  public static Config withArchiving(Config config) {
+    NodeSettings node = SettingsReader.read(config);
+    Map<String, String> parameters =
+        AddOnSettings.read(config, "backup", section -> new BackupSection(section).archiving(node));
+    return parameters.isEmpty()
+        ? config
+        : config.withFallback(
+            ConfigValueFactory.fromMap(parameters, "derived from regent.backup.repository")
+                .atPath("regent.postgres.settings"));
+  }
+
+  private BackupSettings read(NodeSettings node) {
     String stanza =
         section.text(
             "stanza",
@@ -60,7 +89,7 @@ final class BackupSection {
   }
 
   /** Returns the PostgreSQL parameters that the repository needs and the operator has not set. */
-  Map<String, String> archiving(NodeSettings node) {
+  private Map<String, String> archiving(NodeSettings node) {
     BackupSettings settings = read(node);
     if (settings.repository().isEmpty()) {
       return Map.of();

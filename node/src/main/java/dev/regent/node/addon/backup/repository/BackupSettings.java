@@ -1,10 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
-import dev.regent.node.settings.AddOnSettings;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,31 +30,6 @@ public record BackupSettings(
 
   public BackupSettings {
     options = Map.copyOf(options);
-  }
-
-  /** Reads and validates a configuration to which {@link #withArchiving} was not applied. */
-  public static BackupSettings read(Config config) {
-    return read(config, SettingsReader.read(config));
-  }
-
-  /** Reads the block {@code regent.backup} for a member whose other settings are known. */
-  public static BackupSettings read(Config config, NodeSettings node) {
-    return AddOnSettings.read(config, "backup", section -> new BackupSection(section).read(node));
-  }
-
-  /**
-   * Validates the settings and, if a repository is set, adds PostgreSQL's archiving parameters to
-   * the configuration.
-   */
-  public static Config withArchiving(Config config) {
-    NodeSettings node = SettingsReader.read(config);
-    Map<String, String> parameters =
-        AddOnSettings.read(config, "backup", section -> new BackupSection(section).archiving(node));
-    return parameters.isEmpty()
-        ? config
-        : config.withFallback(
-            ConfigValueFactory.fromMap(parameters, "derived from regent.backup.repository")
-                .atPath("regent.postgres.settings"));
   }
 
   /** Where the repository is. */

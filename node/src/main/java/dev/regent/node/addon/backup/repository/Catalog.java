@@ -166,8 +166,7 @@ public final class Catalog {
                 + " restored, and take a new backup with regent backup");
   }
 
-  private RestorePlan plan(Window window, Instant time)
-      throws IOException, InterruptedException {
+  private RestorePlan plan(Window window, Instant time) throws IOException, InterruptedException {
     Period period = window.period();
     Backup backup = window.backup();
     Optional<Instant> lastCommit =
