@@ -17,7 +17,7 @@ function card(name) {
   };
   const facts = make('dl');
   for (const [key, title] of Object.entries({
-    writes: 'Clients', copy: 'Data', lease: 'Lease', vote: 'Vote', reaches: 'Can reach'})) {
+    writes: 'Clients', copy: 'Data', lease: 'Lease', vote: 'Vote', reaches: 'Reaches'})) {
     parts[key] = make('dd');
     facts.append(make('div', {className: key}, make('dt', {textContent: title}), parts[key]));
   }
