@@ -89,7 +89,7 @@ final class StrangersIT {
     cluster.exec(primary, "regent", "pause");
     cluster.exec(primary, "regent", "resume");
     assertThat(cluster.exec(Member.ARBITER, "regent", "history").output())
-        .contains("order: pause (operator's token, from 127.0.0.1)");
+        .contains("command: pause (operator's token, from 127.0.0.1)");
   }
 
   /** A second cluster of the same name, on the same network, at an address of this one. */

@@ -25,7 +25,7 @@ public final class CommandAudit {
   }
 
   void add(OperatorCommand command, Operator operator) {
-    String sentence = "order: %s (%s)".formatted(describe(command), operator);
+    String sentence = "command: %s (%s)".formatted(describe(command), operator);
     if (!isRepeated(sentence, System.nanoTime())) {
       history.accept(
           new Change(

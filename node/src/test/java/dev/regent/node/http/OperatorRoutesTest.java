@@ -84,9 +84,9 @@ class OperatorRoutesTest {
     assertThat(HISTORY)
         .extracting(Change::sentence)
         .containsExactly(
-            "order: pause (operator's token, from 127.0.0.1)",
-            "order: resume (operator's token, from 127.0.0.1)",
-            "order: pause (operator's token, from 127.0.0.1)");
+            "command: pause (operator's token, from 127.0.0.1)",
+            "command: resume (operator's token, from 127.0.0.1)",
+            "command: pause (operator's token, from 127.0.0.1)");
   }
 
   @Test

@@ -166,6 +166,9 @@ public final class PromoteCommand extends ResultCommand {
               .filter(each -> !each.isEmpty())
               .collect(Collectors.toCollection(TreeSet::new)));
     }
+    if (silent.isEmpty()) {
+      return confirmedByName(loss);
+    }
     String typed = asked(silent, loss);
     if (typed.isEmpty()) {
       PrintWriter err = spec.commandLine().getErr();
@@ -177,6 +180,20 @@ public final class PromoteCommand extends ResultCommand {
       return Optional.empty();
     }
     return Optional.of(new TreeSet<>(Arrays.asList(typed.split("[\\s,]+"))));
+  }
+
+  /** Asks for the promoted member's name, because no member has to be powered off. */
+  private Optional<Set<String>> confirmedByName(String loss) {
+    String question =
+        (loss.isEmpty() ? "" : "%s: %s.%n".formatted(name, loss))
+            + "All members answer. To promote %s by force, type its name:".formatted(name);
+    if (Confirmation.ask(spec, question).equals(name)) {
+      return Optional.of(Set.of());
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("regent: not confirmed, nothing was changed. In a script, confirm with --off ''");
+    err.flush();
+    return Optional.empty();
   }
 
   private String asked(Set<String> silent, String loss) {

@@ -17,6 +17,8 @@ class PromoteCommandTest {
 
   @TempDir Path folder;
 
+  private boolean othersAnswer;
+
   /** Promotes p, whose settings and state are then reported like this. */
   private TypedCommand promoting(String settings, String state, String... off) throws Exception {
     try (FakeMember member = FakeMember.start()) {
@@ -34,14 +36,24 @@ class PromoteCommandTest {
               """
               {"clusterState": {"primary": "p"}, "members": [
                 {"member": "p", "reachable": true, "role": %s},
-                {"member": "s", "reachable": false}, {"member": "a", "reachable": false}]}
+                {"member": "s", "reachable": %2$s}, {"member": "a", "reachable": %2$s}]}
               """
-                  .formatted(orders.isEmpty() ? "\"standby\"" : state));
+                  .formatted(orders.isEmpty() ? "\"standby\"" : state, othersAnswer));
       List<String> words = new ArrayList<>(List.of("promote", "--accept-data-loss", "p"));
       words.addAll(List.of(off));
       return member.types(
           folder, ConfigFactory.parseString(settings), words.toArray(String[]::new));
     }
+  }
+
+  /** This is the situation of a lone primary whose data directory was replaced. */
+  @Test
+  void anEmptyListConfirmsThePromotionWhenAllMembersAnswer() throws Exception {
+    othersAnswer = true;
+    String promoted = "\"primary\", \"ready\": true";
+    assertThat(promoting("", promoted).err()).contains("type its name", "confirm with --off ''");
+    assertThat(orders).isEmpty();
+    assertThat(promoting("", promoted, "--off", "").status()).isZero();
   }
 
   @Test
