@@ -1,4 +1,4 @@
-# What the measurements share: the cluster of docker-compose.yml, who is what in it, and the arithmetic of their tables.
+# Shared functions of the benchmarks: they start the cluster of docker-compose.yml, find its roles, and compute statistics.
 # shellcheck shell=bash
 script=$(realpath "$0")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -11,14 +11,14 @@ fail() {
   exit 1
 }
 
-usage() { # usage ARGUMENT: prints the first lines of the script and ends it; well, if they were asked for
+usage() { # usage ARGUMENT: prints the script's header and exits; with status 0 if the user asked for help
   [ "$1" = --help ] || [ "$1" = -h ] || exec >&2
   sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$script"
   [ "$1" = --help ] || [ "$1" = -h ] || exit 2
   exit 0
 }
 
-now() { # seconds with a fraction, from a monotonic clock
+now() { # prints fractional seconds from a monotonic clock
   cut -d ' ' -f 1 /proc/uptime
 }
 
@@ -26,11 +26,11 @@ since() { # since BEGIN
   awk -v begin="$1" '{ printf "%.2f\n", $1 - begin }' /proc/uptime
 }
 
-median() { # of the numbers on standard input, one a line
+median() { # prints the median of the numbers on standard input, one per line
   sort -n | awk '{ n[NR] = $1 } END { if (NR) print (n[int((NR + 1) / 2)] + n[int(NR / 2) + 1]) / 2; else print "-" }'
 }
 
-# The cluster, and whether it was here before.
+# Manages the cluster, and remembers whether it was already running.
 begin_cluster() {
   [ -z "$(docker compose ps --quiet 2>/dev/null)" ] || fail "a cluster runs already: docker compose down --volumes ends it, data included"
   trap end_cluster EXIT
@@ -45,14 +45,14 @@ up() { # returns when the cluster is redundant
   docker compose up --detach --wait >/dev/null 2>&1 || fail "the cluster did not come up: docker compose logs"
 }
 
-status() { # of the whole cluster, by the first member that answers on its published port; one line of JSON
+status() { # prints the cluster's status as one line of JSON, from the first member that answers
   local port
   for port in "${REGENT_ARBITER_PAGE_PORT:-27626}" "${REGENT_PG_MASTER_PAGE_PORT:-7626}" "${REGENT_PG_SLAVE_PAGE_PORT:-17626}"; do
     curl -fsS -m 2 "http://127.0.0.1:$port/regent/status" 2>/dev/null | tr -d ' \n' && return
   done
 }
 
-member() { # member ROLE [STATUS]: the service that is primary, standby or arbiter; nothing if none is ready as such
+member() { # member ROLE [STATUS]: prints the ready service with this role, if there is one
   sed 's/{"member":/\n&/g' <<<"${2-$(status)}" | grep "\"role\":\"$1\"" | grep '"ready":true' | cut -d '"' -f 4 | head -1 || true
 }
 
@@ -62,31 +62,31 @@ redundant() { # succeeds if there is a primary that lets clients in, and a stand
   [[ $all == *'"inSync":true'* ]] && [ -n "$(member primary "$all")" ]
 }
 
-await() { # await SECONDS COMMAND…: until it succeeds
+await() { # await SECONDS COMMAND…: repeats the command until it succeeds
   local deadline=$((SECONDS + $1))
   shift
   until "$@"; do
     [ "$SECONDS" -lt "$deadline" ] || return 1
-    sleep 0.25 # Each look starts several processes.
+    sleep 0.25 # Each poll starts several processes.
   done
 }
 
-# What a container costs while it is left alone. `observe` runs in it the whole time, so that only a `sleep` is added; `0` is the
-# beginning, `1` the end. `costs` makes a line of a table of what it printed.
-observe() { # observe SECONDS SERVICE [OPTION…]: of docker compose
+# Measures the resource usage of an idle container. `observe` runs inside it and only sleeps; `0` marks the first sample and
+# `1` the second. `costs` turns that output into a table row.
+observe() { # observe SECONDS SERVICE [OPTION…]: the options are for docker compose
   local seconds=$1 service=$2
   shift 2
   docker compose "$@" exec -T "$service" sh -s "$seconds" <<'SH'
-usage() { # microseconds of the whole container: of cgroup 2 or of 1
+usage() { # prints the container's CPU time in microseconds, from cgroup v2 or v1
   if [ -r /sys/fs/cgroup/cpu.stat ]; then read -r _ used </sys/fs/cgroup/cpu.stat
   else read -r used </sys/fs/cgroup/cpuacct/cpuacct.usage; used=$((used / 1000)); fi
   read -r up _ </proc/uptime
   echo "usage $1 $used $up"
 }
-processes() { # what they and their children have used: all but health checks, which the container's engine starts
+processes() { # CPU time of the processes and their children, which excludes Docker's health checks
   grep -sh '' /proc/[0-9]*/stat | grep -v "^$$ " | sed "s/.*) /process $1 /"
 }
-tasks() { # by grep, which tolerates a process that exits before it is read
+tasks() { # grep tolerates a process that exits before it is read
   grep -sH '' /proc/[0-9]*/task/*/schedstat | sed "s|/schedstat:| run |; s|^|$1 |"
   grep -sHE '^Name|ctxt_switches' /proc/[0-9]*/task/*/status | sed "s|/status:| |; s|^|$1 |"
 }

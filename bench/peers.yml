@@ -1,5 +1,5 @@
 # Patroni with etcd, for bench/peers: two machines with PostgreSQL, Patroni and a member of etcd each, and a third one with
-# etcd alone. All programs are Debian's, with their own defaults, and speak plain text.
+# only etcd. All programs are Debian's, with their default settings and without TLS.
 name: regent-peers
 
 x-machine: &machine
@@ -44,7 +44,7 @@ services:
 
 configs:
   patroni:
-    # Like Regent it acknowledges nothing that the standby lacks.
+    # Like Regent, Patroni then acknowledges no commit that the standby lacks.
     content: |
       scope: peers
       etcd3: {hosts: 'patroni-1:2379,patroni-2:2379,etcd-3:2379'}

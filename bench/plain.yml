@@ -1,5 +1,5 @@
-# The same PostgreSQL without Regent, on the same network, for bench/throughput, which fills and starts it; and `client`,
-# from which pgbench asks either. To be read after docker-compose.yml.
+# Plain PostgreSQL on the same network, which bench/throughput fills and starts, and the service `client`, which runs pgbench.
+# Pass this file after docker-compose.yml.
 x-plain: &plain
   image: "${REGENT_IMAGE:-regent:latest}"
   pull_policy: never

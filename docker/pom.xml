@@ -11,7 +11,7 @@
   <description>The image, its entry point, and the chaos tests that drive real containers.</description>
 
   <dependencies>
-    <dependency> <!-- How an observer reads a cluster's status. -->
+    <dependency> <!-- The tests read a cluster's status with this module. -->
       <groupId>dev.regent</groupId>
       <artifactId>regent-playground</artifactId>
       <version>${project.version}</version>
@@ -55,7 +55,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- There is no code but tests, so there is no folder of other classes. -->
+            <!-- This module has only tests, so it has no directory of main classes. -->
             <arg>-Xlint:-path</arg>
           </compilerArgs>
         </configuration>
@@ -63,14 +63,14 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The same everywhere, where their annotations leave it open. -->
+          <!-- Run the tests in the same order everywhere, unless their annotations set one. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
-            <!-- No tests come after these: they say how all of them went. -->
+            <!-- These tests run last, so they print the totals of all modules. -->
             <regent.last>true</regent.last>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Testcontainers would pull images of its own: one that cleans up, one that finds the host. -->
+            <!-- Otherwise Testcontainers would pull its own images for cleanup and for finding the host. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
@@ -86,10 +86,10 @@
   </build>
   <profiles>
     <profile>
-      <!-- Three machines with systemd, onto which the package is installed, and three hosts with Docker: it takes long, and loads 300 MB of Debian's packages. -->
+      <!-- Tests the package on three machines with systemd, and the image on three Docker hosts. This is slow and downloads 300 MB. -->
       <id>machines</id>
       <dependencies>
-        <dependency> <!-- Packaged before this module, which installs it. -->
+        <dependency> <!-- This dependency makes Maven build the package first, because the tests install it. -->
           <groupId>dev.regent</groupId>
           <artifactId>regent-machines</artifactId>
           <version>${project.version}</version>

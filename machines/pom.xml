@@ -12,7 +12,7 @@
   <description>Regent for machines without containers: a Debian package, and the same files as a tar.gz.</description>
 
   <dependencies>
-    <!-- Packaged before this module; their files are taken from their folders. -->
+    <!-- These dependencies make Maven build the modules first. Their files come from their target directories. -->
     <dependency>
       <groupId>dev.regent</groupId>
       <artifactId>regent-node</artifactId>

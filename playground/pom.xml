@@ -11,7 +11,7 @@
   <description>A real cluster on one machine, as processes on loopback: the demo, and the tests that need no containers.</description>
 
   <dependencies>
-    <dependency> <!-- How members are asked for their status; their messages need more. -->
+    <dependency> <!-- The playground uses only the status client, so the libraries for members' messages are excluded. -->
       <groupId>dev.regent</groupId>
       <artifactId>regent-protocol</artifactId>
       <exclusions>
@@ -21,7 +21,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency> <!-- Packaged before this module, whose clusters run it. -->
+    <dependency> <!-- This dependency makes Maven build the node first, because the clusters run it. -->
       <groupId>dev.regent</groupId>
       <artifactId>regent-node</artifactId>
       <version>${project.version}</version>
@@ -34,7 +34,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency> <!-- The same. -->
+    <dependency> <!-- This dependency makes Maven build the writer first. -->
       <groupId>dev.regent</groupId>
       <artifactId>regent-writer</artifactId>
       <version>${project.version}</version>
@@ -105,7 +105,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For the demo of a given version, which calls it where nothing else has that one. -->
+            <!-- The demo calls this plugin to download a PostgreSQL version that is not available otherwise. -->
             <id>postgres</id>
             <phase>none</phase>
             <goals>
@@ -142,7 +142,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The same everywhere, where their annotations leave it open. -->
+          <!-- Run the tests in the same order everywhere, unless their annotations set one. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
@@ -150,7 +150,7 @@
   </build>
 
   <profiles>
-    <!-- The server for machines that have none; elsewhere one must be installed. -->
+    <!-- The embedded server for machines without PostgreSQL. On other platforms, PostgreSQL must be installed. -->
     <profile>
       <id>postgres-linux-amd64</id>
       <activation>

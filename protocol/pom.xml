@@ -8,7 +8,7 @@
   </parent>
   <artifactId>regent-protocol</artifactId>
   <name>Regent protocol</name>
-  <description>What crosses a process boundary: values and messages.</description>
+  <description>The values and messages that processes exchange.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>regent-writer</artifactId>
   <name>Regent writer</name>
-  <description>The load writer: actors that write, a ledger that proves what was lost, a report.</description>
+  <description>The load writer, which writes rows, records them in a ledger, and reports any that were lost.</description>
 
   <dependencies>
     <dependency>

@@ -1,4 +1,4 @@
-# Debian's Chromium without a screen, for the test of the page.
+# Debian's headless Chromium, for the tests of the web UI.
 FROM debian:trixie-slim
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends chromium fonts-dejavu-core >/dev/null
 USER nobody

@@ -1,4 +1,4 @@
-<!-- The terminal is for what fails: all that passing tests say is in this file of their module, since its last run. -->
+<!-- The terminal shows only failures. The tests' log goes to this file in their module, and each run replaces it. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="file" class="ch.qos.logback.core.FileAppender">

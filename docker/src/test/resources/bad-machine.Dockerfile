@@ -1,4 +1,4 @@
-# The members' image on a bad machine: its clock is an hour ahead, and its disk takes long.
+# The members' image with a clock that is an hour ahead and a slow disk.
 ARG image
 FROM ${image}
 USER root

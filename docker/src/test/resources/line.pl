@@ -1,5 +1,5 @@
-# A long line: whatever the members of this network send or get takes 20 ms each way, and one packet in a hundred is lost.
-# This host, by which a test looks at them, is near.
+# Simulates a long-distance link: every packet to or from this network's members takes 20 ms, and 1% of packets are lost.
+# Traffic with the Docker host, from which the test observes the members, is not delayed.
 #   line.pl ADDRESS-OF-THE-MEMBERS ADDRESS-OF-THE-HOST
 use strict;
 use warnings;
@@ -13,7 +13,7 @@ open my $line, '+<', '/dev/net/tun' or die "no /dev/net/tun: $!";
 my $device = pack 'Z16 s x22', 'line', 0x1001; # IFF_TUN | IFF_NO_PI
 ioctl $line, 0x400454ca, $device or die "no device: $!"; # TUNSETIFF
 
-# Each packet goes to that device first, and from there on to where it was going.
+# Each packet is routed to this device first, and from there to its destination.
 run('ip -batch -', <<"END");
 link set line up txqueuelen 10000
 route add default dev line src $here table 100
@@ -23,7 +23,7 @@ rule del pref 0
 rule add pref 3 iif lo to $host lookup main
 rule add pref 4 iif lo lookup 100
 END
-# Connections are followed where they begin and end, and not a second time on the way.
+# Exclude forwarded packets from connection tracking, which has already seen them.
 run('nft -f -', <<"END");
 table ip line {
   chain arriving {

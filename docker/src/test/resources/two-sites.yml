@@ -1,5 +1,5 @@
-# Adds to docker-compose.yml for a test: pg-slave-new is in another site, behind a long line. Its network is that of the line,
-# so it stays when the member dies.
+# Extends docker-compose.yml for a test: pg-slave-new is in another site, behind a slow link. It uses the link container's
+# network, which therefore survives the member's death.
 services:
   line:
     build: {context: docker/src/test/resources, dockerfile: line.Dockerfile, network: host}
@@ -11,9 +11,9 @@ services:
     devices: [/dev/net/tun]
     sysctls:
       net.ipv4.ip_forward: "1"
-      # The kernel would hand a packet to a connection before it is sent on its way.
+      # Otherwise the kernel would deliver a packet to its socket before the link has delayed it.
       net.ipv4.ip_early_demux: "0"
-      # A packet that comes back from the line has this network's own address.
+      # A packet that returns from the link has this network's own source address.
       net.ipv4.conf.all.accept_local: "1"
       net.ipv4.conf.all.rp_filter: "0"
       net.ipv4.conf.default.rp_filter: "0"

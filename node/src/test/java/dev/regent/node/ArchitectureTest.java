@@ -49,7 +49,7 @@ class ArchitectureTest {
                   .matches(
                       "dev\\.regent\\.node\\.core\\.witness\\.(Voter|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
 
-  /** What runs in the guard's own process. */
+  /** The classes that run in the guard process. */
   private static final DescribedPredicate<JavaClass> OF_THE_GUARD =
       DescribedPredicate.describe(
           "of the guard's process",
@@ -60,16 +60,16 @@ class ArchitectureTest {
                       "dev\\.regent\\.node\\.(fencing\\.(GuardMain|LeaseWatch|GuardLine)"
                           + "|postgres\\.(process\\.(Processes|SignalShell|Polling)|api\\.PostgresException))(\\$.*)?"));
 
-  /** What others may use of PostgreSQL besides the interface. */
+  /** The classes of the PostgreSQL implementation that other packages may use directly. */
   private static final DescribedPredicate<JavaClass> ENTRY_POINTS =
       JavaClass.Predicates.belongToAnyOf(
-          JdbcPostgres.class, // Made once, by the wiring.
-          AdoptionRequest.class, // A command's, while no node runs.
-          Passwords.class, // A command's.
-          Extensions.class, // What the databases have, for the doctor.
-          TriggerFile.class, // Where an operator requests what a promotion writes itself.
-          SignalShell.class, // The guard's, to suspend PostgreSQL.
-          Processes.class); // The guard's, to kill it.
+          JdbcPostgres.class, // The wiring creates this class.
+          AdoptionRequest.class, // A command uses this while no node runs.
+          Passwords.class, // A command uses this.
+          Extensions.class, // The doctor lists the installed extensions.
+          TriggerFile.class, // Operators request promotions through this file.
+          SignalShell.class, // The guard suspends PostgreSQL with this.
+          Processes.class); // The guard kills PostgreSQL with this.
 
   /** The code that works with PostgreSQL and blocks. The actors call it through its interface. */
   private static final DescribedPredicate<JavaClass> POSTGRES_IMPLEMENTATION =
@@ -98,7 +98,7 @@ class ArchitectureTest {
     };
   }
 
-  /** The top-level class in whose file it is; of a generated builder, that of the record. */
+  /** Returns the enclosing top-level class. For a generated builder, returns that of its record. */
   private static JavaClass writtenClassOf(JavaClass any) {
     JavaClass outermost = any;
     while (outermost.getEnclosingClass().isPresent()) {
@@ -283,15 +283,15 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.regent.node.network.certificates..", // They are good for some years.
+              "dev.regent.node.network.certificates..", // Certificates have a validity period.
               "dev.regent.node.cli..",
               "dev.regent.node.addon.backup..", // Schedules and restore targets are times of day.
               "dev.regent.node.observation.doctor..", // It compares the members' clocks.
               "dev.regent.node.observation.history..",
-              "dev.regent.node.network.tls..") // Certificates expire by that clock.
+              "dev.regent.node.network.tls..") // Certificates expire by the wall clock.
           .and()
           .doNotHaveFullyQualifiedName(
-              "dev.regent.node.fencing.GuardMain") // In the lines of its log.
+              "dev.regent.node.fencing.GuardMain") // The guard's log has timestamps.
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The pages fit one another and the repository. */
+/** The manual's links, line widths and figures are consistent. */
 class DocumentationTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final int WIDTH = 130;
@@ -28,15 +28,15 @@ class DocumentationTest {
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
 
-  /** What cannot be wrapped: a row of a table, and a line that is one word, such as a link. */
+  /** Matches lines that cannot be wrapped: table rows, and single words such as links. */
   private static final Pattern UNBREAKABLE =
       Pattern.compile(" *\\|.*| *([-*] |\\d+\\. )?\\S+( \\\\)?");
 
-  /** A row of the README: what happens to the primary, Regent's outage, that of the others. */
+  /** Matches a README row: the fault, Regent's outage, and the outage with other tools. */
   private static final Pattern HEADLINE =
       Pattern.compile("(?m)^\\| ([^|]+) \\| ([\\d.]+) \\| ([\\d.]+) \\|$");
 
-  /** The same with the command that causes it, the median and the worst. */
+  /** Matches a row of the evidence page, which also has the command and the worst outage. */
   private static final Pattern MEASURED =
       Pattern.compile(
           "(?m)^\\| ([^|]+) \\| `\\w+` \\| ([\\d.]+) s \\| [\\d.]+ s \\| ([\\d.]+) s \\|$");
@@ -101,7 +101,7 @@ class DocumentationTest {
     }
   }
 
-  /** Without blocks of code. */
+  /** Returns the page without its code blocks. */
   private static String prose(Path page) throws IOException {
     return CODE.matcher(Files.readString(page)).replaceAll("");
   }
@@ -112,7 +112,7 @@ class DocumentationTest {
     return Files.exists(file) && (parts.length == 1 || anchors(file).contains(parts[1]));
   }
 
-  /** As GitHub makes them of headings. */
+  /** Returns the anchors that GitHub generates from the headings. */
   private static Set<String> anchors(Path page) throws IOException {
     return HEADING
         .matcher(prose(page))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An arbiter starts on the files that a released version wrote, and remembers what it did. */
+/** An arbiter starts with the files of a released version, and keeps its promises. */
 class FormerRecordsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -64,7 +64,7 @@ class FormerRecordsIT {
     }
   }
 
-  /** The release's own file, with the members on ports of this machine. */
+  /** Returns the release's configuration file, with the members on local ports. */
   private Path configuration(Path release, int port) throws IOException {
     String other = "role = data, host = \"127.0.0.1\"";
     return Files.writeString(

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An upgraded member finds the files that the release before it left there. */
+/** An upgraded member can read the files of earlier releases. */
 class FormerReleasesTest {
 
   static List<Path> releases() throws IOException {
@@ -64,7 +64,7 @@ class FormerReleasesTest {
         .doesNotThrowAnyException();
     History history = new History(me, release);
     assertThat(history.awaitSaved(Duration.ofSeconds(20))).isTrue();
-    Path entries = release.resolve(History.FILE); // The first release kept none.
+    Path entries = release.resolve(History.FILE); // The first release had no history.
     assertThat(history.entries())
         .hasSameSizeAs(Files.exists(entries) ? Files.readAllLines(entries) : List.of());
     assertThat(new CopyFile(me, release).read()).isPresent();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What cannot read the list of known versions has the same one. */
+/** Files that cannot import the list of supported versions state the same versions. */
 class KnownVersionsTest {
   private static final List<String> NEWEST_FIRST =
       IntStream.rangeClosed(KnownVersions.OLDEST, KnownVersions.NEWEST)

@@ -12,7 +12,9 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs in {@code bench/}, which run from their sources, still fit the node's classes. */
+/**
+ * The programs in {@code bench/}, which run from source, still compile against the node's classes.
+ */
 class MeasurementsTest {
   @Test
   void everyProgramCompiles(@TempDir Path classes) throws Exception {

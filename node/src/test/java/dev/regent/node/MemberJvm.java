@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A program in a process with the memory of a member, and with all other options that a member has.
+ * The result of a program that ran with a member's heap limit and JVM options.
  *
- * @param output of both streams
+ * @param output standard output and standard error, merged
  */
 public record MemberJvm(int status, String output) {
-  /** Runs it to its end, with further options of the JVM. */
+  /** Runs the program with additional JVM options, and waits for it to exit. */
   public static MemberJvm run(Class<?> main, List<String> options, String argument)
       throws IOException, InterruptedException {
     return run(Path.of(System.getProperty("java.home")), main, options, argument);
   }
 
-  /** The same by the Java in that folder. */
+  /** Runs the program with the JDK in the given directory. */
   public static MemberJvm run(Path java, Class<?> main, List<String> options, String argument)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();

@@ -35,7 +35,7 @@ final class Offered {
   private static final String NODE = "node/src/main/";
   private static final String OPTION = "names = \"(--[\\w-]+)\"";
 
-  /** What an operator reads or starts. */
+  /** The files that operators read or run. */
   private static final List<String> SCRIPTS =
       List.of(
           "regent",
@@ -56,7 +56,7 @@ final class Offered {
 
   private Offered() {}
 
-  /** The list, in the order of the alphabet. */
+  /** Returns the lines in alphabetical order. */
   static List<String> lines() throws IOException {
     Offered offered = new Offered();
     offered.commands();
@@ -69,7 +69,7 @@ final class Offered {
         .toList();
   }
 
-  /** Each word of such a list with its heading: {@code regent url: --hosts}. */
+  /** Splits the lines into single entries, each with its heading: {@code regent url: --hosts}. */
   static List<String> words(List<String> lines) {
     return lines.stream()
         .map(line -> line.split(": ", 2))
@@ -98,7 +98,8 @@ final class Offered {
   private void command(CommandSpec command) {
     String name = command.qualifiedName();
     command.options().stream()
-        .filter(option -> !option.usageHelp() && !option.versionHelp()) // All have them.
+        // Every command has these options.
+        .filter(option -> !option.usageHelp() && !option.versionHelp())
         .forEach(option -> add(name, option.names()));
     command
         .positionalParameters()
@@ -110,7 +111,9 @@ final class Offered {
     }
   }
 
-  /** The interface for programs that start a node, and that of the programs outside this module. */
+  /**
+   * Lists the interface for programs that start a node, and the interfaces of the other modules.
+   */
   private void programs() throws IOException {
     for (String source :
         List.of(
@@ -190,7 +193,7 @@ final class Offered {
     for (Map.Entry<String, ConfigValue> entry : defaults.entrySet()) {
       String value = entry.getValue().unwrapped().toString();
       add(
-          "settings", // With the default where somebody's files are.
+          "settings", // Settings that locate a user's files are listed with their defaults.
           entry.getKey() + (value.startsWith("/") ? "=" + value : ""));
     }
     add("settings", "regent.postgres.settings");

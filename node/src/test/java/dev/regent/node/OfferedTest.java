@@ -40,7 +40,7 @@ class OfferedTest {
         .isEmpty();
   }
 
-  /** The list is a file, so that a change of it is reviewed; a release gets a copy. */
+  /** The list is a file, so that changes to it are reviewed. Each release keeps a copy. */
   @Test
   void theListIsNewest() throws IOException {
     List<String> now = Offered.lines();

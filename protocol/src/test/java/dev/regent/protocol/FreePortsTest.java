@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
-  /** More than a block has. */
+  /** This is more than one block of ports. */
   private static final int COUNT = 120;
 
   @Test

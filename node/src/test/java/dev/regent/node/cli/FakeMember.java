@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/** An HTTP server in place of a member: the test says what it answers to commands. */
+/** An HTTP server that imitates a member. The test sets its responses. */
 public final class FakeMember implements AutoCloseable {
   private final HttpServer server;
 
@@ -28,12 +28,12 @@ public final class FakeMember implements AutoCloseable {
     return new FakeMember(server);
   }
 
-  /** Answers every request for the status with the same. */
+  /** Starts a member that gives the same response to every status request. */
   public static FakeMember telling(int status, String document) throws IOException {
     return start().answers("/regent/status", status, question -> document);
   }
 
-  /** What it answers at that path, depending on what it was sent. */
+  /** Sets the function that maps a request body to the response for this path. */
   public FakeMember answers(String path, int status, UnaryOperator<String> answer) {
     server.createContext(
         path,
@@ -52,12 +52,12 @@ public final class FakeMember implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  /** Runs a command with the token in that folder. */
+  /** Runs a command against this member, with the token file in the given directory. */
   public TypedCommand types(Path folder, String... words) {
     return types(folder, ConfigFactory.empty(), words);
   }
 
-  /** The same with other settings. */
+  /** Runs a command against this member, with additional settings. */
   public TypedCommand types(Path folder, Config changes, String... words) {
     Path token = folder.resolve("operator.token");
     try {

@@ -7,16 +7,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A {@link FakeMember} that accepts commands and shows their progress in its status. */
 public final class OrderedMember implements AutoCloseable {
-  /** Those that it was given. */
+  /** The commands that it has received. */
   public final List<String> orders = new CopyOnWriteArrayList<>();
 
-  /** To each order. */
+  /** The response to every command. */
   public String answer = "{\"accepted\": true, \"sentence\": \"it is done\"}";
 
-  /** The members in its status until the first order. */
+  /** The members that its status shows until the first command arrives. */
   public String before = "";
 
-  /** The same at each look after it, if there is a change; the last one stays. */
+  /** The members that successive status requests show after the command. The last entry repeats. */
   public List<String> after = List.of();
 
   private final FakeMember member;
@@ -43,7 +43,7 @@ public final class OrderedMember implements AutoCloseable {
     return now;
   }
 
-  /** Runs a command with the token in that folder. */
+  /** Runs a command against this member, with the token file in the given directory. */
   public TypedCommand types(Path folder, String... words) {
     return member.types(folder, words);
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RegentTest {
-  /** Where no member listens, not even that of a cluster which runs on this machine. */
+  /** No member listens on this port, even if a cluster is running on this machine. */
   private static final int NOBODYS = 1;
 
   private final List<NodeSettings> started = new ArrayList<>();
@@ -264,7 +264,7 @@ class RegentTest {
 
   @Test
   void adoptDeclinesWhatIsNoDatabaseToAdopt(@TempDir Path folder) throws Exception {
-    try (FakeMember member = FakeMember.telling(503, "{}")) { // Its node does not run.
+    try (FakeMember member = FakeMember.telling(503, "{}")) { // The member's node is not running.
       config = Statuses.config(member.port());
     }
     config =
@@ -335,7 +335,9 @@ class RegentTest {
     assertThat(Path.of(document.at("/operators/alice").asText(), "member.key")).exists();
   }
 
-  /** But those that go on until they are interrupted, what picocli brings along, and the script. */
+  /**
+   * Every command has JSON output, except long-running ones, picocli's own, and the setup script.
+   */
   @Test
   void everyCommandSpeaksToPrograms() {
     assertThat(Regent.commandLine(node, Main.addOns(), () -> config).getSubcommands())

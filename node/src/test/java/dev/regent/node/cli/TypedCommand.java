@@ -8,7 +8,7 @@ import java.io.StringWriter;
 /** A command that has run: its exit status and its output. */
 public record TypedCommand(int status, String out, String err) {
 
-  /** In the place of a node runs the given one. */
+  /** Runs a command, with the given entry point in place of a real node. */
   public static TypedCommand command(NodeEntry node, Config config, String... words) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();

@@ -3,7 +3,7 @@ package dev.regent.node.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Leaves out one precaution of the code that writes to it: the tests must notice. */
+/** A disk that skips one precaution of the code that writes to it. The tests must detect that. */
 public final class CarelessDisk implements Disk {
 
   /** The precaution that is left out. */
@@ -22,9 +22,9 @@ public final class CarelessDisk implements Disk {
   private boolean wrote;
 
   /**
-   * For one life of a process.
+   * Creates a disk for one run of a process.
    *
-   * @param file the only one that it writes
+   * @param file the only file that the process writes
    */
   public CarelessDisk(ForgetfulDisk disk, Path file, Omission omission) {
     this.disk = disk;

@@ -18,13 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A disk in memory that keeps apart what the kernel knows and what the disk holds. At a loss of
- * power each name that was not forced may be any of what it was since it was forced last, on its
- * own: POSIX promises no order, and a rename may be half done.
+ * An in-memory disk that distinguishes the kernel's cache from durable storage. After a power
+ * failure, each unsynced file name may have any content that it had since the last sync,
+ * independently of other names: POSIX guarantees no order, and a rename may be half done.
  */
 public final class ForgetfulDisk implements Disk {
 
-  /** What happens at one step of those that change something. */
+  /** The outcome of one operation that changes the disk. */
   public enum Fate {
     GOES_WELL,
     FAILS_UNDONE,
@@ -33,12 +33,12 @@ public final class ForgetfulDisk implements Disk {
     THE_POWER_IS_CUT
   }
 
-  /** A step that failed. */
+  /** Thrown by an operation that fails. */
   public static final class BrokenException extends IOException {
     private static final long serialVersionUID = 1L;
   }
 
-  /** The end of the process that took the step; no code may catch it. */
+  /** Simulates the death of the process during an operation. No code may catch it. */
   public static final class EndError extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -53,10 +53,10 @@ public final class ForgetfulDisk implements Disk {
     }
   }
 
-  /** A character per byte. */
+  /** Maps each byte to one character. */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
 
-  /** Per name what it stood for since its folder was forced, the last one being what it is now. */
+  /** The files that each name has referred to since its directory was synced, newest last. */
   private final Map<Path, List<Optional<ForgetfulFile>>> names = new HashMap<>();
 
   private final IntFunction<Fate> fates;
@@ -64,15 +64,15 @@ public final class ForgetfulDisk implements Disk {
   private int steps;
 
   /**
-   * An empty disk.
+   * Creates an empty disk.
    *
-   * @param fates what happens at which step, counted from 1
+   * @param fates the outcome of each operation, counted from 1
    */
   public ForgetfulDisk(IntFunction<Fate> fates) {
     this.fates = fates;
   }
 
-  /** With these files on it. */
+  /** Creates a disk that contains these files. */
   public static ForgetfulDisk holding(Map<Path, String> files) {
     ForgetfulDisk disk = new ForgetfulDisk(step -> Fate.GOES_WELL);
     files.forEach(
@@ -80,17 +80,19 @@ public final class ForgetfulDisk implements Disk {
     return disk;
   }
 
-  /** From now on it only pretends to force other folders than these: the tests must notice. */
+  /**
+   * From now on, syncs only these directories and ignores other syncs. The tests must detect that.
+   */
   public void forceOnly(Predicate<Path> folders) {
     forced = folders;
   }
 
-  /** How many steps were begun. */
+  /** Returns how many operations have been started. */
   public int steps() {
     return steps;
   }
 
-  /** All that may be found of a file once power is back, a character per byte; empty for none. */
+  /** Returns every content that the file could have after a power failure; empty means no file. */
   public Set<Optional<String>> afterPowerCut(Path file) {
     Stream<Optional<String>> found =
         history(file).stream()
@@ -122,7 +124,7 @@ public final class ForgetfulDisk implements Disk {
     return new OpenDraft(now(file).orElseThrow());
   }
 
-  /** What careful code never does: writes over what a file holds. */
+  /** Overwrites a file in place, which crash-safe code never does. */
   Draft overwrite(Path file) throws IOException {
     if (now(file).isEmpty()) {
       return create(file);

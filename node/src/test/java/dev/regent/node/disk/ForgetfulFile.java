@@ -5,8 +5,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A file as the kernel knows it, and what of it is on the disk. When it was not forced it may be
- * torn anywhere: cut off, filled up with zeros or with what it held before.
+ * A file's cached and durable content. Unless it was synced, a power failure may truncate it
+ * anywhere, or leave zeros or old content in its remainder.
  */
 final class ForgetfulFile {
   private byte[] content;
@@ -43,12 +43,12 @@ final class ForgetfulFile {
     }
   }
 
-  /** After a failed force the kernel takes the content for written. */
+  /** Simulates a failed sync, after which the kernel considers the content written. */
   void lose() {
     lost = true;
   }
 
-  /** What may be found of it once power is back. */
+  /** Returns every content that the file could have after a power failure. */
   Stream<byte[]> remains() {
     if (!dirty) {
       return Stream.of(content);

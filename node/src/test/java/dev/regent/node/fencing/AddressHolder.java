@@ -2,7 +2,7 @@ package dev.regent.node.fencing;
 
 import java.util.List;
 
-/** Holds a virtual address in a network of its own, as the node of a primary does. */
+/** Holds a virtual IP in a network namespace, as a primary's node does. */
 final class AddressHolder {
   private AddressHolder() {}
 

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/** Sends back each byte; stands for PostgreSQL in a network of its own. */
+/** Echoes each byte. It replaces PostgreSQL in a network namespace. */
 final class EchoServer {
-  /** What is sent back half a second later. */
+  /** This byte is echoed after half a second. */
   static final int SLOW = 2;
 
   private EchoServer() {}
 
-  /** Takes the port. */
+  /** The only argument is the port. */
   public static void main(String[] arguments) throws IOException {
     try (ServerSocket server = new ServerSocket(Integer.parseInt(arguments[0]))) {
       System.out.println("listening");
@@ -32,7 +32,7 @@ final class EchoServer {
         client.getOutputStream().write(read);
       }
     } catch (IOException | InterruptedException e) {
-      // Cut by the fence.
+      // The fence has closed the connection.
     }
   }
 }

@@ -115,7 +115,7 @@ class GuardProcessIT {
     }
   }
 
-  /** What a terminal sends goes to the node, which hands over, and must not end its guard. */
+  /** Terminal signals are meant for the node, which hands over. They must not kill its guard. */
   @Test
   void isDeafToTheTerminal() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
@@ -130,10 +130,7 @@ class GuardProcessIT {
     }
   }
 
-  /**
-   * A JVM that answers debuggers at a socket in /tmp would leave one there with each that is
-   * killed.
-   */
+  /** A JVM with the attach mechanism would leave a socket in /tmp each time it is killed. */
   @Test
   void leavesNothingBehind() throws Exception {
     Guard guard = GuardProcess.start(data, () -> {});
@@ -164,7 +161,9 @@ class GuardProcessIT {
     }
   }
 
-  /** When a client that asks all the time had its last answer before it was cut off. */
+  /**
+   * Queries continuously, and returns the time of the last answer before the client was cut off.
+   */
   private static long lastServed(TestMember one) throws SQLException {
     long served = System.nanoTime();
     long end = served + Duration.ofSeconds(5).toNanos();
@@ -207,7 +206,7 @@ class GuardProcessIT {
     return process;
   }
 
-  /** Of the only guard that this process has started and that lives. */
+  /** Returns the process ID of the only running guard that this process has started. */
   private static long pid() {
     return ProcessHandle.current()
         .children()

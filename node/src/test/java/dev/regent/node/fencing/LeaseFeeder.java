@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A process that feeds a guard, and does nothing else that a node does. */
+/** A process that renews a guard's lease and does nothing else. */
 final class LeaseFeeder {
   static final Duration LEASE = Duration.ofMillis(700);
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
 
   private LeaseFeeder() {}
 
-  /** Guards the data directory that the one argument names; a line on stdout when it does. */
+  /** Guards the data directory given as the argument, and then prints a line. */
   public static void main(String... arguments) throws Exception {
     Guard guard = GuardProcess.start(Path.of(arguments[0]), () -> {});
     boolean told = false;

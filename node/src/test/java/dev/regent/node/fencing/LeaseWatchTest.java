@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the guard does at which time; the test sets the clock. */
+/** Tests the guard's deadlines with a manual clock. */
 class LeaseWatchTest {
   private static final GuardLine LEASE_TO_100 = new GuardLine(Command.LEASE, 1, 100);
 
@@ -28,7 +28,7 @@ class LeaseWatchTest {
     assertThat(watch.nanosLeft(101)).isZero();
   }
 
-  /** A machine that was paused briefly need not lose its PostgreSQL. */
+  /** After a brief pause of the machine, PostgreSQL need not be killed. */
   @Test
   void renewalEndsASuspensionSilenceIsDueForTheKill() {
     LeaseWatch suspended = LeaseWatch.until(100).suspend(100);

@@ -19,7 +19,9 @@ final class Net implements AutoCloseable {
   static final String INSIDE = "198.51.100.2";
   private static final String BEYOND = "198.51.100.9";
 
-  /** On the host, too: below the ports of outgoing connections, and none of {@code FreePorts}. */
+  /**
+   * This port is also used on the host, so it is outside the ephemeral range and {@code FreePorts}.
+   */
   static final int PORT = 16432;
 
   static final String NAME = "regent-it";
@@ -49,7 +51,7 @@ final class Net implements AutoCloseable {
     }
   }
 
-  /** Skips the test, and says why, where no such network can be made. */
+  /** Creates the namespace, or skips the test with a reason if that is not possible. */
   static Net make(Path folder) throws Exception {
     assumeTrue(
         run("ip", "netns", "add", NAME),
@@ -69,7 +71,10 @@ final class Net implements AutoCloseable {
     return new Net(folder);
   }
 
-  /** A program that runs {@code nft} in there, and another command before it reads each line. */
+  /**
+   * Returns a program that runs {@code nft} in the namespace, and the given command before each
+   * line.
+   */
   String nft(String before) throws IOException {
     Path script = folder.resolve("nft" + before.hashCode());
     String late =
@@ -81,10 +86,7 @@ final class Net implements AutoCloseable {
     return script.toString();
   }
 
-  /**
-   * Ends what {@link #nft} runs: the fence's table is nobody's then, as on a kernel that knows no
-   * owners.
-   */
+  /** Kills the {@link #nft} process. The fence's table then has no owner, as on an older kernel. */
   static void endNft() throws IOException, InterruptedException {
     run(
         "sh",
@@ -96,23 +98,23 @@ final class Net implements AutoCloseable {
             .formatted(NAME));
   }
 
-  /** A connection from outside; refused or reset, it fails. */
+  /** Connects from outside the namespace. Throws if the connection is refused or reset. */
   static Socket connect() throws IOException {
     return connect(0);
   }
 
-  /** The same from that port, or from any if it is 0. */
+  /** Connects from the given source port, or from any port if it is 0. */
   static Socket connect(int port) throws IOException {
     return connect(port, PORT);
   }
 
-  /** The same to another port. */
+  /** Connects to another port in the namespace. */
   static Socket connectTo(int port) throws IOException {
     return connect(0, port);
   }
 
   /**
-   * A connection to another machine, for which the namespace is the router. It forwards nothing.
+   * Connects to another machine through the namespace, which acts as a router but forwards nothing.
    */
   static Socket connectThrough(int port) throws IOException, InterruptedException {
     if (!run("ip", "route", "replace", BEYOND + "/32", "via", INSIDE, "dev", "rg-out")) {
@@ -140,7 +142,7 @@ final class Net implements AutoCloseable {
     }
   }
 
-  /** One byte there and back; fails when the connection is cut. */
+  /** Sends one byte and reads its echo. Throws if the connection was closed. */
   static void echo(Socket socket) throws IOException {
     socket.getOutputStream().write(1);
     if (socket.getInputStream().read() != 1) {
@@ -152,7 +154,7 @@ final class Net implements AutoCloseable {
     return run(wrapped(command));
   }
 
-  /** Starts a program in there. */
+  /** Starts a program in the namespace. */
   static Process start(String... command) throws IOException {
     return new ProcessBuilder(wrapped(command)).start();
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a program that answers as nft does, and to {@code pid} with its process id. */
+/** Uses a script that answers like nft, and that prints its process ID for {@code pid}. */
 @Timeout(60)
 class NftTest {
   private static final String ANSWERS =
@@ -34,7 +34,7 @@ class NftTest {
     Files.move(next, folder.resolve("nft"), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** nft | an update is half done => the old process; {nft works again} => a new one. */
+  /** During a package update, the old nft process is kept until a new one can be started. */
   @Test
   void aProcessThatWorksIsKeptUntilAnotherOneDoes() throws Exception {
     install(ANSWERS);

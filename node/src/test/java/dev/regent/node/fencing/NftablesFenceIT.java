@@ -29,7 +29,9 @@ class NftablesFenceIT {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFenceIT.class);
   private static final Duration LEASE = Duration.ofSeconds(1);
 
-  /** Clients may be cut so long before the lease ends, lest a slow call make it later. */
+  /**
+   * Clients may be cut off this long before the lease ends, so that a slow call cannot extend it.
+   */
   private static final Duration EARLY = Duration.ofMillis(120);
 
   private static final Duration BLINK = Duration.ofMillis(50);
@@ -194,7 +196,7 @@ class NftablesFenceIT {
     }
   }
 
-  /** S5: and it is cut like all others when it has to be. */
+  /** S5: these connections can still be blocked like all others. */
   @Test
   void itsOwnConnectionsComeFromReservedPorts() throws Exception {
     Fence friendly = fence("", List.of(member(Net.OUTSIDE)));
@@ -247,7 +249,7 @@ class NftablesFenceIT {
     Net.connect().close();
   }
 
-  /** S9: read-only clients have an access of their own. */
+  /** S9: read-only clients are admitted separately. */
   @Test
   void readersComeAndGo() throws Exception {
     done(fence.readers(true));
@@ -307,7 +309,7 @@ class NftablesFenceIT {
     return new Fence.Peer(address, true);
   }
 
-  /** For clients that take the first server that lets them in. */
+  /** This port is for clients that use the first server that accepts them. */
   @Test
   void anotherPortLeadsToAPrimaryOnly() throws Exception {
     String[] here = {"bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/" + PRIMARY_PORT};
@@ -341,7 +343,7 @@ class NftablesFenceIT {
         .isInstanceOf(IOException.class);
   }
 
-  /** In place of the one before. */
+  /** Creates a fence that replaces the previous one. */
   private Fence fence(String before, List<Fence.Peer> peers) throws Exception {
     Net.endNft();
     return new NftablesFence(net.nft(before), Net.PORT, PRIMARY_PORT, peers, LEASE);

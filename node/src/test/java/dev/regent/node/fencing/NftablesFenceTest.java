@@ -26,7 +26,7 @@ class NftablesFenceTest {
           firewall::apply, () -> firewall.now, new Ruleset(5432, 0), List.of(), LEASE);
   private int cuts;
 
-  /** A firewall whose calls take as long as they are told to, the last of them for good. */
+  /** A firewall whose calls take the given times. The last time repeats. */
   private static final class SlowFirewall {
     private static final Pattern TIMEOUT = Pattern.compile("lease \\{ 5432 timeout (\\d+)ms");
 
@@ -92,7 +92,8 @@ class NftablesFenceTest {
     long last = firewall.now;
     for (int renewal = 0; renewal < 50; renewal++) {
       firewall.now = Math.max(firewall.now, last + HEARTBEAT.toNanos());
-      while (last + HEARTBEAT.toNanos() <= firewall.now) { // A later one replaces one that waits.
+      // A later renewal replaces one that is waiting.
+      while (last + HEARTBEAT.toNanos() <= firewall.now) {
         last += HEARTBEAT.toNanos();
       }
       assertThat(firewall.openUntil).as("renewal %d", renewal).isGreaterThan(firewall.now);
@@ -110,7 +111,7 @@ class NftablesFenceTest {
     assertThat(firewall.openUntil).isLessThanOrEqualTo(firewall.now);
   }
 
-  /** Else neither log nor history would know why their sessions ended. */
+  /** Otherwise neither the log nor the history would show why the sessions ended. */
   @Test
   void clientsThatWereCutAndLetInAgainAtOnceAreReported() {
     assertThat(renewed()).isTrue();

@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Members' addresses change beside orders about client access, which must not wait for that. */
+/** A change of the members' addresses must not delay a change of client access. */
 class PeersOfTheFenceTest {
   private static final Duration AGAIN = Duration.ofSeconds(5);
   private static final Duration SILENCE = Duration.ofMillis(50);
@@ -72,7 +72,7 @@ class PeersOfTheFenceTest {
     assertThat(calls.receiveMessage().others()).isEqualTo(peers("a", "c"));
   }
 
-  /** Obeys at once, except for peers. */
+  /** A fence that completes every call at once, except changes of peers. */
   private final class Played implements Fence {
     @Override
     public CompletionStage<Void> peers(List<Fence.Peer> others) {

@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the fence tells guard and PostgreSQL, in which order; both and the clock are fakes. */
+/**
+ * Tests the order of the fence's calls, with a fake guard, a fake PostgreSQL and a manual clock.
+ */
 class ProcessFenceTest {
   private static final Duration LEASE = Duration.ofSeconds(1);
   private static final long SECOND = LEASE.toNanos();
@@ -75,7 +77,7 @@ class ProcessFenceTest {
     assertThat(deeds).containsExactly("shut");
   }
 
-  /** A lapse costs connections and not a crash. */
+  /** An expired lease closes connections but does not crash the server. */
   @Test
   void leaseThatNobodyRenewsEndsGentlyBeforeTheGuardStrikes() {
     done(fence.open(SECOND));
@@ -147,7 +149,7 @@ class ProcessFenceTest {
     assertThat(deeds).containsExactly("lease 900", "admit", "shut", "release");
   }
 
-  /** S9: read-only clients have an access of their own; it needs no lease, hence no guard. */
+  /** S9: read-only clients are admitted separately, without a lease or a guard. */
   @Test
   void readersPassWithoutALease() {
     done(fence.readers(true));
@@ -168,7 +170,7 @@ class ProcessFenceTest {
     assertThat(deeds).containsExactly("release");
   }
 
-  /** PostgreSQL was killed then, and what runs now is another server. */
+  /** That server was killed, and the running one is a new server. */
   @Test
   void leaseThatCouldNotBeEndedIsNoneOnceItIsOver() {
     done(fence.open(SECOND));
@@ -181,7 +183,7 @@ class ProcessFenceTest {
     assertThat(deeds).containsExactly("shut");
   }
 
-  /** S9: who waits for this before it promotes must not be told too early. */
+  /** S9: a promotion waits for this report, so it must not come too early. */
   @Test
   void readersAreOutOnlyWhenAccessIsKnownToBeBlocked() throws Exception {
     done(fence.readers(true));
@@ -257,7 +259,7 @@ class ProcessFenceTest {
     assertThat(deeds).containsExactly("look", "shut", "kill", "dismiss", "start");
   }
 
-  /** Else it would stay dead during a pause. */
+  /** Otherwise PostgreSQL would stay down during a pause. */
   @Test
   void whatTheFenceOrItsGuardKilledIsTold() {
     AtomicInteger told = new AtomicInteger();

@@ -36,9 +36,7 @@ class RulesetTest {
         .contains("set readers { type inet_service; }");
   }
 
-  /**
-   * The delete comes first, alone, so that it fails and nothing is armed once the lease is over.
-   */
+  /** The delete comes first, so that the whole batch fails once the lease has expired. */
   @Test
   void extendingDeletesFirst() {
     assertThat(rules.extend(750))

@@ -24,7 +24,7 @@ class VirtualAddressIT {
   private static final Logger LOG = LoggerFactory.getLogger(VirtualAddressIT.class);
   private static final String ADDRESS = "198.51.100.9";
 
-  /** Another machine's, which had the address before. */
+  /** The MAC address of the machine that had the virtual IP before. */
   private static final String FORMER = "02:00:00:00:00:99";
 
   @TempDir Path folder;
@@ -50,7 +50,8 @@ class VirtualAddressIT {
   void clientsFindTheNewMachineAtOnceAndAFrozenOneLosesTheAddress() throws Exception {
     type("ip route add %s dev rg-out".formatted(ADDRESS));
     type("ip neigh replace %s lladdr %s dev rg-out nud reachable".formatted(ADDRESS, FORMER));
-    Thread.sleep(1100); // As long as a neighbour believes what it has just heard.
+    // For this long, a neighbor ignores updates of an ARP entry that it has just learned.
+    Thread.sleep(1100);
     assertThat(answers()).isFalse();
 
     holder = hold();
@@ -66,7 +67,7 @@ class VirtualAddressIT {
     LOG.info("a client found the address {} ms after it was there", found / 1e6);
     assertThat(found).isLessThan(Duration.ofSeconds(1).toNanos());
 
-    Thread.sleep(3000); // Later renewals come by another process.
+    Thread.sleep(3000); // Later renewals use another process.
     assertThat(answers()).isTrue();
     type("kill -STOP " + holder.pid());
     Thread.sleep(1500);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The OpenAPI document, with as much of JSON Schema as it uses. */
+/** The OpenAPI document, with a validator for the parts of JSON Schema that it uses. */
 public final class ApiDocument {
   private static final String REFERENCE = "#/components/schemas/";
 
@@ -41,7 +41,7 @@ public final class ApiDocument {
     return schema;
   }
 
-  /** Fails where the JSON is not as that schema says. */
+  /** Asserts that the JSON matches the named schema. */
   public void describes(JsonNode json, String schema) {
     List<String> wrong = new ArrayList<>();
     check(json, schema(schema), schema, wrong);

@@ -19,7 +19,7 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Whom the gate lets through, by where they are, how they speak and what they show. */
+/** Tests which requests are allowed, depending on their address, encryption and credentials. */
 class AuthorizationTest {
   private static final ActorSystem SYSTEM = ActorSystem.create("gate");
   private static final OperatorToken TOKEN = new OperatorToken("open-sesame");
@@ -58,7 +58,7 @@ class AuthorizationTest {
     assertThat(ask(Reading.TOKEN, HttpMethods.GET, here, SHOWN)).isEqualTo(200);
   }
 
-  /** A browser asks whether it may send the token before it does. */
+  /** A browser sends a preflight request before it sends the token. */
   @Test
   void aPreflightNeedsNoToken() throws Exception {
     assertThat(ask(Reading.TOKEN, HttpMethods.OPTIONS, encrypted, "")).isEqualTo(200);

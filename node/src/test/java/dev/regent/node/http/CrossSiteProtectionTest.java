@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which web pages read what a member answers. Members are 127.0.0.1 to 127.0.0.3. */
+/** Tests which web pages may read a member's responses. The members are 127.0.0.1 to 127.0.0.3. */
 class CrossSiteProtectionTest {
   private static final CrossSiteProtection SITES = sites();
 
-  /** As configured: 127.0.0.1 to 127.0.0.3. */
+  /** Uses the configured members, 127.0.0.1 to 127.0.0.3. */
   static CrossSiteProtection sites() {
     NodeSettings settings = Statuses.settings(7626);
     return new CrossSiteProtection(settings.management(), Statuses.currentMembers(settings));
@@ -66,7 +66,10 @@ class CrossSiteProtectionTest {
         browser ? request.addHeader(RawHeader.create("Accept-Language", "en")) : request);
   }
 
-  /** Its owner has the name point at a member, and then it is the same site to the browser. */
+  /**
+   * In DNS rebinding, a site points its name at a member, so the browser considers both the same
+   * site.
+   */
   @Test
   void aSiteThatPointsItsNameHereIsNoMember() throws Exception {
     assertThat(isMistaken("shop.example:7626", true)).isTrue();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One port, to which some speak in plain text and some by TLS, with a certificate or without. */
+/** One port serves plain HTTP, and TLS with or without a client certificate. */
 class EncryptedPagesTest {
   private static final String SHOWN = "Bearer open-sesame";
 
@@ -141,7 +141,7 @@ class EncryptedPagesTest {
     }
     HttpResponse<String> answer = send(tls(authority, "s").context(), request.build());
 
-    // A browser asks first by OPTIONS, and without the third header does not send the order.
+    // A browser sends a preflight request first, and needs the third header to send the command.
     assertThat(answer.statusCode()).isEqualTo(method.equals("OPTIONS") ? 200 : 401);
     assertThat(answer.headers().map())
         .containsEntry("cross-origin-resource-policy", List.of("same-origin"))
@@ -158,7 +158,7 @@ class EncryptedPagesTest {
     assertThat(order(new HttpTls(own).context(), "").body())
         .isEqualTo("certificate of operator s, from 127.0.0.1");
     assertThat(CertificateName.of(own.current().chain().getFirst()))
-        .hasToString("operator s"); // By which members know one another.
+        .hasToString("operator s"); // This is the certificate that members use with each other.
   }
 
   @Test

@@ -34,7 +34,7 @@ class HistoryRoutesTest {
     history = new History(Statuses.P, folder);
   }
 
-  /** Else it would write while the folder is deleted. */
+  /** Otherwise the history would write while its directory is being deleted. */
   @AfterEach
   void end() {
     assertThat(history.awaitSaved(Duration.ofSeconds(20))).isTrue();
@@ -52,7 +52,8 @@ class HistoryRoutesTest {
           URI.create("http://127.0.0.1:%d/regent/events".formatted(pages.port()))
               .toURL()
               .openConnection();
-      connection.setRequestProperty("Last-Event-ID", "0"); // It was cut off before the first.
+      // The client was disconnected before the first event.
+      connection.setRequestProperty("Last-Event-ID", "0");
       try (BufferedReader events =
           new BufferedReader(
               new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
@@ -74,7 +75,8 @@ class HistoryRoutesTest {
       }
       assertThat(pages.get("/regent/events").statusCode()).isEqualTo(503);
 
-      followers.getFirst().setSoLinger(true, 0); // Its end is noticed at once.
+      // A reset makes the server notice the disconnect at once.
+      followers.getFirst().setSoLinger(true, 0);
       followers.getFirst().close();
       String status = "";
       while (!status.contains("200")) {

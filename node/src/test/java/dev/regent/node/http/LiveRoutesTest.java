@@ -61,7 +61,8 @@ class LiveRoutesTest {
       assertThat(next(other)).isLessThanOrEqualTo(asked.get());
     }
     int before = -1;
-    while (before != asked.get()) { // It ends once the connections' end is noticed.
+    // The polling stops once the server notices that the connections are closed.
+    while (before != asked.get()) {
       before = asked.get();
       Thread.sleep(1500);
     }

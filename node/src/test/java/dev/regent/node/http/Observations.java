@@ -12,7 +12,7 @@ import java.util.Set;
 public final class Observations {
   private Observations() {}
 
-  /** A primary that serves clients, or is cut off. */
+  /** Returns a primary that either serves clients or is isolated. */
   public static Observation primary(boolean serves) {
     return new Observation(
         Statuses.primary(serves),
@@ -25,12 +25,12 @@ public final class Observations {
         Map.of(Statuses.S, 0.25));
   }
 
-  /** A standby that has all WAL, and has yet to replay so many bytes of it. */
+  /** Returns a standby that has received all WAL, but has not replayed this many bytes. */
   public static Observation standby(boolean inSync, long unreplayed) {
     return standby(inSync, Optional.of(new Lag(0, unreplayed)));
   }
 
-  /** One that receives nothing, and does not know how far it lags. */
+  /** Returns a standby that receives no WAL, and whose lag is unknown. */
   public static Observation cutOff() {
     return standby(false, Optional.empty());
   }

@@ -21,7 +21,10 @@ class OperatorTokenTest {
     assertThat(OperatorToken.read(link).header()).isEqualTo("Bearer sesame");
   }
 
-  /** Root would send the beginning of its own file to any process that listens on the port. */
+  /**
+   * Otherwise root could send the start of one of its own files to any process that listens on the
+   * port.
+   */
   @Test
   void rootReadsNothingByALinkOfTheNodesUser() throws IOException {
     assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "only root can make such a link");

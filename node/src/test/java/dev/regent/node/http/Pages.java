@@ -18,7 +18,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.testkit.javadsl.TestKit;
 
-/** Routes as a member serves them over HTTP, on a port of their own. */
+/** Serves routes over HTTP on a free port, as a member does. */
 public final class Pages implements AutoCloseable {
   private final ActorSystem system;
   private final int port;
@@ -33,7 +33,7 @@ public final class Pages implements AutoCloseable {
     return open(routes, Optional.empty(), Duration.ofSeconds(10));
   }
 
-  /** The same with TLS, or with clients that must be quick to say what they want. */
+  /** Serves the routes with optional TLS and a custom request timeout. */
   public static Pages open(Route routes, Optional<Supplier<SSLEngine>> tls, Duration patience)
       throws Exception {
     Config control = ConfigFactory.parseResources("control.conf");
@@ -58,7 +58,7 @@ public final class Pages implements AutoCloseable {
             .getPort());
   }
 
-  /** In which the routes run. */
+  /** Returns the actor system in which the routes run. */
   ActorSystem system() {
     return system;
   }
@@ -71,7 +71,7 @@ public final class Pages implements AutoCloseable {
     return send(path, request -> request);
   }
 
-  /** Sends a request for that path, as the test has built it. */
+  /** Sends a request for this path. The function customizes the request. */
   public HttpResponse<String> send(String path, UnaryOperator<HttpRequest.Builder> made)
       throws Exception {
     URI uri = URI.create("http://127.0.0.1:" + port + path);

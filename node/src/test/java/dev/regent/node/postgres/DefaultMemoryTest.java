@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients and programs write, in a process with the memory of a member. */
+/** Large output of clients and programs must fit into a member's default heap. */
 @Timeout(120)
 class DefaultMemoryTest {
-  /** As many bytes as a member has memory, and more. */
+  /** Prints more bytes than a member's heap holds. */
   private static final String MUCH = "head -c 200000000 /dev/zero | tr '\\0' x; echo";
 
-  /** Logs an error as PostgreSQL does, which is one line, and ends. */
+  /** A script that logs a one-line error like PostgreSQL, and exits. */
   private static final String SERVER =
       """
       #!/bin/sh
@@ -37,7 +37,7 @@ class DefaultMemoryTest {
 
   @TempDir private Path folder;
 
-  /** What runs there. */
+  /** The program that runs with a member's heap limit. */
   static final class Member {
     private Member() {}
 

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A database in a member's data directory as its owner ran it before there was a Regent. */
+/** A database in a member's data directory that was run without Regent, for adoption tests. */
 public final class FormerServer {
   public static final String OWNER = "owner";
 
@@ -33,7 +33,7 @@ public final class FormerServer {
     this.data = member.settings.dataDirectory();
   }
 
-  /** A new one, with these lines in its postgresql.conf. */
+  /** Creates a database with these lines in its postgresql.conf. */
   public static FormerServer make(TestMember member, String... lines) throws Exception {
     FormerServer server = new FormerServer(member);
     Commands commands = new Commands(member.settings.binaries());
@@ -45,7 +45,7 @@ public final class FormerServer {
     return server;
   }
 
-  /** A copy of it while it is stopped, which has been run as a standby since. */
+  /** Copies the stopped database to another member, and runs the copy as a standby. */
   public FormerServer standby(TestMember of) throws Exception {
     FormerServer copy = new FormerServer(of);
     try (Stream<Path> files = Files.walk(data)) {

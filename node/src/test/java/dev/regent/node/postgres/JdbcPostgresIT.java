@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real server, or two, of the newest PostgreSQL that is installed here. */
+/** Tests one or two real servers of the newest installed PostgreSQL. */
 @NeedsPostgres
 class JdbcPostgresIT {
   @TempDir Path folder;
@@ -105,7 +105,7 @@ class JdbcPostgresIT {
     }
   }
 
-  /** S7: clients of a new primary wait for this, however much there is to be written. */
+  /** S7: a new primary's clients wait for this, so it must not depend on a checkpoint. */
   @Test
   void commitsWaitForANewListAtOnceWithoutACheckpoint() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
@@ -128,7 +128,9 @@ class JdbcPostgresIT {
     }
   }
 
-  /** Else a healthy standby would be dropped from the set whenever the writing stops there. */
+  /**
+   * Otherwise a healthy standby would be dropped from the in-sync set whenever writing stops there.
+   */
   @Test
   void atRestAStandbyConfirmsTheFlushedWalThoughItEndsWithinARecord() throws Exception {
     try (TestMember one = TestMember.remoteApplying("one", folder).asFirstPrimary();

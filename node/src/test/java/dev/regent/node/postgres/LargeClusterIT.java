@@ -19,10 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a node asks its server, and how long it takes, with a role and a database for each of many
- * customers.
- */
+/** Measures a node's queries on a server with a role and a database for each of many customers. */
 @NeedsPostgres
 @Isolated // It checks deadlines that other tests' load would break.
 class LargeClusterIT {
@@ -30,7 +27,7 @@ class LargeClusterIT {
   private static final int CUSTOMERS = 10_000;
   private static final int SESSIONS = Integer.getInteger("regent.sessions", 500);
 
-  /** An answer that takes longer would be missed, and a primary replaced. */
+  /** A slower answer would count as a failure, and could cause a failover. */
   private static final Duration PROMPT = Duration.ofSeconds(1);
 
   private static final String ROLES =
@@ -42,7 +39,10 @@ class LargeClusterIT {
       """
           .formatted(CUSTOMERS);
 
-  /** Their catalog rows only, which is what the node reads: the files would fill the disk. */
+  /**
+   * Creates only the catalog rows, which are all that the node reads. The files would fill the
+   * disk.
+   */
   private static final String DATABASES =
       """
       insert into pg_database select (jsonb_populate_record(app,

@@ -6,11 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** A {@code postgres} that does something else at a certain moment, as a test wants it. */
+/** Wrappers around PostgreSQL's programs that misbehave at a chosen moment. */
 public final class OddBinaries {
   private OddBinaries() {}
 
-  /** Killed when it has been told so many lines of SQL in single-user mode, of all its lives. */
+  /**
+   * Returns binaries that are killed after this many lines of SQL in single-user mode, over all
+   * runs.
+   */
   public static Path dyingAfter(int lines, TestMember member) throws IOException {
     Path binaries = folder(member);
     Path left = binaries.resolve("left");
@@ -31,7 +34,7 @@ public final class OddBinaries {
             .formatted(member.settings.binaries(), left));
   }
 
-  /** Killed when it is to replay what a standby lacks. */
+  /** Returns binaries that are killed when they start to replay a standby's missing WAL. */
   public static Path dyingAtReplay(TestMember member) throws IOException {
     return script(
         folder(member),
@@ -42,7 +45,7 @@ public final class OddBinaries {
             .formatted(member.settings.binaries()));
   }
 
-  /** Reads that file in place of pg_hba.conf. */
+  /** Returns binaries that read the given file instead of pg_hba.conf. */
   public static Path readingHosts(Path file, TestMember member) throws IOException {
     return script(
         folder(member),
@@ -53,7 +56,7 @@ public final class OddBinaries {
             .formatted(member.settings.binaries(), file));
   }
 
-  /** Whose databases have WAL segments of so many megabytes. */
+  /** Returns binaries that create databases with WAL segments of this size. */
   public static Path withSegmentsOf(int megabytes, TestMember member) throws IOException {
     Path binaries =
         script(folder(member), "exec %s/postgres \"$@\"".formatted(member.settings.binaries()));
@@ -63,7 +66,7 @@ public final class OddBinaries {
         "exec %s/initdb --wal-segsize=%d \"$@\"".formatted(member.settings.binaries(), megabytes));
   }
 
-  /** Whose base backups take seconds. */
+  /** Returns binaries whose base backups take several seconds. */
   public static Path copyingSlowly(TestMember member) throws IOException {
     return copying(member, "exec %s/pg_basebackup --max-rate=8M \"$@\"");
   }

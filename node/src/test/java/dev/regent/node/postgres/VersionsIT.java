@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each known major version, by what a cluster needs of it. */
+/** Tests what a cluster needs from each supported major version. */
 @NeedsPostgres
 class VersionsIT {
   @TempDir Path folder;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class AwakeClockTest {
-  private static final long START = Long.MAX_VALUE - 5; // It may overflow on the way.
+  private static final long START = Long.MAX_VALUE - 5; // The clock overflows during the test.
 
   private final AwakeClock clock = new AwakeClock(START);
 

@@ -21,7 +21,7 @@ import scala.concurrent.Await;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.FutureConverters;
 
-/** An actor system on the one thread, as a node configures it. */
+/** Tests an actor system on the single event loop thread, as a node configures it. */
 class EventLoopTest {
   private static final Duration MOMENT = Duration.ofMillis(10);
   private static final Duration LONG = Duration.ofDays(1);
@@ -69,7 +69,7 @@ class EventLoopTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  /** Also when Pekko wraps the scheduler, as its cluster does. */
+  /** This also holds when Pekko wraps the scheduler, as its cluster module does. */
   @Test
   void onlyRepeatedTasksMayBeEarly() throws Exception {
     var executor = system.executionContext();
@@ -80,7 +80,7 @@ class EventLoopTest {
     assertThat(heard).isEmpty();
   }
 
-  /** Pekko's own code awaits answers of actors: on one thread they would never come. */
+  /** Pekko's own code blocks on actors' answers, which would deadlock on a single thread. */
   @Test
   void whoAwaitsAnActorOnItsThreadIsStoodInFor() throws Exception {
     EventLoop.timers()

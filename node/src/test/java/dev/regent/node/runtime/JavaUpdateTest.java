@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JavaUpdateTest {
-  /** What runs while its own Java is replaced, as by a package: each file by another one. */
+  /** The program that runs while its JDK is replaced file by file, as by a package update. */
   static final class Member {
     private Member() {}
 
@@ -24,7 +24,7 @@ class JavaUpdateTest {
     }
   }
 
-  /** Without nft the fence would keep all clients out, and that is a program. */
+  /** The fence must be able to start nft, or it would block all clients. */
   @Test
   void aNodeStartsProgramsAfterAnUpdateOfItsJava(@TempDir Path java) throws Exception {
     for (String part : List.of("bin", "conf", "lib")) {

@@ -29,7 +29,7 @@ class LaneTest {
     assertThat(seen).containsExactlyElementsOf(IntStream.range(0, 100).boxed().toList());
   }
 
-  /** 0.2 s of work for one cluster delay another by one turn of it. */
+  /** One cluster's 0.2 s of work delays another cluster by only one turn. */
   @Test
   void aClusterWithMuchToDoDoesNotHoldUpAnother() throws Exception {
     CountDownLatch flood = new CountDownLatch(FLOOD);
@@ -51,7 +51,7 @@ class LaneTest {
     assertThat(flood.await(1, TimeUnit.MINUTES)).isTrue();
   }
 
-  /** Pekko awaits answers that come by tasks of the same cluster. */
+  /** Pekko blocks on answers that later tasks of the same cluster produce. */
   @Test
   void aTaskThatAnnouncesThatItBlocksIsNotInTheWayOfLaterOnes() throws Exception {
     CountDownLatch later = new CountDownLatch(1);

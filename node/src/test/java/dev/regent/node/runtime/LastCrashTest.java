@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LastCrashTest {
-  /** As Java 25 writes it; hundreds of lines follow. */
+  /** This is the start of a crash log of Java 25. */
   private static final String OUT_OF_MEMORY =
       """
       #
@@ -40,7 +40,7 @@ class LastCrashTest {
                 + " dev.regent.node.postgres.process.Postmaster.pump");
   }
 
-  /** Keeps all that it gets. */
+  /** A program that allocates memory until it runs out. */
   static final class Greedy {
     private Greedy() {}
 

@@ -21,7 +21,10 @@ import org.slf4j.MDC;
 
 @Isolated // It replaces System.out.
 class LogQueueTest {
-  /** {standard output is not read} => no caller waits; {it is read again} => the first is there. */
+  /**
+   * Logging does not block while standard output is not read, and the first lines appear once it
+   * is.
+   */
   @Test
   void whoLogsNeverWaits() throws Exception {
     CountDownLatch reads = new CountDownLatch(1);
@@ -36,7 +39,7 @@ class LogQueueTest {
       configurator.doConfigure(LogQueue.class.getResource("/logback.xml"));
       for (int line = 0; line < 10_000; line++) {
         context.getLogger("dev.regent").info("line {}", line);
-        if (line == 0) { // One event is one line, and none that looks like another's.
+        if (line == 0) { // Each event is one line, so it cannot forge another event.
           context.getLogger("dev.regent").warn("a\n2026 \u001b[31mb", new IOException("why"));
           context.getLogger("dev.regent").error("a bug", new IllegalStateException("c"));
         }

@@ -19,7 +19,7 @@ class UnprivilegedTest {
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  /** Looks at itself as another program of the same user would. */
+  /** A program that inspects itself as another process of the same user would. */
   static final class Member {
     private Member() {}
 
@@ -29,7 +29,7 @@ class UnprivilegedTest {
     }
   }
 
-  /** It would have the node's rights, and the node may change the firewall. */
+  /** Such code would have the node's privileges, including the right to change the firewall. */
   @Test
   void noProgramHasItsCodeRunInTheNode() throws Exception {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
@@ -40,7 +40,7 @@ class UnprivilegedTest {
         .doesNotContain("JDK " + Runtime.version().feature());
   }
 
-  /** The unit gives the node this right; a database's superuser can run any program. */
+  /** The systemd unit gives the node this right, and a database superuser can run any program. */
   @Test
   void noProgramInheritsTheRightToChangeTheFirewall() throws Exception {
     List<String> asInTheUnit =

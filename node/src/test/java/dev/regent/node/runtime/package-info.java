@@ -1,4 +1,4 @@
-/** Tests of what the actors run on. */
+/** Tests of the event loop, timers and logging. */
 @NullMarked
 package dev.regent.node.runtime;
 

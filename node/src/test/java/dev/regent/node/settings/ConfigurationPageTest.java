@@ -39,7 +39,7 @@ class ConfigurationPageTest {
         .containsExactlyInAnyOrderEntriesOf(flat("regent", defaults.getValue("regent")));
   }
 
-  /** By full names; a block that is empty by default is a value. */
+  /** Flattens the settings to full keys. A block that is empty by default counts as a value. */
   private static Map<String, String> flat(String name, ConfigValue value) {
     Map<String, String> all = new TreeMap<>();
     if (value instanceof ConfigObject block && !block.isEmpty()) {

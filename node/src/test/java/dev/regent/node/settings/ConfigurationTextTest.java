@@ -73,7 +73,7 @@ class ConfigurationTextTest {
     assertThat(legible.settings().me().host()).isEqualTo("127.0.0.2");
   }
 
-  /** The node of this very machine is found by the defaults, and knows the others. */
+  /** The defaults locate the local node, which knows the other members. */
   @Test
   void aFileOfWhichNothingCanBeReadIsNoObstacle() throws Exception {
     Path file = save("regent { members = [ {", StandardCharsets.UTF_8);

@@ -308,7 +308,7 @@ class SettingsReaderTest {
         .hasSize(4);
   }
 
-  /** S3, S10: a default never makes a setting wrong that is right by itself. */
+  /** S3, S10: a default never conflicts with a setting that is valid alone. */
   @ParameterizedTest
   @CsvSource({
     "timing.lease = 500ms, 166, 500, 10000",
@@ -355,7 +355,10 @@ class SettingsReaderTest {
     assertThat(OverriddenSettings.by("ssl", "off", new Tls(false, Path.of("/c")))).isEmpty();
   }
 
-  /** The image has the folder above; a Compose file with certificates mounts the folder itself. */
+  /**
+   * The image has the parent directory, and a Compose file with certificates mounts the directory
+   * itself.
+   */
   @Test
   void onlyWhereNothingMentionsCertificatesMembersDoWithout(@TempDir Path folder) throws Exception {
     Path certificates = folder.resolve("tls");

@@ -8,7 +8,7 @@ import dev.regent.protocol.values.ClusterState;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Replaces the cluster state that an event tells. */
+/** Replaces the cluster state in an event. */
 final class AlteredClusterState {
   private AlteredClusterState() {}
 

@@ -32,7 +32,7 @@ final class AlteredEvents {
         : event;
   }
 
-  /** S4: a member that told a lower position seems to have told the same one. */
+  /** S4: a member that reported a lower position seems to have reported the same one. */
   static Event othersHaveAsMuch(Rules rules, State state, Event event) {
     boolean less =
         event instanceof Answered(long round, var from, Answer.Detached told)

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Orders altered after the decision gave them, which breaks one clause of a rule. */
+/** Effects that are altered after the decision, so that one clause of a rule is broken. */
 final class AlteredOrders {
   private AlteredOrders() {}
 
@@ -28,7 +28,9 @@ final class AlteredOrders {
         .findFirst();
   }
 
-  /** S6: the list is emptied when the removal of its last name is sent, not once it is recorded. */
+  /**
+   * S6: the synchronous standbys are cleared before the removal of the last one has been recorded.
+   */
   static List<Effect> emptyingTooEarly(
       Rules rules, State before, Event event, Transition decided, long now) {
     boolean last =
@@ -40,7 +42,7 @@ final class AlteredOrders {
         : decided.effects();
   }
 
-  /** S6: a further name is put into the list when it is sent to be recorded, not once it is. */
+  /** S6: a standby becomes synchronous before it has been recorded in the in-sync set. */
   static List<Effect> listedTooEarly(
       Rules rules, State before, Event event, Transition decided, long now) {
     Optional<ClusterState> sent = sent(decided);
@@ -64,7 +66,7 @@ final class AlteredOrders {
         : decided.effects();
   }
 
-  /** S10: a primary keeps client access open, lease or not. */
+  /** S10: a primary keeps client access open without a lease. */
   static List<Effect> servingWithoutLease(
       Rules rules, State before, Event event, Transition decided, long now) {
     return event instanceof Event.Ticked
@@ -76,7 +78,10 @@ final class AlteredOrders {
         : decided.effects();
   }
 
-  /** S11: a primary counts as alone until the first name is recorded, not only until it is sent. */
+  /**
+   * S11: a primary acts as a lone primary until its first standby is recorded, although it must
+   * stop when it proposes that revision.
+   */
   static List<Effect> aloneUntilRecorded(
       Rules rules, State before, Event event, Transition decided, long now) {
     boolean believesAlone =
@@ -99,7 +104,7 @@ final class AlteredOrders {
         : decided.effects();
   }
 
-  /** S12: a primary that must demote lets its PostgreSQL run. */
+  /** S12: a primary that must step down leaves its PostgreSQL running. */
   static List<Effect> lettingItRun(
       Rules rules, State before, Event event, Transition decided, long now) {
     return before.phase() instanceof Phase.Writable

@@ -29,7 +29,7 @@ record Break(UnaryOperator<Core> core, Optional<Ballot> ballot, Set<ShellClause>
     return new Break(UnaryOperator.identity(), Optional.empty(), EnumSet.of(first, more));
   }
 
-  /** Both breaks at once; the voter can be broken in one way only. */
+  /** Combines two breaks. At most one of them may change the voter. */
   Break and(Break other) {
     if (ballot.isPresent() && other.ballot.isPresent()) {
       throw new IllegalArgumentException("one voter, two breaks");

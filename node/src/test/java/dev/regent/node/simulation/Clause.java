@@ -125,7 +125,7 @@ enum Clause {
           S13_AN_UNKNOWN_PROMOTION_IS_CLONED, S13_A_TIMELINE_NAMES_ITS_EPOCH,
           S14_A_RESIGNED_EPOCH_IS_OVER, S14_ENDED_BEFORE_RESIGNED);
 
-  @SuppressWarnings("ImmutableEnumChecker") // Functions, all of them pure.
+  @SuppressWarnings("ImmutableEnumChecker") // The fields are pure functions.
   private final Break broken;
 
   private final Scenario scenario;
@@ -153,7 +153,7 @@ enum Clause {
     return broken.and(other.broken).mutation();
   }
 
-  /** The clause that covers for this one: only with both broken does a run fail. */
+  /** Returns the clause that makes this one redundant. A run fails only if both are broken. */
   Optional<Clause> firstLine() {
     return Optional.ofNullable(FIRST_LINES.get(this));
   }

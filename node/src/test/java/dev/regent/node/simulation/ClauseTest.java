@@ -22,10 +22,10 @@ class ClauseTest {
   private static final Logger LOG = LoggerFactory.getLogger(ClauseTest.class);
   private static final long SEEDS = Long.getLong("simulation.clause.seeds", 1_000);
 
-  /** So many seeds must pass while only one of two clauses is broken. */
+  /** This many seeds must pass while only one of the two clauses is broken. */
   private static final long QUIET = 40;
 
-  /** Only ends a hang. The number of seeds decides the result, not the speed of the machine. */
+  /** This limit only stops a hang. The number of seeds decides the result. */
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   static Stream<Clause> clauses() {
@@ -42,7 +42,7 @@ class ClauseTest {
     notices(clause.without(), clause.scenario(), clause.toString());
   }
 
-  /** Either clause is enough; where the first is missing, the second is needed. */
+  /** Either clause is sufficient, so the second is needed only if the first is missing. */
   @ParameterizedTest
   @MethodSource("secondLines")
   void theSimulatorNoticesItsRemovalOnceTheFirstLineIsGone(Clause clause) {

@@ -12,23 +12,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The production decision with altered events or orders: how a clause of it is broken. */
+/** Wraps the production decision to alter its events or effects, and so to break a clause. */
 final class Cores {
   private Cores() {}
 
-  /** Sees what the decision is asked and what it answers; changes the orders. */
+  /** Changes the effects of a decision, given its input and its output. */
   @FunctionalInterface
   interface AlteredOrder {
     List<Effect> instead(Rules rules, State before, Event event, Transition decided, long now);
   }
 
-  /** What the decision is told instead of what happened. */
+  /** Replaces an event before the decision sees it. */
   @FunctionalInterface
   interface AlteredEvent {
     Event instead(Rules rules, State state, Event event);
   }
 
-  /** Other events that the decision is told at once after the true one. */
+  /** Adds events that the decision receives immediately after the real one. */
   @FunctionalInterface
   interface ForgedEvent {
     List<Event> after(Rules rules, Transition decided, Event event);
@@ -78,7 +78,7 @@ final class Cores {
             MutatedVoters.allAtOnce(rules, state, core.decide(rules, state, event, now));
   }
 
-  /** The orders and one more. */
+  /** Appends an effect to the list. */
   static List<Effect> and(List<Effect> effects, Effect more) {
     List<Effect> all = new ArrayList<>(effects);
     all.add(more);

@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Every interleaving of a small model, breadth first, from several roots. Each journey goes one
- * step deeper, and to the end of it, as long as it has seen fewer than {@code
- * -Dexhaustive.states=…} states; {@code -Dexhaustive.journey=…} is one of them alone, by the name
- * that is printed; {@code -Psoak} goes deeper.
+ * Searches every interleaving of a small model, breadth first, from several roots. Each journey
+ * completes one more level while it has seen fewer than {@code -Dexhaustive.states=…} states.
+ * {@code -Dexhaustive.journey=…} runs one journey by its printed name, and {@code -Psoak} searches
+ * deeper.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Exhaustive
@@ -62,7 +62,7 @@ class ExhaustiveSearchTest {
             Stream.of(Root.ELECTED, Root.HANDING_OVER)
                 .map(root -> Journey.of(root, two.withoutFence())),
             Stream.of(Root.HANDING_OVER).map(root -> Journey.of(root, two.asynchronous())),
-            // Time enough for a candidate to give up on silent witnesses.
+            // This is enough time for a candidate to give up on unreachable witnesses.
             Stream.of(Journey.of(Root.HANDING_OVER, two.allowing(Set.of(Fault.CUT), 1, 0, 3))))
         .flatMap(each -> each)
         .filter(journey -> ONE.isEmpty() || ONE.get().equals(journey.name()));
@@ -120,7 +120,10 @@ class ExhaustiveSearchTest {
             two.allowing(Set.of(Fault.STOP), 1, 0, 0)));
   }
 
-  /** Clauses whose absence random seeds missed: a search that finds nothing may be blind. */
+  /**
+   * Random seeds missed the removal of these clauses. This test shows that the search can find
+   * errors.
+   */
   @ParameterizedTest
   @MethodSource("removals")
   void theRemovalOfAClauseIsFoundInTheFewestSteps(Removal removal) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
-/** Many seeds, one after the other on each core, until one fails or the time is over. */
+/** Runs seeds on all cores until one fails or the time limit expires. */
 final class Exploration {
   private static final int LINES = 2000;
 
@@ -34,7 +34,7 @@ final class Exploration {
     this.settings = settings;
   }
 
-  /** Runs them; the smallest seed that was found to fail, if one does. */
+  /** Runs the seeds, and returns the smallest failing one that was found. */
   Optional<Failure> run(long first, long number, Duration limit) {
     long begun = System.nanoTime();
     AtomicLong next = new AtomicLong(first);
@@ -90,7 +90,7 @@ final class Exploration {
             longest.get() / 1e9);
   }
 
-  /** All that is needed to understand a failure, and to see it again. */
+  /** Describes a failure and how to reproduce it. */
   static String describe(Failure failure, SimulationSettings setting) {
     Trace trace = Trace.last(LINES);
     String again;

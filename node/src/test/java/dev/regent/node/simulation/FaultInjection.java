@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What can be done to a cluster and to each of its members. */
+/** The faults that can be injected into a cluster and its members. */
 final class FaultInjection implements ScenarioCluster {
   private final World world;
   private final Scheduler scheduler;
@@ -110,7 +110,8 @@ final class FaultInjection implements ScenarioCluster {
   @Override
   public void powerOff(Member victim) {
     boolean isCurrent = isCurrentPrimary(victim);
-    down(victim); // First: a write of its record may still come to its end, and unsettle things.
+    // Stop it first, because a pending write of its record may still change the cluster state.
+    down(victim);
     boolean tailIsLost =
         victim.server().hasDirectory()
             && (!victim.server().directory().confirmsFromMemory() || isCurrent || isRedundant());
@@ -120,8 +121,8 @@ final class FaultInjection implements ScenarioCluster {
   }
 
   /**
-   * What was written and not flushed is gone. Where it may have been confirmed, the copy gets
-   * another id, so that the in-sync set has lost it as with a lost disk (S4).
+   * Discards WAL that was written but not flushed. If that WAL may have been confirmed, the copy
+   * gets a new id, so it leaves the in-sync set as after a lost disk (S4).
    */
   private void losePower(Member victim) {
     DataDirectory directory = victim.server().directory();
@@ -142,7 +143,7 @@ final class FaultInjection implements ScenarioCluster {
   @Override
   public void freeze(Member victim, long duration) {
     long thaws = scheduler.now() + duration;
-    Node node = victim.node(); // It thaws with its container.
+    Node node = victim.node(); // The node resumes when its container does.
     long until = node == null ? thaws : Math.max(thaws, node.life().frozenUntil());
     world.trace(victim.me(), () -> "FAULT its container freezes");
     freezeNode(victim, until);
@@ -203,7 +204,7 @@ final class FaultInjection implements ScenarioCluster {
     operators.stop(victim);
   }
 
-  /** Such a member has on its own disk whatever it acknowledged. */
+  /** The current primary has every commit that it acknowledged on its own disk. */
   private boolean isCurrentPrimary(Member member) {
     Epoch reported =
         member.server().hasDirectory() ? member.server().directory().reported() : Epoch.NONE;
@@ -215,12 +216,12 @@ final class FaultInjection implements ScenarioCluster {
         .isPresent();
   }
 
-  /** Returns whether that loss is within what Regent claims to survive; else nothing happens. */
+  /** Destroys the disk if Regent claims to survive that now, and returns whether it did. */
   boolean loseDisk(Member victim) {
     boolean may = isRedundant() && victim.server().hasDirectory();
     if (may) {
       world.crash(victim);
-      if (isRedundant()) { // A write of its record may have come to its end, and unsettled things.
+      if (isRedundant()) { // A pending write of its record may have changed the cluster state.
         victim.server().replaceDirectory(null);
       }
     }
@@ -238,7 +239,7 @@ final class FaultInjection implements ScenarioCluster {
     boolean may = isRedundant() && victim.server().hasDirectory();
     if (may) {
       down(victim);
-      if (isRedundant()) { // As above.
+      if (isRedundant()) { // A pending write of its record may have changed the cluster state.
         world.trace(victim.me(), () -> "FAULT its data is as it was at " + backup.flushed());
         victim.server().replaceDirectory(backup);
       }
@@ -250,7 +251,9 @@ final class FaultInjection implements ScenarioCluster {
     return new Copy(member.me(), "%016x".formatted(scheduler.random().nextLong()));
   }
 
-  /** Returns whether that loss is within what Regent claims to survive; else nothing happens. */
+  /**
+   * Destroys the witness record if Regent claims to survive that now, and returns whether it did.
+   */
   @Override
   public boolean loseRecord(Member victim) {
     boolean allHaveOne = world.members().stream().allMatch(each -> each.record().isPresent());
@@ -264,9 +267,7 @@ final class FaultInjection implements ScenarioCluster {
     return may;
   }
 
-  /**
-   * The only voter may have the only record of what is in force; others judge by what they know.
-   */
+  /** A sole voter may have the only record of the cluster state in force. */
   private boolean countsAlone(Member member) {
     return Stream.concat(
             inForce().stream(),

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Which faults happen in a run, and how often: drawn from the seed, some never happen. */
+/** Chooses from the seed which faults happen in a run, and how often. */
 final class FaultMix {
-  /** A fault and its weight beside the others. */
+  /** A kind of fault, with its relative weight. */
   enum Kind {
     CRASH(6),
     KILL_NODE(4),

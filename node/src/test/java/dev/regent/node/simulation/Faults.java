@@ -10,7 +10,7 @@ import dev.regent.node.simulation.scenario.ScenarioCluster;
 import dev.regent.protocol.messages.Request;
 import java.util.List;
 
-/** Draws faults and operators' orders from the seed until the run's calm end. */
+/** Draws faults and operator commands from the seed until the final, fault-free part of the run. */
 final class Faults {
   private final World world;
   private final Scheduler scheduler;
@@ -31,7 +31,7 @@ final class Faults {
     this.mixture = new FaultMix(scheduler.random());
   }
 
-  /** Strikes while a member carries out an important decision, between two of its orders. */
+  /** Injects a fault between two effects of an important decision. */
   void onDecision(Member member, Transition transition) {
     operators.noticeKeptData(member, transition.next());
     if (!begun || over) {
@@ -107,7 +107,7 @@ final class Faults {
     scheduler.after(scheduler.between(Scheduler.SECOND, 4 * Scheduler.SECOND), this::restore);
   }
 
-  /** Upgrades PostgreSQL, goes back where no client has been let in, or gives that way up. */
+  /** Starts an upgrade, rolls it back if no client has been admitted, or finishes it. */
   private void upgrade() {
     if (over) {
       return;
@@ -162,7 +162,7 @@ final class Faults {
     }
   }
 
-  /** Mostly short, about a lease; now and then long. */
+  /** Returns a fault's duration: usually about one lease, and occasionally much longer. */
   private long duration() {
     return scheduler.random().nextInt(4) == 0
         ? scheduler.between(Scheduler.SECOND, 8 * Scheduler.SECOND)
@@ -200,7 +200,7 @@ final class Faults {
       case STALL_DISK -> injection.stallDisk(victim, lasting);
       case FREEZE -> injection.freeze(victim, lasting);
       case FREEZE_NODE -> {
-        if (victim.container().runs(scheduler.now())) { // It thaws with its container.
+        if (victim.container().runs(scheduler.now())) { // The node resumes when its container does.
           injection.freezeNode(victim, until);
         }
       }
@@ -210,7 +210,7 @@ final class Faults {
       case STOP -> operators.stop(victim);
       case SWITCH_OVER -> {
         if (world.setting().remote().isPresent() && scheduler.chance(0.5)) {
-          operators.switchOver(victim.me()); // Perhaps in another site.
+          operators.switchOver(victim.me()); // The target may be in another site.
         } else {
           operators.switchOver();
         }
@@ -255,7 +255,7 @@ final class Faults {
     scheduler.after(scheduler.chance(0.4) ? quick : duration(), () -> injection.boot(member));
   }
 
-  /** Repairs everything and starts whatever is down; what is frozen thaws in its time. */
+  /** Repairs all faults and starts stopped members. Frozen members resume as scheduled. */
   void end() {
     over = true;
     injection.end();
@@ -266,6 +266,7 @@ final class Faults {
     scheduler.after(15 * Scheduler.SECOND, operators::addAll);
     scheduler.after(25 * Scheduler.SECOND, operators::returnToFirstSite);
     scheduler.after(20 * Scheduler.SECOND, operators::resume);
-    scheduler.after(5 * Scheduler.SECOND, operators::resume); // A pause that was ordered late.
+    // A pause command may still arrive late.
+    scheduler.after(5 * Scheduler.SECOND, operators::resume);
   }
 }

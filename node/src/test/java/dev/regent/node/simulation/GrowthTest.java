@@ -25,11 +25,11 @@ class GrowthTest {
     }
   }
 
-  /** In milliseconds. */
+  /** Returns the median failover time in milliseconds. */
   private static long median(int members) {
     long[] outages =
         LongStream.range(0, RUNS)
-            .map(run -> 2 + 33 * run) // Neither strict nor with leases that differ.
+            .map(run -> 2 + 33 * run) // These seeds have neither strict mode nor differing leases.
             .mapToObj(seed -> SimulationSettings.calm(seed, 2, members - 2, 1))
             .map(Simulation::outage)
             .mapToLong(Duration::toMillis)

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Each sequence of several steps is cut before every step, on every member, and goes on. */
+/** Every multi-step sequence completes after an interruption before any step on any member. */
 @Execution(ExecutionMode.CONCURRENT)
 @Exhaustive
 class InterruptedSequencesTest {

@@ -10,17 +10,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A sequence of steps that is interrupted on one member, just before its n-th important order, and
- * continued when that member's node has restarted.
+ * Interrupts a sequence on one member just before its n-th important effect. The sequence continues
+ * when that member's node has restarted.
  */
 final class Interruption {
   private static final long DOWN = 700 * Scheduler.MILLI;
 
   /** A sequence, and what starts it once the cluster is redundant. */
   enum Sequence {
-    /** From nothing: the members start, found and clone. */
+    /** Empty members start, create the cluster and clone the primary. */
     BOOTSTRAP((world, primary) -> {}),
-    /** The same with an existing database and a standby of it. */
+    /** The cluster is created from an existing database and its standby. */
     ADOPTION((world, primary) -> {}),
     /** The primary dies for a while: election, promotion, and a rejoin. */
     ELECTION(
@@ -63,7 +63,7 @@ final class Interruption {
           world.crash(standby);
           world.scheduler().after(2 * Scheduler.SECOND, () -> world.bootIfDown(standby));
         }),
-    /** A witness is gone for long: it loses its vote, and gets it back. */
+    /** A witness is down for a long time, loses its vote, and gets it back. */
     DEPARTURE(
         (world, primary) -> {
           Member witness = world.member(world.setting().members().getLast());
@@ -90,7 +90,7 @@ final class Interruption {
           world.scheduler().after(Scheduler.SECOND, () -> world.bootIfDown(standby));
         });
 
-    @SuppressWarnings("ImmutableEnumChecker") // A function, and a pure one.
+    @SuppressWarnings("ImmutableEnumChecker") // The field is a pure function.
     private final Start start;
 
     Sequence(Start start) {
@@ -148,7 +148,7 @@ final class Interruption {
     return true;
   }
 
-  /** Whether there was such a step at all. */
+  /** Whether the sequence had an n-th effect to interrupt. */
   boolean hasHappened() {
     return orders >= step;
   }

@@ -24,7 +24,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
 
-/** All invariants, each told of all. */
+/** Passes every event to all invariants. */
 final class Invariants {
   private final PromisesNeverFall promises = new PromisesNeverFall();
   private final NoStandbyWithAnotherPast pasts = new NoStandbyWithAnotherPast();

@@ -54,7 +54,7 @@ final class Messages {
     }
   }
 
-  /** A message of another cluster: refused by its hash, without an answer (S1). */
+  /** Sends a message of another cluster, which is ignored because of its cluster hash (S1). */
   void stray(MemberId from, Member to, Request request) {
     world.trace(to.me(), () -> "another cluster's request: " + request);
     if (!world.keeps(ShellClause.S1_STRANGERS_ARE_REFUSED)) {

@@ -4,7 +4,7 @@ import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.member.Environment;
 import dev.regent.node.simulation.member.ShellClause;
 
-/** The rules as a run plays them: all of them, or with one clause broken. */
+/** The rules for a run: either intact, or with one clause broken. */
 public record Mutation(
     Environment.Core core, SimulatedWitness.Ballot ballot, java.util.Set<ShellClause> broken) {
   public static final Mutation NONE =

@@ -38,7 +38,7 @@ final class Operators {
     }
   }
 
-  /** As {@code docker stop} does it: asks first, and kills at a deadline. */
+  /** Stops the member like {@code docker stop}: gracefully first, and by force after a deadline. */
   void stop(Member victim) {
     Node node = victim.node();
     if (node == null || node.life().isDead()) {
@@ -66,7 +66,7 @@ final class Operators {
     world.bootIfDown(victim);
   }
 
-  /** Starts a member that is down; one that is being stopped is started when it has ended. */
+  /** Starts a member that is down. A member that is stopping is started after it has exited. */
   void mend(Member member) {
     Node node = member.node();
     if (node != null && !node.life().isDead() && !member.isWanted()) {
@@ -77,7 +77,7 @@ final class Operators {
     }
   }
 
-  /** As {@code regent reload} does it: PostgreSQL first, then the decision. */
+  /** Changes the settings like {@code regent reload}: in PostgreSQL first, then in the decision. */
   void changeCommits(Member member, Rules.Commits commits) {
     member.commits(commits);
     Node node = member.node();
@@ -94,7 +94,7 @@ final class Operators {
     tell(member, new Event.PromotionRequested());
   }
 
-  /** Promotes it without a majority, all others being off. */
+  /** Forces the standby's promotion while all other members are off. */
   void force(Member standby) {
     Set<MemberId> off = new HashSet<>(world.setting().members());
     off.remove(standby.me());
@@ -147,17 +147,17 @@ final class Operators {
         });
   }
 
-  /** Has the primary hand over to a successor of its own choice. */
+  /** Requests a switchover without naming a target. */
   void switchOver() {
     order(new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()));
   }
 
-  /** Upgrades to another major version; clients wait for so long at most. */
+  /** Upgrades to another major version, with this limit on the downtime. */
   void upgrade(long limit) {
     order(new OperatorCommand.Upgrade(18, limit / Scheduler.MILLI));
   }
 
-  /** The command repeats its order when the look for writes takes long. */
+  /** Like the real command, repeats the request if the check for writes takes long. */
   void undoUpgrade() {
     order(new OperatorCommand.UndoUpgrade(false));
     scheduler.after(
@@ -197,7 +197,7 @@ final class Operators {
     order(new OperatorCommand.SwitchOver(Optional.of(to), Optional.empty()));
   }
 
-  /** Has the first site take over again, and repeats that until it has. */
+  /** Requests a switchover to the first site until it succeeds. */
   void returnToFirstSite() {
     MemberList all = world.setting().memberList();
     MemberId first = world.setting().data().getFirst();
@@ -255,7 +255,10 @@ final class Operators {
                 tell(world.member(clusterState.primary()), new Event.CommandReceived(command, -1)));
   }
 
-  /** Ends a pause: repeated until it is over, at the primary first and then elsewhere. */
+  /**
+   * Repeats the resume command until the pause ends, first on the primary and then on other
+   * members.
+   */
   void resume() {
     if (world.members().stream().noneMatch(Operators::knowsOfAPause)) {
       return;
@@ -272,7 +275,7 @@ final class Operators {
     scheduler.after(2 * Scheduler.SECOND, this::resume);
   }
 
-  /** A pause that one member has recorded may be in force; others learn of it from there. */
+  /** A pause that only one member has recorded may still come into force. */
   private static boolean knowsOfAPause(Member member) {
     return member
         .record()

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A pooler of clients, in one run of three. A primary that hands over hears of it, and it pauses
- * soon, late or never.
+ * Simulates a connection pooler in one run out of three. During a handover it pauses early, late or
+ * never.
  */
 final class Pooler {
   private static final String NAME = "a pooler";
 
-  /** Of its own, so that the other things that happen in a run stay the same. */
+  /** A separate random source, so that the pooler does not change the rest of the run. */
   private final SplittableRandom dice;
 
   private final Scheduler scheduler;

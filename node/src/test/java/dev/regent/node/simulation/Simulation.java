@@ -10,14 +10,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** One run: from an empty cluster through all faults of its seed to a calm end. */
+/** One run, from an empty cluster through the faults of its seed to a fault-free end. */
 final class Simulation {
   private static final long FOUNDING = 90 * Scheduler.SECOND;
 
-  /** Backoffs, the hold after a resignation, and a clone or two. */
+  /** This allows for backoffs, the hold after a resignation, and up to two clones. */
   private static final long RECOVERY = 120 * Scheduler.SECOND;
 
-  /** What a run came to. */
+  /** The statistics of a completed run. */
   record Result(long events, long acknowledged, long simulatedNanos, long outageNanos) {}
 
   private final World world;
@@ -35,9 +35,9 @@ final class Simulation {
   }
 
   /**
-   * One sequence without other faults, interrupted on a member before its n-th order.
+   * Runs one sequence without other faults, and interrupts it before a member's n-th effect.
    *
-   * @return whether there was an n-th order
+   * @return whether there was an n-th effect
    */
   static boolean interrupted(
       SimulationSettings setting,
@@ -65,7 +65,9 @@ final class Simulation {
     return interruption.hasHappened();
   }
 
-  /** From the end of the primary's container until another member lets clients in. */
+  /**
+   * Measures the time from the loss of the primary's container until another member admits clients.
+   */
   static Duration outage(SimulationSettings setting) {
     World world = new World(setting, Mutation.NONE, Trace.silent());
     Simulation simulation = new Simulation(world);
@@ -125,7 +127,7 @@ final class Simulation {
         scheduler.now() - calm);
   }
 
-  /** Writable and redundant, and writes go through from then on. */
+  /** Waits until the cluster is writable and redundant, and checks that writes then succeed. */
   private void await(String otherwise, long within, Predicate<ClusterState> state) {
     long until = scheduler.now() + within;
     long writes = Long.MAX_VALUE;
@@ -136,7 +138,8 @@ final class Simulation {
         throw new Violation(
             otherwise, "within %d s; in force: %s".formatted(within / Scheduler.SECOND, inForce()));
       }
-      if (!inForce().equals(seen)) { // It seldom changes, and there are millions of steps.
+      // The cluster state rarely changes, and a run has millions of steps.
+      if (!inForce().equals(seen)) {
         seen = inForce();
         redundant = seen.filter(state).isPresent();
       }

@@ -21,16 +21,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The cluster of a run, and how often things fail in it.
+ * The cluster of a run, and how often faults happen in it.
  *
- * @param seconds for how long faults happen, once the cluster is founded
+ * @param seconds for how long faults happen after the cluster is created
  * @param pause the mean time between two faults, in milliseconds
- * @param loss chance that a message is lost
- * @param doubled chance that it comes twice
- * @param delay typical time of a message, in microseconds
- * @param drift how far apart clocks may run
- * @param scenario which faults, or any
- * @param failures chance that an order to disk or database fails
+ * @param loss the probability that a message is lost
+ * @param doubled the probability that a message arrives twice
+ * @param delay the typical latency of a message, in microseconds
+ * @param drift the maximum difference between clock rates
+ * @param scenario the scenario that selects the faults
+ * @param failures the probability that a disk or database operation fails
  */
 public record SimulationSettings(
     long seed,
@@ -50,7 +50,7 @@ public record SimulationSettings(
     double failures,
     Pace pace) {
 
-  /** Longer than a disk's harmless stalls, and than many that are worse. */
+  /** This is longer than a harmless disk stall, and longer than many serious ones. */
   private static final Duration UNRESPONSIVE = Duration.ofSeconds(4);
 
   private static final List<MemberId> NAMES =
@@ -63,7 +63,10 @@ public record SimulationSettings(
           .map(MemberId::new)
           .toList();
 
-  /** Drawn from the seed by a random sequence of its own. Two runs of five play one scenario. */
+  /**
+   * Draws the settings from the seed with a separate random source. Two runs out of five play a
+   * single scenario.
+   */
   public static SimulationSettings of(long seed) {
     int place = (int) (seed % 5);
     return of(
@@ -71,7 +74,7 @@ public record SimulationSettings(
         place < 2 ? DIRECTED.get((int) (seed / 5 * 2 + place) % DIRECTED.size()) : CHANGEABLE);
   }
 
-  /** The same, with that scenario. */
+  /** Draws the settings from the seed, for the given scenario. */
   public static SimulationSettings of(long seed, Scenario scenario) {
     SplittableRandom dice = new SplittableRandom(~seed * 0x9E3779B97F4A7C15L);
     return scenario
@@ -80,7 +83,7 @@ public record SimulationSettings(
         .orElseGet(() -> changeable(seed, dice));
   }
 
-  /** No faults but those of the scenario. */
+  /** Returns settings with no faults other than the scenario's. */
   private static SimulationSettings directed(
       long seed, Scenario scenario, ScenarioSettings settings, SplittableRandom dice) {
     return new SimulationSettings(
@@ -179,9 +182,9 @@ public record SimulationSettings(
   }
 
   /**
-   * One member's own view of the configuration: nobody's but the newcomer's names the newcomer.
+   * Returns one member's configuration. Only the newcomer's own configuration lists the newcomer.
    *
-   * @param start how often its node has started: its operator may have changed the lease meanwhile
+   * @param start how often the node has started; the lease may differ between starts
    */
   public Rules rules(MemberId me, int start) {
     Optional<MemberId> later = newcomer().filter(it -> !it.equals(me));
@@ -193,7 +196,7 @@ public record SimulationSettings(
         .withPromotionLimit(promotions());
   }
 
-  /** In every other cluster the recorded history is short, so that it often forgets promotions. */
+  /** Half of the clusters record only a few promotions, so that old ones are often forgotten. */
   private int promotions() {
     return scenario == CHANGEABLE && seed % 2 == 0 ? 1 + (int) (seed / 2 % 3) : 200;
   }
@@ -245,7 +248,7 @@ public record SimulationSettings(
     return scenario == CHANGEABLE && (seed % 7 == 5 || seed % 21 == 3);
   }
 
-  /** Whether operators upgrade PostgreSQL, again and again. */
+  /** Whether operators upgrade PostgreSQL repeatedly. */
   boolean upgrades() {
     return scenario == CHANGEABLE && seed % 7 == 3;
   }
@@ -279,7 +282,9 @@ public record SimulationSettings(
     return all && isRedundant(clusterState);
   }
 
-  /** In every third cluster another member is preferred; in some of four one is never promoted. */
+  /**
+   * A third of the clusters prefer another member. Some clusters of four never promote one member.
+   */
   private List<MemberId> promotable() {
     if (seed % 3 != 0 || scenario != CHANGEABLE) {
       return data;
@@ -288,7 +293,7 @@ public record SimulationSettings(
     return data.size() > 3 && seed % 2 == 0 ? reversed.subList(1, data.size()) : reversed;
   }
 
-  /** Where there are standbys enough, so that what is claimed of liveness still holds. */
+  /** Strict mode is used only with enough standbys for the liveness checks to hold. */
   private boolean strict() {
     return seed % 11 == 0 && scenario == CHANGEABLE;
   }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The decision and the voter under faults that are drawn from seeds. One seed is replayed by {@code
- * -Dsimulation.seed=…}; {@code -Psoak} runs for long.
+ * Tests the decision and the voter under faults that are drawn from seeds. {@code
+ * -Dsimulation.seed=…} replays one seed, and {@code -Psoak} runs many more.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulatorTest {
@@ -46,7 +46,7 @@ class SimulatorTest {
     assertThat(exploration.seeds()).isPositive();
   }
 
-  /** Else no failure could be replayed. */
+  /** Otherwise a failure could not be reproduced. */
   @ParameterizedTest
   @ValueSource(longs = {1, 57, 119, 517, 778, 2030})
   void equalSeedsGiveEqualRuns(long seed) {
@@ -54,7 +54,7 @@ class SimulatorTest {
     assertThat(play(seed)).isEqualTo(first);
   }
 
-  /** All seeds may be run with one and the same scenario. */
+  /** A system property can select one scenario for all seeds. */
   private static SimulationSettings setting(long seed) {
     return SCENARIO == null
         ? SimulationSettings.of(seed)

@@ -6,8 +6,8 @@ import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.values.MemberId;
 
 /**
- * A client inside of the servers: no fence is between them, not even one that works. What is
- * committed it confirms to a publisher, who never sends it again.
+ * A logical replication worker. It runs inside the server, so no firewall blocks it. It confirms
+ * its commits to a publisher, which never sends them again.
  */
 final class Subscription {
   private static final long PAUSE = 200 * Scheduler.MILLI;

@@ -99,14 +99,14 @@ final class World implements Environment, Overview, Watch {
     }
   }
 
-  /** Ends the whole container: node, PostgreSQL, firewall. */
+  /** Kills the whole container, including the node, PostgreSQL and the firewall rules. */
   void crash(Member member) {
     killNode(member);
     member.server().end();
     member.kernel().install();
   }
 
-  /** Ends the node alone: PostgreSQL and the kernel's fence stay as they are. */
+  /** Kills only the node. PostgreSQL and the kernel's fence are unaffected. */
   void killNode(Member member) {
     Node node = member.node();
     if (node != null && !node.life().isDead()) {
@@ -206,7 +206,7 @@ final class World implements Environment, Overview, Watch {
   public void exited(Node node, int status, String sentence) {
     trace(node.member().me(), () -> "exit " + status + ": " + sentence);
     crash(node.member());
-    if (node.member().isWanted()) { // What no operator stopped is started again.
+    if (node.member().isWanted()) { // Restart the node unless an operator has stopped it.
       scheduler.after(Scheduler.SECOND, () -> bootIfDown(node.member()));
     }
   }

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.concurrent.ExecutionContext;
 
-/** Arbiters of several clusters in this process: what is wrong with one is no other's trouble. */
+/** Runs several clusters' arbiters in this process. A problem in one must not affect the others. */
 class SeatIT {
   private static final MemberId DATA = new MemberId("pg-1");
   private static final MemberId ARBITER = new MemberId("arbiter");
@@ -55,7 +55,7 @@ class SeatIT {
   private static final int QUESTIONS = 100;
   private static final int MOST_STRANGERS = 2000;
 
-  /** Without turns it would be all that wait, again and again. */
+  /** Without turns, all waiting messages would be processed first. */
   private static final int FEW = 1000;
 
   @TempDir private Path path;
@@ -103,7 +103,7 @@ class SeatIT {
     return file;
   }
 
-  /** A cluster's data member, which asks its arbiter. It runs on threads of its own. */
+  /** A data member that sends requests to its arbiter from its own threads. */
   private final class Caller {
     private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -139,7 +139,7 @@ class SeatIT {
       peers.send(ARBITER, new Request.Inquire(), ++asked, here);
     }
 
-    /** Asks again and again, as members do: a request may be lost. */
+    /** Repeats the request as members do, because a request may be lost. */
     void awaitAnswer() throws InterruptedException {
       replies.clear();
       long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
@@ -208,7 +208,7 @@ class SeatIT {
     await(() -> trouble("forged").contains("no usable certificates"));
   }
 
-  /** The ports of all clusters belong to one actor system, which outlives each of them. */
+  /** The ports of all clusters belong to one actor system, which outlives the clusters. */
   @Test
   void eachClusterAnswersAtItsOwnHttpPortUntilItGoes() throws Exception {
     ClusterFile going = open("going", false);
@@ -247,7 +247,7 @@ class SeatIT {
     }
   }
 
-  /** More than 1,000 unanswered questions at a time, without an end. */
+  /** Keeps more than 1,000 requests unanswered at all times. */
   private static void flood(Caller caller) {
     while (!Thread.currentThread().isInterrupted()) {
       for (int i = 0; i < 5000; i++) {
@@ -264,7 +264,7 @@ class SeatIT {
       random.nextBytes(nonsense);
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
         socket.getOutputStream().write(nonsense);
-      } catch (IOException e) { // It does not listen for long.
+      } catch (IOException e) { // The arbiter may have closed the connection.
       }
     }
   }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Members of earlier releases are understood: while a cluster is upgraded there are two. {@code
- * -Dformats.release=…} adds what the present one sends.
+ * Messages of earlier releases are understood, because two versions run during a rolling upgrade.
+ * {@code -Dformats.release=…} records the messages of the current version.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FormerReleasesTest {
@@ -33,7 +33,7 @@ class FormerReleasesTest {
   private final ActorTestKit actors =
       ActorTestKit.create("former", ConfigFactory.parseString("pekko.loglevel = WARNING"));
 
-  /** The one that writes to the wire. */
+  /** The mapper that serializes messages between members. */
   private final ObjectMapper wire =
       JacksonObjectMapperProvider.get(Adapter.toClassic(actors.system()))
           .getOrCreate("jackson-cbor", Optional.of(new CBORFactory()));
@@ -80,7 +80,7 @@ class FormerReleasesTest {
     }
   }
 
-  /** Whether all that was said is there; a later release may say more. */
+  /** Whether everything that was sent was read. A later release may add fields. */
   private static boolean holds(JsonNode read, JsonNode sent) {
     if (sent.isObject()) {
       return sent.properties().stream()

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One of everything that crosses the wire: full, empty, and at the edges of its numbers. */
+/** Samples of every message between members: full, empty, and with extreme values. */
 final class Samples {
   static final MemberId MASTER = new MemberId("pg-master");
   static final MemberId SLAVE = new MemberId("pg-slave");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is sent is what arrives: every request and answer, in its envelope, through CBOR. */
+/** Every request and answer survives a round trip through CBOR. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WireTest {
   private final ActorTestKit actors =
@@ -61,7 +61,7 @@ class WireTest {
     assertThat(wire.verifySerialization(reply, true)).isEqualTo(reply);
   }
 
-  /** As a member of before records named the primary's copy sends it. */
+  /** Older members send a cluster state without the primary's copy. */
   @Test
   void aClusterStateWithoutThePrimarysCopyNamesNone() throws JsonProcessingException {
     ObjectMapper mapper =
@@ -113,7 +113,7 @@ class WireTest {
         .isEqualTo("disk almost full: 5 MB are free");
   }
 
-  /** So an older member answers. */
+  /** Older members send no such field. */
   @Test
   void whoSaysNothingOfReservedPortsHasNone() throws JsonProcessingException {
     ObjectMapper mapper =

@@ -31,15 +31,15 @@ final class FakeServers implements Database {
   /** Counts all sessions that were ever opened. */
   final AtomicInteger opened = new AtomicInteger();
 
-  /** Why no table can be created; empty if it can. */
+  /** The error for {@code CREATE TABLE}; empty if it succeeds. */
   volatile String tableRefused = "";
 
-  /** By how many rows standbys lag. */
+  /** The standbys' lag, in rows. */
   volatile long behind;
 
   final PresentRows rows = new PresentRows();
 
-  /** Counts them. */
+  /** Counts the written rows. */
   final AtomicInteger written = new AtomicInteger();
 
   private final Map<Address, Manner> manners = new ConcurrentHashMap<>();

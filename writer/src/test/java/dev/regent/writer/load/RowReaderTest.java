@@ -21,10 +21,13 @@ class RowReaderTest {
   private static final Address MASTER = new Address("pg-master", 5432);
   private static final Address SLAVE = new Address("pg-slave", 5432);
 
-  /** Longer than any test: each read but the first waits for the test's own clock. */
+  /** This is longer than any test, so every read but the first waits for the manual clock. */
   private static final Duration INTERVAL = Duration.ofHours(1);
 
-  /** By the other clock no time passes, so the third read is due after two intervals, and so on. */
+  /**
+   * The reader's own clock does not advance, so the third read is due after two intervals, and so
+   * on.
+   */
   private static final Duration UNTIL_NEXT_READ = INTERVAL.multipliedBy(4);
 
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
@@ -162,7 +165,7 @@ class RowReaderTest {
     return recorder.expectMessageClass(Recorder.ReadServed.class).read();
   }
 
-  /** Advances time until so many sessions were opened, closed ones included. */
+  /** Advances time until this many sessions have been opened, including closed ones. */
   private void awaitLook(int sessions) {
     recorder.awaitAssert(
         () -> {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of an arbiter with many clusters. */
+/** The files of a shared arbiter. */
 class ClusterFolderTest {
   @TempDir Path path;
   private ClusterFolder folder;
@@ -30,7 +30,7 @@ class ClusterFolderTest {
     folder = new ClusterFolder(path);
   }
 
-  /** As the cluster's data members have it: it does not say which member it is for. */
+  /** Returns the file that the cluster's data members use, which does not name its own member. */
   private static String configuration(String cluster, int port, String more) {
     return """
         regent {
@@ -136,7 +136,7 @@ class ClusterFolderTest {
         "no");
   }
 
-  /** It may come from a customer. */
+  /** A bundle may come from a customer, so it is untrusted. */
   @Test
   void aBundleBringsMembersAndCertificatesAndNothingElse() throws IOException {
     ClusterFile acme = bundle(files(8000)).unpack(folder, null);
@@ -187,7 +187,7 @@ class ClusterFolderTest {
             Resource.HEAP, new Use(108, 1000),
             Resource.FILES, new Use(1260, 100_000));
     assertThat(Load.excess(uses)).isEmpty();
-    // 30 clusters use 8 thousandths each, and may use 600.
+    // The 30 clusters use 8 thousandths each, and the limit is 600.
     assertThat(Resource.capacity(uses, 30)).isEqualTo(new Resource.Capacity(44, Resource.TIME));
     Map<Resource, Double> limits = new EnumMap<>(Resource.class);
     uses.forEach((resource, use) -> limits.put(resource, use.all()));

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Clusters that move from one arbiter's folder to another, interrupted wherever that is possible.
- */
+/** Moves clusters between arbiters' directories, with an interruption at every possible step. */
 class MoveTest {
   private static final String RECORD = "acme/witness/record.json";
 
@@ -125,7 +123,7 @@ class MoveTest {
     assertThat(there.versions()).isEmpty();
   }
 
-  /** Breaks the connection at the given question, before or after it has had its effect. */
+  /** Breaks the connection at the given request, before or after the request takes effect. */
   private static final class Breaking implements Destination {
     private final Destination destination;
     private final boolean after;
@@ -196,7 +194,7 @@ class MoveTest {
 
         assertThat(arbiters()).isLessThanOrEqualTo(1);
         if (here.moving().containsKey("acme")) {
-          // Only where it may have arrived already.
+          // This applies only if the cluster may have arrived already.
           ClusterFolder third = new ClusterFolder(Files.createDirectories(path.resolve("third")));
           assertThatThrownBy(() -> move(arrivals(third)))
               .isInstanceOf(SettingsException.class)
@@ -215,7 +213,7 @@ class MoveTest {
     }
   }
 
-  /** The other arbiter may have given the cluster away before the first move was over. */
+  /** The destination may have moved the cluster again before the first move completed. */
   @Test
   void whatHasMovedOnDoesNotArriveAgain() throws Exception {
     assertThatThrownBy(() -> move(new Breaking(arrivals(there), 2, true))).hasMessage("broken");

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** The health checks of a member whose role the test sets, in front of any PostgreSQL port. */
+/** Serves a member's health checks for a role that the test sets. */
 final class FakeMember implements AutoCloseable {
   volatile String role;
   volatile boolean upgrading;

@@ -22,7 +22,7 @@ class KnownMembersTest {
     assertThat(known.withReported(List.of(FIRST, THIRD)).watched()).containsExactly(FIRST, THIRD);
   }
 
-  /** Otherwise a pooler outside the members' network would lose them. */
+  /** Otherwise a pooler outside the members' network could no longer reach them. */
   @Test
   void aMemberIsAskedOnceByTheOperatorsAddress() {
     KnownMembers known = KnownMembers.of(List.of(FIRST, ALIAS)).withOwnAddress(ALIAS, SECOND);
@@ -30,7 +30,7 @@ class KnownMembersTest {
     assertThat(known.withReported(List.of(FIRST, THIRD)).watched()).containsExactly(FIRST, THIRD);
   }
 
-  /** It may not be a member yet, or only be down. */
+  /** The host may not have been added yet, or may be down. */
   @Test
   void whoHasNeverAnsweredIsAskedFurther() {
     KnownMembers known =

@@ -21,7 +21,7 @@ class RouteTest {
     assertThat(route.paused()).isFalse();
   }
 
-  /** For a moment both may seem to: an old answer of the one, a new one of the other. */
+  /** Both members may appear to admit clients for a moment, because one answer is older. */
   @Test
   void clientsStayWhereTheyAreAdmitted() {
     assertThat(begun.next(Set.of(FIRST, SECOND), false, NOW).server()).isEqualTo(FIRST);

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PauseCommandTest {
 
-  /** {both databases ended} => a standby accepts it, but the old primary is primary again first. */
+  /**
+   * After both databases have exited, a standby accepts the command, but the old primary is elected
+   * first.
+   */
   @Test
   void anOrderWhoseTakerIsNotElectedIsGivenAgain(@TempDir Path folder) throws Exception {
     AtomicInteger orders = new AtomicInteger();

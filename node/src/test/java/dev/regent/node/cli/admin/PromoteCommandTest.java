@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The member p is left; s and a do not answer. */
+/** Only the member p is running; s and a do not answer. */
 class PromoteCommandTest {
   private final List<String> orders = new ArrayList<>();
 
@@ -19,7 +21,7 @@ class PromoteCommandTest {
 
   private boolean othersAnswer;
 
-  /** Promotes p, whose settings and state are then reported like this. */
+  /** Promotes p with these settings. The member then reports this state. */
   private TypedCommand promoting(String settings, String state, String... off) throws Exception {
     try (FakeMember member = FakeMember.start()) {
       member.answers(
@@ -48,10 +50,19 @@ class PromoteCommandTest {
 
   /** This is the situation of a lone primary whose data directory was replaced. */
   @Test
+  @ResourceLock("System.in")
   void anEmptyListConfirmsThePromotionWhenAllMembersAnswer() throws Exception {
     othersAnswer = true;
     String promoted = "\"primary\", \"ready\": true";
-    assertThat(promoting("", promoted).err()).contains("type its name", "confirm with --off ''");
+    InputStream terminal = System.in;
+    System.setIn(InputStream.nullInputStream());
+    try {
+      TypedCommand run = promoting("", promoted);
+      assertThat(run.out()).contains("All members answer", "type its name");
+      assertThat(run.err()).contains("confirm with --off ''");
+    } finally {
+      System.setIn(terminal);
+    }
     assertThat(orders).isEmpty();
     assertThat(promoting("", promoted, "--off", "").status()).isZero();
   }

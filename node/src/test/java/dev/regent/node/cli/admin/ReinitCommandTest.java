@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** {@code regent reinit}, sent to a {@link OrderedMember}. */
 class ReinitCommandTest {
@@ -87,6 +88,7 @@ class ReinitCommandTest {
   }
 
   @Test
+  @ResourceLock("System.in")
   void nobodyCanConfirmItNothingIsOrdered() {
     InputStream terminal = System.in;
     System.setIn(InputStream.nullInputStream());

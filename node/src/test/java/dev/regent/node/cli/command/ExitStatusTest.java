@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 class ExitStatusTest {
   private static final Path PAGE = Path.of("../docs/reference/commands.md");
 
-  /** A row of the table: the status, what it means of a command, what of a node. */
+  /**
+   * Matches a table row: the exit status, its meaning for a command, and its meaning for a node.
+   */
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| \\w[^|]* \\| [^|]*\\|$");
 
   @Test

@@ -61,7 +61,9 @@ class DoctorCommandTest {
     assertThat(doctor.out()).isEqualTo("No problems found on p, s, a\n");
   }
 
-  /** It may have been removed, or is in the list of a profile that was never started. */
+  /**
+   * The member may have been removed, or may belong to a Compose profile that was never started.
+   */
   @Test
   void whoeverIsOnlyInTheConfigurationIsNotAsked() {
     answers();

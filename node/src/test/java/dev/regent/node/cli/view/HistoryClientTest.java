@@ -30,7 +30,7 @@ class HistoryClientTest {
   @TempDir private Path folder;
   private final List<History> histories = new ArrayList<>();
 
-  /** Else they would write while the folder is deleted. */
+  /** Otherwise the histories would write while their directory is being deleted. */
   @AfterEach
   void end() {
     assertThat(histories).allMatch(history -> history.awaitSaved(Duration.ofSeconds(20)));
@@ -84,7 +84,7 @@ class HistoryClientTest {
     return histories.getLast();
   }
 
-  /** Returns when it is there; two are never of the same millisecond. */
+  /** Adds an entry and waits for it. No two entries have the same timestamp. */
   private static void add(History history, String sentence) throws InterruptedException {
     BlockingQueue<String> added = new LinkedBlockingQueue<>();
     history.followNew(entry -> !added.add(entry.json()));

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A marked directory is no member's copy yet, and at most one founds the cluster. */
+/**
+ * A directory that is marked for adoption is not a member's copy yet, and at most one creates the
+ * cluster.
+ */
 class AdoptionDecisionTest {
   private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final String ANOTHER = "7399999999999999999";
@@ -141,7 +144,10 @@ class AdoptionDecisionTest {
     assertThat(node.effects(Effect.Initialize.class)).isEmpty();
   }
 
-  /** A node that ended in between finds the mark, or its own copy, and its own cluster state. */
+  /**
+   * After an interruption, the node finds either the mark or its own copy, and its own cluster
+   * state.
+   */
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"to adopt", "adopted"})
   void anAdoptionThatWasInterruptedGoesOnUnderANewEpoch(String found) {
@@ -158,7 +164,7 @@ class AdoptionDecisionTest {
     assertThat(node.phase()).isInstanceOf(Candidate.class);
   }
 
-  /** It says so until a later attempt has made the database. */
+  /** The status shows the reason until a later attempt has created the database. */
   @Test
   void whyTheFirstDatabaseCannotBeMadeIsSaid() {
     TestNode node = started(MASTER).on(EMPTY_RECORD, new Event.DirectoryFound(TO_ADOPT));

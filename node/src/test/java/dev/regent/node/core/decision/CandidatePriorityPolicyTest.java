@@ -37,7 +37,7 @@ class CandidatePriorityPolicyTest {
   private static final Event BOTH_LOST = new Event.GossipObserved(Set.of(MASTER, THIRD));
   private static final Position END = at(2, "0/7000000");
 
-  /** pg-slave, where pg-third is preferred. */
+  /** Returns pg-slave in a cluster that prefers pg-third. */
   private static TestNode slave() {
     return TestNode.standby(thirdFirst(SLAVE), TRIO);
   }
@@ -94,7 +94,7 @@ class CandidatePriorityPolicyTest {
     assertThat(other.phase()).isInstanceOf(Candidate.class);
   }
 
-  /** pg-slave, elected after both could be candidates, and both have told the same LSN. */
+  /** Returns pg-slave after its election, when both standbys have reported the same LSN. */
   private static TestNode tied(TestNode node, Duration after) {
     node.later(after).on(new Event.Ticked()).electedIn(2, THIRD, TRIO).detachedIn(2, END);
     return node.answered(THIRD, new Answer.Detached(epoch(2), THIRDS, END));

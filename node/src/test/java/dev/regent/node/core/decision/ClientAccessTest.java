@@ -102,7 +102,10 @@ class ClientAccessTest {
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
   }
 
-  /** The kernel blocks a frozen member's clients; the node answers before it hears of that. */
+  /**
+   * The kernel blocks a frozen member's clients, and the node may report its status before it
+   * learns of that.
+   */
   @ParameterizedTest(name = "asked {0} ms after its lease began => accepts clients: {1}")
   @CsvSource({"999, true", "1000, false", "10000, false"})
   void s10WhoWakesAfterItsLeaseDoesNotSayThatClientsPass(long millis, boolean passes) {

@@ -121,7 +121,7 @@ class CloneSourceTest {
     assertThat(node.state().facts().data().rejoinAttempts()).isEqualTo(RejoinAttempts.NONE);
   }
 
-  /** The history of that database is compared with the primary's. */
+  /** The timeline history of that database must be compared with the primary's. */
   @Test
   void whatIsToBeAdoptedIsAdoptedFromThePrimary() {
     Directory toAdopt =

@@ -20,7 +20,7 @@ import dev.regent.protocol.values.InSyncSet;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What commits wait for is changed while a primary serves. */
+/** The commit settings change while a primary serves clients. */
 class CommitsChangedTest {
   private static Event commits(int acks, boolean asynchronous, boolean strict) {
     return new Event.CommitsChanged(new Rules.Commits(acks, asynchronous, 1_000_000, strict));
@@ -73,7 +73,8 @@ class CommitsChangedTest {
   }
 
   /**
-   * Strict mode does not cut off the clients of a primary that serves: it begins with a standby.
+   * Enabling strict mode does not block a serving primary's clients. It applies once there is a
+   * standby.
    */
   @Test
   void strictModeBeginsWithTheNextStandby() {

@@ -90,12 +90,14 @@ class DemotionPolicyTest {
     assertThat(node.phase(Candidate.class).voteRound().epoch()).isEqualTo(epoch(2));
   }
 
-  /** How long it leaves the election to others, once its PostgreSQL has ended. */
+  /**
+   * Returns how long the old primary leaves the election to others after its PostgreSQL has exited.
+   */
   private static Duration timeout(TestNode node) {
     return node.phase(Standby.class).candidateAt().since(node.now());
   }
 
-  /** One epoch has one promotion. */
+  /** Each epoch has only one promotion. */
   @Test
   void s11WhoIsAloneResignsNothingAndIsACandidateAtOnceInAHigherEpoch() {
     TestNode node = primary(ALONE).on(EXITED);
@@ -109,7 +111,7 @@ class DemotionPolicyTest {
         .isEqualTo(ALONE.succeededBy(epoch(2), MASTER, NOBODY).withPrimaryCopy(Fixtures.MASTERS));
   }
 
-  /** A backend is killed now and then: who alone can serve is back at once each time. */
+  /** If backends are killed repeatedly, a lone primary must restart at once each time. */
   @Test
   void aLonePrimaryThatCrashesAgainAndAgainIsStartedAtOnce() {
     for (int before = 0; before < 20; before++) {
@@ -117,7 +119,7 @@ class DemotionPolicyTest {
     }
   }
 
-  /** Each restart of it is a promotion, and leaves a file that names all others. */
+  /** Each restart is a promotion, and adds a history file that lists all earlier ones. */
   @Test
   void onlyAfterAHundredCrashesInARowItRests() {
     assertThat(crashedAgainAfter(98).effects()).containsExactly(new Effect.Start());
@@ -208,7 +210,8 @@ class DemotionPolicyTest {
 
   @Test
   void s11WhoOnlySentTheEmptyRecordIsNotAlone() {
-    TestNode node = primary(PAIR).on(new Event.LeaveRequested(SLAVE)); // 1.5 = {} is sent.
+    // This proposes revision 1.5 with an empty in-sync set.
+    TestNode node = primary(PAIR).on(new Event.LeaveRequested(SLAVE));
     node.on(EXITED);
     assertThat(node.phase(Demoting.class).alone()).isFalse();
     node.on(STOPPED);

@@ -20,16 +20,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A member's state in words, the same in whatever order a set is in memory.
+ * Describes a member's state in text that does not depend on the iteration order of sets.
  *
  * @param kind the phase
- * @param details what there is to say of it, by names; empty where there is nothing
+ * @param details the values by name; a value is empty if there is nothing to report
  */
 record Description(String kind, Map<String, String> details) {
   private static final Pattern PRESENT =
       Pattern.compile("Optional\\[([^\\[\\]]*(?:\\[[^\\[\\]]*][^\\[\\]]*)*)]");
 
-  /** The phase, and of the facts those that no row of its own tells. */
+  /** Describes the phase, and the facts that no other line of the table shows. */
   static Description of(State state, Moment now) {
     Facts facts = state.facts();
     Map<String, String> details = new LinkedHashMap<>(phase(state.phase(), now));
@@ -41,7 +41,7 @@ record Description(String kind, Map<String, String> details) {
     return new Description(state.phase().getClass().getSimpleName(), details);
   }
 
-  /** What is different from before, if anything is. */
+  /** Describes what has changed; empty if nothing has. */
   Optional<String> since(Description before) {
     if (!kind.equals(before.kind)) {
       Map<String, String> fresh = new LinkedHashMap<>(details);
@@ -184,7 +184,7 @@ record Description(String kind, Map<String, String> details) {
         "client access for", span(p.access().admittedUntil().since(now)));
   }
 
-  /** Names and values in turn. */
+  /** Builds a map from alternating names and values. */
   private static Map<String, String> inTurn(Object... pairs) {
     Map<String, String> details = new LinkedHashMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
@@ -217,7 +217,7 @@ record Description(String kind, Map<String, String> details) {
     return sorted.stream().sorted().collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** A set within a sentence. */
+  /** Sorts the elements of a set that appears in a message. */
   private static String sorted(String sentence) {
     int from = sentence.indexOf('[');
     int to = sentence.indexOf(']');

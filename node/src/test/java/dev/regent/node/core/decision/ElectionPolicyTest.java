@@ -135,7 +135,9 @@ class ElectionPolicyTest {
     assertThat(node.effects()).isEmpty();
   }
 
-  /** Long without a primary, silent witnesses are given seconds: they may be busy. */
+  /**
+   * After a long time without a primary, witnesses get seconds to answer, because they may be busy.
+   */
   @Test
   void aSplitVoteIsBegunAnewSoonHoweverLongThereHasBeenNoPrimary() {
     TestNode node = slaveOfThree(TRIO).later(Duration.ofMinutes(1)).on(MASTER_LOST);
@@ -160,7 +162,7 @@ class ElectionPolicyTest {
     assertThat(node.asked()).as("one vote round, no more").isEmpty();
   }
 
-  /** A vote disturbs no member then, and clients are waiting. */
+  /** A vote cannot disturb a primary then, and clients are waiting. */
   @ParameterizedTest(name = "{0} ms after the resignation: pre-vote {1}")
   @CsvSource({"0, false", "999, false", "1000, true"})
   void s3JustAfterAResignationItAsksForVotesAtOnce(long millis, boolean preVote) {
@@ -238,7 +240,8 @@ class ElectionPolicyTest {
   @Test
   void s4TheNewestClusterStateAmongTheVotesBinds() {
     ClusterState dropped =
-        clusterState(1, 5, MASTER, NOBODY); // Seen on a single witness: may be in force.
+        // Only one witness reports this revision, but it may be in force.
+        clusterState(1, 5, MASTER, NOBODY);
     TestNode node = slave().on(MASTER_LOST);
     node.granted(SLAVE, 2, PAIR).granted(ARBITER, 2, PAIR).granted(SLAVE, 2, PAIR);
     node.granted(ARBITER, 2, dropped);
@@ -399,7 +402,7 @@ class ElectionPolicyTest {
         .isInstanceOf(outcome.equals("promoted") ? Promoting.class : Elected.class);
   }
 
-  /** The others are to stay in the set. */
+  /** The other standbys must stay in the in-sync set. */
   @Test
   void s5OneOfSeveralInSyncAsksTheOthersAllTheSame() {
     TestNode node =
@@ -517,7 +520,7 @@ class ElectionPolicyTest {
     assertThat(node.effects(Effect.Detach.class)).hasSize(1);
   }
 
-  /** {all members are being stopped} => the old primary does not wait for its successor. */
+  /** All members are being stopped, so the old primary must not wait for its successor. */
   @Test
   void s14WhoIsToStopItselfWhileItWaitsTellsTheOldPrimary() {
     TestNode node = electedAhead().on(new Event.StopRequested());
@@ -530,7 +533,7 @@ class ElectionPolicyTest {
     assertThat(node.phase()).isInstanceOf(Standby.class);
   }
 
-  // Ends
+  // Timeouts and cancellations
 
   @Test
   void aStageThatTakesTooLongIsGivenUp() {
@@ -567,7 +570,7 @@ class ElectionPolicyTest {
         .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, SLAVE, ARBITER));
   }
 
-  /** A candidate after three quarters of a lease of one second. */
+  /** Returns a member that becomes a candidate after three quarters of its one-second lease. */
   private static TestNode refusedByItself() {
     TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), LEASE));
     node.later(Duration.ofMillis(750)).on(MASTER_LOST);

@@ -32,10 +32,10 @@ public final class Fixtures {
   static final Copy SLAVES = new Copy(SLAVE, "000000000000000b");
   static final Copy THIRDS = new Copy(THIRD, "000000000000000c");
 
-  /** The data of pg-slave after it was cloned again: another copy of the same member. */
+  /** The new copy that pg-slave has after it was cloned again. */
   static final Copy SLAVES_CLONE = new Copy(SLAVE, "00000000000000bb");
 
-  /** What an operator restored in place of pg-master's data. */
+  /** The copy that an operator restored in place of pg-master's data. */
   static final Copy MASTERS_RESTORED = new Copy(MASTER, "00000000000000aa");
 
   public static final InSyncSet NOBODY = InSyncSet.EMPTY;
@@ -63,22 +63,22 @@ public final class Fixtures {
         UNRESPONSIVE);
   }
 
-  /** {pg-master, pg-slave | arbiter}. */
+  /** Returns the rules for two data members and an arbiter. */
   public static Rules pair(MemberId me) {
     return rules(me, List.of(MASTER, SLAVE), List.of(ARBITER), 1, false);
   }
 
-  /** The same where no commit waits. */
+  /** Returns the rules for two data members and an arbiter, with asynchronous commits. */
   public static Rules asynchronousPair(MemberId me) {
     return rules(me, List.of(MASTER, SLAVE), List.of(ARBITER), 1, true);
   }
 
-  /** {pg-master, pg-slave, pg-third}. */
+  /** Returns the rules for three data members: pg-master, pg-slave and pg-third. */
   static Rules trio(MemberId me, int acks) {
     return rules(me, List.of(MASTER, SLAVE, THIRD), List.of(), acks, false);
   }
 
-  /** The same cluster where these may be promoted, in this order. */
+  /** Returns rules under which these members may be promoted, in this order. */
   static Rules withPromotable(Rules rules, MemberId... promotable) {
     return new Rules(
         rules.me(),
@@ -87,7 +87,7 @@ public final class Fixtures {
         rules.timing());
   }
 
-  /** The same cluster with {@code replication.strict}. */
+  /** Returns these rules with {@code replication.strict}. */
   static Rules strict(Rules rules) {
     Rules.Commits commits = rules.commits();
     return new Rules(
@@ -106,7 +106,7 @@ public final class Fixtures {
         timing());
   }
 
-  /** What the member's own witness reports of that member's heartbeat. */
+  /** Returns the event with which the local witness reports a heartbeat. */
   public static Event heartbeat(MemberId from, Epoch epoch) {
     return new Event.HeartbeatHeard(from, epoch, LEASE);
   }
@@ -158,7 +158,7 @@ public final class Fixtures {
         Optional.empty());
   }
 
-  /** The same in the cluster of {@link #trio}. */
+  /** Returns a cluster state for the members of {@link #trio}. */
   static ClusterState amongThree(long epoch, long revision, MemberId primary, InSyncSet inSync) {
     ClusterState other = clusterState(epoch, revision - 1, primary, inSync);
     return other.withVoters(Voters.of(List.of(MASTER, SLAVE, THIRD)));
@@ -177,19 +177,19 @@ public final class Fixtures {
     return new Standby(copy.applicationName(), "streaming", lsn(confirmed), lsn(confirmed));
   }
 
-  /** What the primary sees: its own end of WAL, and who streams. */
+  /** Returns a primary's view of replication: the end of its WAL, and its streaming standbys. */
   public static ReplicationSeen primarySees(String end, Standby... standbys) {
     return new ReplicationSeen(
         new ReplicationView(
             false, 2, lsn(end), Arrays.stream(standbys).toList(), false, Lsn.ZERO, Lsn.ZERO));
   }
 
-  /** What a standby sees that streams from a primary whose WAL reaches so far. */
+  /** Returns a streaming standby's view of replication, including the end of the primary's WAL. */
   static ReplicationSeen standbySees(Position position, Lsn sourceEnd, Lsn replayed) {
     return standbySees(position, true, sourceEnd, replayed);
   }
 
-  /** What a standby sees. */
+  /** Returns a standby's view of replication. */
   static ReplicationSeen standbySees(Position position, boolean receiving) {
     return standbySees(position, receiving, Lsn.ZERO, Lsn.ZERO);
   }

@@ -75,7 +75,7 @@ class ForcedPromotionPolicyTest {
     return ((Answer.Accepted) answer(node)).sentence();
   }
 
-  /** pg-slave, which is not in sync; its copy ends at 0/6000000. */
+  /** Returns pg-slave, which is not in sync. Its WAL ends at 0/6000000. */
   private static TestNode unnamed() {
     return TestNode.standby(Fixtures.pair(SLAVE), ALONE);
   }
@@ -147,7 +147,10 @@ class ForcedPromotionPolicyTest {
         new OperatorCommand.ForcePromotion(MASTER, Set.of(off), 7), 77);
   }
 
-  /** {primary, its lease over} | {standby, arbiter gone} => its own copy goes on. */
+  /**
+   * The standby and the arbiter are lost, and the primary's lease has expired. Its own copy is
+   * promoted.
+   */
   @Test
   void aPrimaryWhoseMajorityIsGoneBecomesAStandbyAndIsPromoted() {
     TestNode node =

@@ -152,7 +152,7 @@ class FullDiskTest {
     return StatusBuilder.of(node.rules(), node.state(), node.now());
   }
 
-  /** A primary whose disk has been full for that long, and is seen to be so once more. */
+  /** Returns a primary whose disk has been full for this long, and has just been checked again. */
   private static TestNode fullPrimary(Rules rules, Duration since) {
     TestNode node = TestNode.primary(rules, PrimaryFixtures.REDUNDANT).on(NO_ROOM);
     return node.passes(since, STANDBY_KEEPS_UP, leased(node)).on(NO_ROOM);
@@ -195,7 +195,7 @@ class FullDiskTest {
         .containsExactly(TestNode.asked(new Request.ReportStatus(), SLAVE));
   }
 
-  /** What the standby lacks is lost when PostgreSQL ends without a checkpoint. */
+  /** WAL that the standby lacks would be lost if PostgreSQL exited without a checkpoint. */
   @Test
   void s14WhereNoCommitWaitsAFailedCheckpointKeepsThePrimary() {
     TestNode node = fullPrimary(Fixtures.asynchronousPair(MASTER), Duration.ofSeconds(5));
@@ -204,7 +204,10 @@ class FullDiskTest {
     assertThat(node.phase()).isInstanceOf(Phase.Primary.class);
   }
 
-  /** The standby was away for a moment, and the full disk does not take the revision without it. */
+  /**
+   * The standby was briefly down, and the revision that removes it cannot be written to the full
+   * disk.
+   */
   @Test
   void s6ASwitchoverIsNotDeclinedForARevisionThatNobodyElseWasTold() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PrimaryFixtures.REDUNDANT).on(NO_ROOM);

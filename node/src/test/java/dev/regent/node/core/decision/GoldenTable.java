@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What the decision makes of every sample state and every event, as lines that fit on a screen. */
+/** Formats the decision for every sample state and event as lines that fit on a screen. */
 final class GoldenTable {
   private static final int WIDTH = 110;
 
-  /** Stands for a space at which no line is broken. */
+  /** Marks a space at which a line must not be broken. */
   private static final char UNBROKEN = '\u00a0';
 
   private GoldenTable() {}
@@ -32,7 +32,7 @@ final class GoldenTable {
     return lines;
   }
 
-  /** Events with the same outcome stand together; most of them are "anything else". */
+  /** Groups the events by outcome. The largest group is shown as "anything else". */
   private static List<String> block(String name, TestNode node) {
     Map<List<String>, List<String>> events = new LinkedHashMap<>();
     SampleStates.events(node)
@@ -68,7 +68,7 @@ final class GoldenTable {
         .collect(Collectors.joining(" | "));
   }
 
-  /** The differences in the state, and the effects; empty when there is neither. */
+  /** Lists the state changes and the effects; empty if there are none. */
   private static List<String> outcome(TestNode node, Event event) {
     Transition transition = FailoverPolicy.decide(node.rules(), node.state(), event, node.now());
     Description before = Description.of(node.state(), node.now());
@@ -89,7 +89,7 @@ final class GoldenTable {
     return outcome;
   }
 
-  /** At spaces; what follows the first line is indented by two more. */
+  /** Wraps the text at spaces, and indents continuation lines by two more columns. */
   private static List<String> wrapped(String indent, String text) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder(indent);

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every kind of state and every kind of event, and what the decision makes of them, in a file under
- * version control: a change of the decision shows as a diff and is reviewed like code.
+ * Compares the decision for every kind of state and event with a file under version control, so
+ * that each change appears in a diff and is reviewed.
  */
 class GoldenTableTest {
   private static final Path TABLE = Path.of("src/test/resources/golden/decisions.txt");
@@ -77,7 +77,7 @@ class GoldenTableTest {
     assertThat(GoldenTable.lines()).isEqualTo(GoldenTable.lines());
   }
 
-  /** The place of the first difference, as it was reviewed and as it is. */
+  /** Shows the expected and the actual lines around the first difference. */
   private static String explain(Path file, List<String> reviewed, List<String> now) {
     int at = 0;
     while (at < Math.min(reviewed.size(), now.size()) && reviewed.get(at).equals(now.get(at))) {

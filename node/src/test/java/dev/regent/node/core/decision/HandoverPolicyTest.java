@@ -71,7 +71,7 @@ class HandoverPolicyTest {
     return new Answer.ResignationRecorded(epoch(1));
   }
 
-  /** All that it does then, in this order. */
+  /** Asserts the effects of a handover, in order. */
   private static void assertHandsOver(TestNode node) {
     assertThat(node.effects())
         .filteredOn(effect -> !(effect instanceof Effect.Ask))
@@ -105,7 +105,7 @@ class HandoverPolicyTest {
     assertThat(node.effects(Effect.Exit.class)).isEmpty();
   }
 
-  /** Votes and PostgreSQL's shutdown both take their time. */
+  /** The election and PostgreSQL's shutdown both take time, so they run in parallel. */
   @Test
   void s14TheOnlyStandbyInSyncGetsItsVotesWhilePostgresIsShutDown() {
     Resignation ahead = Resignation.ahead(epoch(1), MASTER, SLAVE);
@@ -138,7 +138,7 @@ class HandoverPolicyTest {
         .containsExactly(TestNode.asked(new Request.Resign(late), MASTER, SLAVE, ARBITER));
   }
 
-  /** It might never hear how far the WAL reached. */
+  /** Otherwise the successor might never learn where the WAL ended. */
   @Test
   void s14WhereCommitsWaitForNothingNobodyIsElectedBeforeTheEnd() {
     TestNode node = TestNode.primary(Fixtures.asynchronousPair(MASTER), PAIR);
@@ -194,7 +194,10 @@ class HandoverPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, "handed over"));
   }
 
-  /** {the target has just restarted: in sync, and not back in the gossip yet} => it takes over. */
+  /**
+   * The target has just restarted. It is in sync but not yet back in the gossip ring, and still
+   * takes over.
+   */
   @ParameterizedTest
   @CsvSource({"true, handed over", "false, resigned as primary"})
   void s14ATargetThatGossipHasLostGetsTheTimeForAnElection(boolean elected, String how) {
@@ -208,7 +211,10 @@ class HandoverPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, how));
   }
 
-  /** {its successor serves, an archive_command still runs} => the node exits when that finishes. */
+  /**
+   * The successor serves clients while an archive_command is still running. The node exits when
+   * that command finishes.
+   */
   @Test
   void s14NobodyWaitsForTheLastProcessButTheNodeItself() {
     TestNode node = asked(PAIR).on(CHECKPOINTED).on(new Event.ShutDown(END));
@@ -233,7 +239,7 @@ class HandoverPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, "resigned as primary"));
   }
 
-  /** {all members are being stopped} => no member is left to hear the last one or to take over. */
+  /** All members are being stopped, so no member is left to take over. */
   @Test
   void s14WhereNobodyElseCanBeElectedItDoesNotWaitForMembersThatStopToo() {
     TestNode node = asked(clusterState(1, 4, MASTER, NOBODY)).on(CHECKPOINTED, STOPPED);
@@ -243,7 +249,7 @@ class HandoverPolicyTest {
     assertThat(node.effects(Effect.Exit.class)).hasSize(1);
   }
 
-  /** {its standby has just stopped, too} => with less WAL that could come back and be elected. */
+  /** The standby has just stopped too. It could return with less WAL and be elected. */
   @Test
   void s14WhereAnotherCanBeElectedItTellsTheOthersForAsLongAsItCan() {
     TestNode node = asked(PAIR).on(CHECKPOINTED, STOPPED, new Event.LeaveRequested(SLAVE));
@@ -298,7 +304,9 @@ class HandoverPolicyTest {
     assertThat(node.effects()).contains(new Effect.BlockClientAccess(), new Effect.Demote(SLAVES));
   }
 
-  /** {the standby is gone, the checkpoint takes minutes} => commits do not wait for either. */
+  /**
+   * The standby is lost during a checkpoint that takes minutes. Commits must not wait for either.
+   */
   @Test
   void s7AStandbyThatIsLostDuringTheCheckpointIsDropped() {
     TestNode node = asked(PAIR).on(primarySees("0/6000000")).later(Duration.ofSeconds(2));

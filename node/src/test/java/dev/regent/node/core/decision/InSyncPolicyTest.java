@@ -26,7 +26,7 @@ class InSyncPolicyTest {
   /** More steps than any change needs. Exceeding this means that the policy is looping. */
   private static final int LONGEST_WAY = 12;
 
-  /** What is recorded and what PostgreSQL has, both known to be in force. */
+  /** The recorded in-sync set and PostgreSQL's synchronous standbys, both known to be in force. */
   record Pair(InSyncSet record, InSyncSet list) {
     Pair after(Step step) {
       return switch (step) {
@@ -135,13 +135,14 @@ class InSyncPolicyTest {
   }
 
   /**
-   * What may be in force when the steps from the beginning, or from a promotion, towards any goal
-   * are interrupted after any of them, and continued towards any other goal.
+   * Returns every pair that can be in force if a change is interrupted after any step and then
+   * continued towards any other goal.
    */
   private static Set<Pair> reachable() {
     Set<Pair> reached = new LinkedHashSet<>();
     Deque<Pair> open = new ArrayDeque<>();
-    sets().forEach(set -> open.add(new Pair(set, set))); // A promotion lists what is recorded.
+    // A promotion sets the synchronous standbys to the recorded set.
+    sets().forEach(set -> open.add(new Pair(set, set)));
     while (!open.isEmpty()) {
       Pair pair = open.remove();
       if (reached.add(pair)) {
@@ -157,7 +158,7 @@ class InSyncPolicyTest {
     return reached;
   }
 
-  /** While a step is under way, either side of it may be in force. */
+  /** While a step is in progress, the state before it or after it may be in force. */
   private static void assertCovered(Pair before, Step step, Pair start, Goal goal) {
     for (Pair inForce : List.of(before, before.after(step))) {
       assertThat(inForce.record().isEmpty() || alwaysMeet(inForce.list(), inForce.record()))
@@ -181,7 +182,8 @@ class InSyncPolicyTest {
   }
 
   /**
-   * S6, counted out: whichever copies confirm a commit, enough copies for an election include one.
+   * Checks S6 by enumeration: every set of copies that can confirm a commit overlaps every set that
+   * an election needs.
    */
   private static boolean alwaysMeet(InSyncSet list, InSyncSet record) {
     int voters = record.copies().size() - record.acks() + 1;

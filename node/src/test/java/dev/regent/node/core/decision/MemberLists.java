@@ -7,14 +7,14 @@ import dev.regent.protocol.values.MemberList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Members by name; their addresses are never used. */
+/** Builds member lists from names. The addresses are never used. */
 public final class MemberLists {
   private MemberLists() {}
 
   /**
-   * Those members.
+   * Builds a member list.
    *
-   * @param promotable the data members that may be promoted, the preferred first
+   * @param promotable the data members that may be promoted, in order of priority
    */
   public static MemberList of(
       List<MemberId> data, List<MemberId> arbiters, List<MemberId> promotable) {

@@ -46,7 +46,10 @@ class MembershipPolicyTest {
     return TestNode.primary(Fixtures.pair(MASTER), PAIR).knows(EVERYBODY_ANSWERS);
   }
 
-  /** 1.4 = {pg-master, R={pg-slave, pg-third}, of all four}. */
+  /**
+   * Returns revision 1.4 with four voters: pg-master is the primary, and pg-slave and pg-third are
+   * in sync.
+   */
   private static ClusterState ofFour() {
     ClusterState before = clusterState(1, 2, MASTER, Fixtures.set(1, SLAVES, THIRDS));
     return before.withVoters(ALL).withMemberList(FOUR);
@@ -168,7 +171,7 @@ class MembershipPolicyTest {
     assertThat(proposed(leaving).orElseThrow().memberList()).contains(FOUR);
   }
 
-  /** It was marked while it was a standby, and then elected. */
+  /** The member was marked for removal as a standby, and then elected. */
   @Test
   void aPrimaryDoesNotTakeItselfOut() {
     ClusterState marked =

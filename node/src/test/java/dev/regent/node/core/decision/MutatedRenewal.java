@@ -11,11 +11,11 @@ import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.InSyncSet;
 import java.util.List;
 
-/** A re-election that does not keep k (S12): the simulator must notice. */
+/** A deliberately wrong re-election that changes k (S12). The simulator must detect it. */
 public final class MutatedRenewal {
   private MutatedRenewal() {}
 
-  /** The same decision, but after a re-election all of the in-sync set must confirm. */
+  /** Alters the decision so that the whole in-sync set must confirm after a re-election. */
   public static Transition withEveryAck(State before, Transition decided) {
     boolean renewed = before.phase() instanceof Phase.Primary primary && primary.update().isEmpty();
     if (renewed

@@ -15,11 +15,11 @@ import dev.regent.protocol.values.Voters;
 import java.util.List;
 import java.util.Optional;
 
-/** Voters that change as they must not (S1): the simulator must notice. */
+/** Deliberately wrong changes of the voters (S1). The simulator must detect them. */
 public final class MutatedVoters {
   private MutatedVoters() {}
 
-  /** The same decision, but all voters that are to leave do so at once. */
+  /** Alters the decision so that all leaving voters are removed at once. */
   public static Transition allAtOnce(Rules rules, State before, Transition decided) {
     boolean begun = before.phase() instanceof Phase.Primary earlier && earlier.update().isEmpty();
     if (begun
@@ -50,7 +50,7 @@ public final class MutatedVoters {
         : effect;
   }
 
-  /** Votes tell of cluster states in which every configured member is a voter. */
+  /** Alters votes so that their cluster states list every configured member as a voter. */
   public static Event everybodyCounts(Rules rules, State state, Event event) {
     return event instanceof Event.Answered(long round, var from, Answer.VoteGranted vote)
         ? new Event.Answered(round, from, counting(vote, rules.initialVoters()))

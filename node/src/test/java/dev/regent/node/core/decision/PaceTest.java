@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A member looks seldom when all is well, and often as soon as anything is not. */
+/** A member polls rarely while it is healthy, and often as soon as there is a problem. */
 class PaceTest {
   private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
 
@@ -66,7 +66,7 @@ class PaceTest {
     assertThat(standby.pace()).isEqualTo(Pace.BRISK);
   }
 
-  /** Clients wait for the successor, and for the last of the old primary's WAL before all else. */
+  /** Clients are waiting for the successor, which first needs the end of the old primary's WAL. */
   @Test
   void successorLooksAtItsWalOftenWhenItLacksTheEndAndHardlyEverBeforeAndAfter() {
     standby.knows(

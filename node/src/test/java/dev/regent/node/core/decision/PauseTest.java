@@ -144,7 +144,7 @@ class PauseTest {
     assertThat(node.effects(Effect.Start.class)).as("resumed").hasSize(1);
   }
 
-  /** In either order: the guard is another process, and its report may come late. */
+  /** The events may arrive in either order, because the guard is a separate process. */
   @Test
   void whatItsOwnFenceEndedIsStartedAgain() {
     TestNode standby = TestNode.standby(Fixtures.pair(SLAVE), PAUSED);
@@ -197,7 +197,10 @@ class PauseTest {
     assertThat(node.phase(HandingOver.class).target()).isEmpty();
   }
 
-  /** An election may need all in-sync standbys' LSNs; one that hangs would prolong the pause. */
+  /**
+   * An election may need the LSNs of all in-sync standbys, so a hung standby would prolong the
+   * pause.
+   */
   @Test
   void whoIsAskedToEndItMendsItsOwnServerFirst() {
     TestNode hangs = orphan(PAUSED);

@@ -81,7 +81,9 @@ class PoolerPauseTest {
     assertThat(node.on(STOP, CHECKPOINTED).effects()).contains(DEMOTE);
   }
 
-  /** {its PostgreSQL fails a probe, then answers again} => poolers go on, and are asked again. */
+  /**
+   * PostgreSQL fails one probe and recovers. The poolers resume, and are then asked to pause again.
+   */
   @Test
   void whatHindersTheSwitchoverLetsPoolersGoOn() {
     TestNode node = primary().on(OPEN, SWITCH_OVER, CHECKPOINTED);

@@ -69,7 +69,7 @@ class PrimaryCopyTest {
         .isFalse();
   }
 
-  /** The newest cluster state among the votes binds, also in this. */
+  /** The newest cluster state among the votes also decides which copy may be promoted. */
   @Test
   void s4WhatTheVotesNameIsLookedAtAgain() {
     ClusterState named = PAIR.withInSync(ONLY_SLAVE);
@@ -91,7 +91,7 @@ class PrimaryCopyTest {
     assertThat(node.phase(Promoting.class).clusterState().primaryCopy()).isEmpty();
   }
 
-  // What becomes of it
+  // Rejoining
 
   @Test
   void s13WhileNobodyElseIsPrimaryItsDataIsLeftAsItIs() {
@@ -142,7 +142,7 @@ class PrimaryCopyTest {
     return StatusBuilder.of(node.rules(), node.state(), node.now()).trouble();
   }
 
-  // Orders
+  // Commands
 
   private static Event forced(MemberId... off) {
     return new Event.CommandReceived(

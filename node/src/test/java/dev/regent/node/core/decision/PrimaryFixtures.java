@@ -6,12 +6,12 @@ import static dev.regent.node.core.decision.Fixtures.ONLY_SLAVE;
 
 import dev.regent.protocol.values.ClusterState;
 
-/** pg-master as primary. */
+/** Cluster states and nodes in which pg-master is the primary. */
 public final class PrimaryFixtures {
-  /** 1.4 = {pg-master, R={pg-slave}, k=1}. */
+  /** Revision 1.4: pg-master is the primary, and pg-slave confirms every commit. */
   static final ClusterState REDUNDANT = Fixtures.clusterState(1, 4, MASTER, ONLY_SLAVE);
 
-  /** 1.4 = {pg-master, R={}, k=0}. */
+  /** Revision 1.4: pg-master is the primary, and no standby is in sync. */
   static final ClusterState ALONE = Fixtures.clusterState(1, 4, MASTER, NOBODY);
 
   private PrimaryFixtures() {}

@@ -189,7 +189,8 @@ class PrimaryPolicyTest {
   }
 
   /**
-   * Else a laggard joins and leaves, and a crash in between loses more than {@code maximum-lag}.
+   * Otherwise a lagging standby would join and leave, and a crash in between could lose more than
+   * {@code maximum-lag}.
    */
   @ParameterizedTest(name = "lag of {0} bytes => {1}")
   @CsvSource({"1000000, joins", "1000001, stays out"})
@@ -227,7 +228,7 @@ class PrimaryPolicyTest {
     assertThat(node.phase(Primary.class).committed().inSync()).isEqualTo(ONLY_SLAVE);
   }
 
-  // The rest
+  // Other cases
 
   @Test
   void s3APrimaryThatIsUnresponsiveForLongGivesUp() {
@@ -261,7 +262,10 @@ class PrimaryPolicyTest {
     assertThat(node.phase()).isInstanceOf(Demoting.class);
   }
 
-  /** One failure is followed by no checks: the node was frozen, and maybe its PostgreSQL too. */
+  /**
+   * No probes follow the first failure, because the node was frozen, and PostgreSQL may have been
+   * too.
+   */
   @Test
   void s3TimeInWhichNobodyLookedCountsForLittle() {
     Event unhealthy = new Event.Probed(new Health.Unresponsive("no answer"));
@@ -317,7 +321,8 @@ class PrimaryPolicyTest {
     assertThat(node.effects(Effect.SetSyncStandbys.class))
         .containsExactly(new Effect.SetSyncStandbys(NOBODY));
 
-    node.later(Duration.ofSeconds(1)); // Its time out is over when the failure is reported.
+    // The standby's penalty has expired when the failure is reported.
+    node.later(Duration.ofSeconds(1));
     node.on(well, new Event.Failed(Event.Operation.SET_SYNC_STANDBYS, "the session was lost"));
     assertThat(node.asked())
         .as("PostgreSQL may have the empty list: nobody may be recorded")

@@ -89,7 +89,7 @@ class PromotionPolicyTest {
     assertThat(node.phase(Primary.class).committed()).isEqualTo(first.withPromotion(TERM, 200));
   }
 
-  /** Where the WAL of a primary ends that was shut down, the next timeline begins. */
+  /** After a clean shutdown, the next timeline begins where the old primary's WAL ends. */
   @ParameterizedTest(name = "it begins at {0}, recorded meanwhile: {1} => {2}")
   @CsvSource({
     "0/7000000, true,  primary",
@@ -174,7 +174,10 @@ class PromotionPolicyTest {
     assertThat(node.effects(Effect.OpenClientAccess.class)).isNotEmpty();
   }
 
-  /** The old primary woke up, and had a higher epoch promised before it heard of its successor. */
+  /**
+   * The old primary resumed and obtained a promise for a higher epoch before it learned of its
+   * successor.
+   */
   @Test
   void s12AnElectionThatIsOvertakenByAPromiseIsRenewedAboveIt() {
     TestNode node = elected().on(TestNode.witnessed(3, PAIR));

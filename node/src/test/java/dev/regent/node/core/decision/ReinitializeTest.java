@@ -23,7 +23,7 @@ import dev.regent.protocol.values.ClusterState;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** {@code regent reinit}: S4, no copy is replaced that the cluster state names. */
+/** Tests {@code regent reinit}, which must not replace a copy that the cluster state names (S4). */
 class ReinitializeTest {
   private static final Effect KILL = new Effect.Kill();
 
@@ -73,7 +73,7 @@ class ReinitializeTest {
     assertThat(node.phase(Phase.Standby.class).server()).isEqualTo(Phase.ServerState.FAILED);
   }
 
-  /** Else an operator who tries again and again has it wait for minutes. */
+  /** Otherwise an operator's repeated attempts would be delayed by minutes. */
   @Test
   void copiesThatFailedBeforeDelayNothing() {
     TestNode node = slave(clusterState(1, 4, MASTER, NOBODY));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Copies that fit and do not start, members that have none, and how often it is tried. */
+/** Tests the retries for copies that do not start, and for members without data. */
 class RejoinAttemptsTest {
   private static final ClusterState OF_MASTER = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final Event MASTER_HEARTBEATS = Fixtures.heartbeat(MASTER, epoch(1));
@@ -104,7 +104,7 @@ class RejoinAttemptsTest {
     assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
-  /** A password, a full list of senders: the copy is as good as before. */
+  /** A wrong password or a lack of WAL senders says nothing about the copy. */
   @Test
   void aStandbyWithoutAStreamKeepsACopyThatIsNotWhy() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));

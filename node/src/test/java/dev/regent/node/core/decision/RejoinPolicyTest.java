@@ -46,10 +46,10 @@ class RejoinPolicyTest {
   private static final Event STOPPED = new Event.Stopped(Optional.empty());
   private static final Effect UNBLOCK = new Effect.BlockUpstream(Optional.empty());
 
-  /** Past where the history left its timeline, and nothing else is wrong with it. */
+  /** This position is past the end of its timeline in the history, but otherwise valid. */
   private static final String AHEAD = "2:0/5000100";
 
-  /** The old primary, in recovery again, at this position, with a promotion under this epoch. */
+  /** Returns the old primary in recovery at this position, with a promotion marker. */
   private static TestNode oldMaster(String position, String promotion) {
     String[] parts = position.split(":", 2);
     return TestNode.restarted(Fixtures.pair(MASTER), OF_SLAVE)
@@ -62,7 +62,7 @@ class RejoinPolicyTest {
         .knows(standbySees(at(Integer.parseInt(parts[0]), parts[1]), false));
   }
 
-  /** As its marker says: epoch:timeline. */
+  /** Parses a promotion marker in the form epoch:timeline. */
   private static Optional<BegunPromotion> begun(String promotion) {
     String[] parts = promotion.split(":", 2);
     return promotion.equals("none")
@@ -113,7 +113,7 @@ class RejoinPolicyTest {
     }
   }
 
-  /** The history no longer has the first promotion, nor with it timeline 2. */
+  /** The history no longer includes the first promotion, which began timeline 2. */
   @ParameterizedTest(name = "copy at {0}, promotion {1} => {2}")
   @CsvSource({
     "3:0/9000000, 1:2, follows",
@@ -154,7 +154,7 @@ class RejoinPolicyTest {
     assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
-  /** Of a promotion that it went along with: a standby has no marker of its own. */
+  /** The standby followed this promotion, so it has no marker of its own. */
   @ParameterizedTest(name = "its timeline {0} began at {1} => {2}")
   @CsvSource({
     "3, 0/5000000, follows",
@@ -228,7 +228,7 @@ class RejoinPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Start());
   }
 
-  /** Its primary died a moment before, for one: nothing is wrong with the copy. */
+  /** For example, the primary has just died. The copy is still intact. */
   @Test
   void aRewindThatFailsBeforeItTouchesTheCopyIsTriedAgain() {
     TestNode node = oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS);

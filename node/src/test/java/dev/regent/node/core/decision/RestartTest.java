@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** An operator has a standby's PostgreSQL restarted. */
+/** An operator restarts a standby's PostgreSQL. */
 class RestartTest {
   private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final Event ORDER =
@@ -58,7 +58,7 @@ class RestartTest {
     assertThat(node.effects(Effect.Stop.class)).isEmpty();
   }
 
-  /** It may be the only one that can take over. */
+  /** The standby may be the only member that can take over. */
   @Test
   void notWhileNoPrimaryIsHeard() {
     TestNode node = standby().later(Duration.ofSeconds(3)).on(ORDER);

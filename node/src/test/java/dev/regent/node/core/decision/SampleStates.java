@@ -55,7 +55,7 @@ final class SampleStates {
 
   private SampleStates() {}
 
-  /** Members in the midst of something, by what they are in the midst of. */
+  /** Returns a member in each phase, keyed by a description of the phase. */
   static Map<String, TestNode> states() {
     Map<String, TestNode> all = new LinkedHashMap<>();
     beginning(all);
@@ -206,7 +206,7 @@ final class SampleStates {
     all.put("pg-master goes back if nobody has written", UpgradePolicyTest.lookingBack());
   }
 
-  /** Its own witness has recorded the resignation. */
+  /** Returns a primary whose own witness has recorded its resignation. */
   private static TestNode switchingOver(Resignation resignation) {
     return primary(PAIR)
         .on(SWITCH_OVER)
@@ -320,7 +320,7 @@ final class SampleStates {
     return new Event.HeartbeatRefused(epoch(3), Optional.of(PAIR), Optional.empty());
   }
 
-  /** What may happen to that member: answers are to its last question. */
+  /** Returns the events that this member could receive. Answers refer to its last request. */
   static Map<String, Event> events(TestNode node) {
     Map<String, Event> all = new LinkedHashMap<>();
     all.put("a tick", TICK);
@@ -372,7 +372,7 @@ final class SampleStates {
                 new Event.Answered(node.round(), from, answer)));
   }
 
-  /** The own witness is asked before any other (S2). */
+  /** A member asks its own witness before any other (S2). */
   private static boolean isOwnWitnessAsked(Phase phase) {
     return switch (phase) {
       case Phase.Candidate p -> p.voteRound().stage() == VoteRound.Stage.PROMISING;

@@ -187,7 +187,7 @@ class StandbyPolicyTest {
     assertThat(node.effects()).containsExactly(new Effect.Start());
   }
 
-  /** Clients would wait for that after its promotion. */
+  /** Otherwise clients would wait for this setting after the standby's promotion. */
   @Test
   void s7TheListThatItWouldNeedAsPrimaryIsSetWheneverTheSetChanges() {
     ClusterState both =

@@ -29,7 +29,10 @@ class StandbysTest {
         .equals(BOTH.copies());
   }
 
-  /** Else it joins when its time out is over, and is dropped in the same moment, for longer. */
+  /**
+   * Otherwise it would join when its penalty expires, and be dropped again at once with a longer
+   * penalty.
+   */
   @Test
   void s7WhoStillOwesWhatItWasDroppedForIsNotTakenIn() {
     TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), clusterState(1, 4, MASTER, BOTH));

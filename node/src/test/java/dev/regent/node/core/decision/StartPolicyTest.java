@@ -215,7 +215,7 @@ class StartPolicyTest {
     assertStopsAsking(node);
   }
 
-  /** It may have missed who is a member now, and take the primary for a stranger. */
+  /** The arbiter may have missed a membership change, and reject the primary as unknown. */
   @Test
   void anArbiterThatHearsNoPrimaryAsksTheOthers() {
     TestNode node = started(ARBITER).on(TestNode.witnessed(clusterState(1, 4, MASTER, NOBODY)));

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The states of a member and what leads from one to the next, as a page of the documentation. The
- * steps are those that the decision takes in the golden table; only the reasons are written here.
+ * Generates the manual's diagram of a member's states. The transitions come from the golden table;
+ * only their descriptions are written here.
  */
 final class StateDiagram {
   private static final String ARROW = " --> ";
@@ -32,7 +32,7 @@ final class StateDiagram {
         [*] --> Starting
       """;
 
-  /** From where, to where, why; in the order in which they are read. */
+  /** Each line has a source state, a target state and a description, in the order of the page. */
   private static final String STEPS =
       """
       Starting --> Arbiter: it has no database
@@ -63,7 +63,7 @@ final class StateDiagram {
       Rejoining --> Standby: rewound or cloned
       """;
 
-  /** Steps that would hide the others in the diagram. */
+  /** Transitions from many states. They are left out of the diagram, which they would clutter. */
   private static final Map<String, String> FROM_MANY =
       Map.of(
           "Stopping", "the node is asked to stop",
@@ -104,7 +104,7 @@ final class StateDiagram {
         .collect(Collectors.joining(", ", "- to %s from ".formatted(to), ": " + FROM_MANY.get(to)));
   }
 
-  /** The steps to which the samples lead. */
+  /** Returns the transitions that the sample states and events cause. */
   private static Set<Step> taken() {
     return SampleStates.states().values().stream()
         .flatMap(

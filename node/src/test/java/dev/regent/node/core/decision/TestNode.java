@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** One member under test: the test tells it events and moves its clock. */
+/** A member under test. The test sends it events and advances its clock. */
 public final class TestNode {
   private final Rules rules;
   private State state;
@@ -47,12 +47,12 @@ public final class TestNode {
     return new TestNode(rules);
   }
 
-  /** A standby that streams from the recorded primary and hears its heartbeats. */
+  /** Returns a standby that streams from the recorded primary and receives its heartbeats. */
   public static TestNode standby(Rules rules, ClusterState clusterState) {
     return standby(rules, clusterState, Fixtures.copyOf(rules.me()));
   }
 
-  /** The same with another copy of the data than the usual one. */
+  /** Returns a streaming standby with the given copy of the data. */
   public static TestNode standby(Rules rules, ClusterState clusterState, Copy copy) {
     TestNode node = new TestNode(rules);
     node.knows(
@@ -73,13 +73,13 @@ public final class TestNode {
             Optional.empty()));
   }
 
-  /** In recovery after a restart, without an upstream: the recorded primary itself, for one. */
+  /** Returns a member that has restarted and is in recovery without an upstream. */
   static TestNode restarted(Rules rules, ClusterState clusterState) {
     TestNode node = standby(rules, clusterState);
     return node.in(Standby.begin(ServerState.RUNNING, node.now, node.now));
   }
 
-  /** The recorded primary, after a restart, with another copy than the recorded one. */
+  /** Returns the recorded primary after a restart with a different data directory. */
   static TestNode displaced(ClusterState clusterState) {
     TestNode node =
         standby(Fixtures.pair(Fixtures.MASTER), clusterState, Fixtures.MASTERS_RESTORED);
@@ -98,7 +98,7 @@ public final class TestNode {
     return node.in(PrimaryPolicy.begin(clusterState, clusterState.history().getLast(), context));
   }
 
-  /** A primary whose list is in force and confirmed, with a lease: clients are accepted. */
+  /** Returns a primary that accepts clients: it has a lease, and its standbys have confirmed. */
   static TestNode primary(Rules rules, ClusterState clusterState) {
     TestNode node = newPrimary(rules, clusterState);
     ReplicationView.Standby[] standbys =
@@ -137,7 +137,7 @@ public final class TestNode {
     return this;
   }
 
-  /** Lets it learn without deciding. */
+  /** Adds these events to the member's facts without running a decision. */
   TestNode knows(Event... events) {
     for (Event event : events) {
       state = new State(state.facts().learn(event, now), state.phase());
@@ -149,18 +149,18 @@ public final class TestNode {
     return knows(new Event.DirectoryFound(directory));
   }
 
-  /** How often it looks at its deadlines and at its PostgreSQL. */
+  /** Returns how often the member checks its deadlines and polls PostgreSQL. */
   Pace pace() {
     return Pace.of(rules, state, now);
   }
 
-  /** Moves the clock and lets nothing else happen. */
+  /** Advances the clock without sending an event. */
   public TestNode later(Duration by) {
     now = now.plus(by);
     return this;
   }
 
-  /** Tells it these; the effects of all of them are kept for the assertions. */
+  /** Sends these events, and keeps the effects of all of them for assertions. */
   public TestNode on(Event... events) {
     List<Effect> all = new ArrayList<>();
     for (Event event : events) {
@@ -172,7 +172,7 @@ public final class TestNode {
     return this;
   }
 
-  /** Lets so much time pass, tick by tick; these events come with every tick. */
+  /** Advances the clock tick by tick, and sends these events with every tick. */
   TestNode passes(Duration time, Event... alongside) {
     List<Effect> all = new ArrayList<>();
     Moment end = now.plus(time);
@@ -187,7 +187,7 @@ public final class TestNode {
     return this;
   }
 
-  /** An answer to the last request. */
+  /** Sends an answer to the member's last request. */
   TestNode answered(MemberId from, Answer answer) {
     return on(new Event.Answered(round(), from, answer));
   }
@@ -202,7 +202,7 @@ public final class TestNode {
         from, new Answer.Refused(new Epoch(promise), Optional.of(known), Optional.empty(), reason));
   }
 
-  /** All these witnesses have recorded what was last sent to them, this member first. */
+  /** Makes these witnesses confirm the last request, beginning with this member's own. */
   TestNode recordedBy(MemberId... witnesses) {
     List<Effect> all = new ArrayList<>();
     for (MemberId witness : witnesses) {
@@ -218,15 +218,15 @@ public final class TestNode {
     return this;
   }
 
-  /** Pre-vote, own promise, and the other's vote: elected in this epoch. */
+  /** Elects this member: runs the pre-vote, then grants its own vote and the other member's. */
   TestNode electedIn(long epoch, MemberId by, ClusterState known) {
     on(new Event.Ticked());
     granted(rules.me(), epoch, known).granted(by, epoch, known); // Pre-vote.
-    granted(rules.me(), epoch, known); // Its own promise.
+    granted(rules.me(), epoch, known); // The member's own vote.
     return granted(by, epoch, known);
   }
 
-  /** Its copy is detached, and its witness has that on disk. */
+  /** Reports that the standby has detached, and that its witness has recorded this. */
   TestNode detachedIn(long epoch, Position position) {
     on(new Event.Detached(new Epoch(epoch), position));
     List<Effect> all = new ArrayList<>(effects);
@@ -274,7 +274,7 @@ public final class TestNode {
     return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  /** What was asked in the last step, and of whom. */
+  /** Returns the requests of the last step, with their recipients. */
   List<Asked> asked() {
     return effects(Effect.Ask.class).stream()
         .map(ask -> new Asked(ask.to(), ask.request()))

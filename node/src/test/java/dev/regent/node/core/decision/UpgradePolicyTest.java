@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** S15: the way to another major version, and back. */
+/** Tests upgrades to another major version, and their rollback (S15). */
 class UpgradePolicyTest {
   private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final Position END = at(2, "0/6000080");
@@ -89,7 +89,7 @@ class UpgradePolicyTest {
     return electing().granted(MASTER, 2, PAIR);
   }
 
-  /** The arbiter has voted, and what was made is being recorded. */
+  /** The arbiter has voted, and the upgraded system is being recorded. */
   static TestNode elected() {
     return promising().granted(ARBITER, 2, PAIR);
   }
@@ -162,7 +162,7 @@ class UpgradePolicyTest {
     assertThat(after().withCurrentSystem(NEW_SYSTEM)).isEqualTo(after());
   }
 
-  /** {the standby has just restarted: in sync, and not back in the gossip yet} => ask again. */
+  /** The standby has just restarted, and is in sync but not yet back in the gossip ring. */
   @Test
   void aStandbyThatGossipHasLostIsAPassingReason() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR);
@@ -264,7 +264,7 @@ class UpgradePolicyTest {
                 MASTER));
   }
 
-  /** Clients have been let in, and an operator wants to go back. */
+  /** Clients have been admitted, and an operator has requested a rollback. */
   private static TestNode lookingForWrites() {
     TestNode node = upgraded().on(new Event.ClientAccessChanged(true)).recordedBy(MASTER, ARBITER);
     return node.on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(false), 7));

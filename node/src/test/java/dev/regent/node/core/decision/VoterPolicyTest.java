@@ -54,7 +54,7 @@ class VoterPolicyTest {
   @ParameterizedTest(name = "of {0}, {1} answer and {2} are silent => {3}")
   @CsvSource({
     "m s a, m s a, -,   -",
-    "m s a, m s,   -,   -", // Not for long yet.
+    "m s a, m s,   -,   -", // The member has not been unreachable for long.
     "m s a, m s,   a,   m s",
     "m s,   m s,   a,   m",
     "m,     m s,   a,   -",
@@ -64,8 +64,8 @@ class VoterPolicyTest {
     "m s,   m s a, -,   m s a",
     "m s a, m,     s a, -", // No majority could record it.
     "m s,   m,     s a, m",
-    "m,     m a,   s,   -", // Of two neither outvotes the other.
-    "m,     m a,   -,   -", // pg-slave does not answer: it must, to come in.
+    "m,     m a,   s,   -", // With two voters, neither could outvote the other.
+    "m,     m a,   -,   -", // pg-slave must answer before it becomes a voter.
   })
   void twoDataMembersAndAnArbiter(String now, String answering, String silent, String next) {
     assertThat(next(Fixtures.pair(MASTER), now, answering, silent, MASTER))
@@ -77,8 +77,9 @@ class VoterPolicyTest {
     "m s t a, m s t,   a,   m s t",
     "m s t,   m s,     t a, m s",
     "m s,     m s,     t a, m",
-    "m s t a, m s,     t a, m s t", // Of four they are two, of three a majority.
-    "m s t,   m s a,   t,   m s t a", // In first, then out: both lists have their majority.
+    // Two members are not a majority of four, but they are of three.
+    "m s t a, m s,     t a, m s t",
+    "m s t,   m s a,   t,   m s t a", // Adding before removing keeps a majority in both lists.
     "m s t a, m s a,   t,   m s a",
   })
   void threeDataMembersAndAnArbiter(String now, String answering, String silent, String next) {

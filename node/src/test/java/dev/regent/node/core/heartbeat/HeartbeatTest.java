@@ -129,7 +129,8 @@ class HeartbeatTest {
     acknowledge(second, MessagingFixture.MASTER, 1);
     acknowledge(first, MessagingFixture.ARBITER, 1);
     acknowledge(first, MessagingFixture.SLAVE, 1);
-    stage.answer(first, MessagingFixture.SLAVE, refused()); // Comes after all of them.
+    // This answer arrives after all the others.
+    stage.answer(first, MessagingFixture.SLAVE, refused());
     Event event = coordinator.receiveMessage();
     if (event instanceof Event.LeaseExtended lease) {
       assertThat(lease.until().nanos() - LEASE.toNanos()).isLessThan(sent);

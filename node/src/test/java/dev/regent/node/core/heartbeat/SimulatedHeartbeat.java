@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Opens the production counting of heartbeats to the simulator, which owns time and messages. */
+/**
+ * Exposes the production code that counts heartbeats to the simulator, which controls time and
+ * messages.
+ */
 public final class SimulatedHeartbeat {
   private final Set<MemberId> members;
   private final Rules.Timing timing;
@@ -27,17 +30,17 @@ public final class SimulatedHeartbeat {
     return WitnessLiveness.begin(members, timing.lease(), timing.witnessGone(), now);
   }
 
-  /** Who gets the next one. */
+  /** Returns the recipients of the next heartbeat. */
   public Set<MemberId> recipients(Set<MemberId> all, List<MemberId> arbiters, Voters voters) {
     return pending.recipients(all, arbiters, voters);
   }
 
-  /** Whether the newest one has renewed the lease. */
+  /** Whether the newest heartbeat has renewed the lease. */
   public boolean isAnswered(Voters voters) {
     return pending.open().isEmpty() || voters.hasMajority(pending.open().getLast().acknowledged());
   }
 
-  /** The next one's sequence number. */
+  /** Registers a heartbeat and returns its sequence number. */
   public long send(long now) {
     pending = pending.send(now, timing.lease().toNanos());
     return pending.sequence();
@@ -48,7 +51,7 @@ public final class SimulatedHeartbeat {
     liveness = begin(now);
   }
 
-  /** The end of the lease that this acknowledgement earned, if it did. */
+  /** Returns the new end of the lease, if this acknowledgement extends it. */
   public Optional<Long> acknowledged(long sequence, MemberId from, Voters voters, long now) {
     liveness = liveness.heard(from, now);
     PendingHeartbeats.Counted counted = pending.acknowledged(sequence, from, voters);
@@ -56,7 +59,7 @@ public final class SimulatedHeartbeat {
     return counted.leaseStart().map(sentAt -> sentAt + timing.lease().toNanos());
   }
 
-  /** Who answers, if it has changed since it was last asked. */
+  /** Returns an event if the set of answering witnesses has changed since the last call. */
   public Optional<Event> news(long now) {
     liveness = liveness.at(now);
     Optional<Event> news = liveness.changeSince(told);

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A process of its own, so that a real limit or a real permission meets the witness's record. */
+/**
+ * Writes a witness record in a separate process, to which real limits and permissions can apply.
+ */
 final class DiskTestProcess {
   private final Path folder;
   private final List<String> troubles = new ArrayList<>();
@@ -35,7 +37,7 @@ final class DiskTestProcess {
         DurableRecord.in(folder));
   }
 
-  /** The trial and its folders; ends with exit status 1 when anything is not as it should be. */
+  /** Takes the name of a test case and its directories. Exits with status 1 if the case fails. */
   public static void main(String... arguments) throws Exception {
     Path folder = Path.of(arguments[1]);
     switch (arguments[0]) {

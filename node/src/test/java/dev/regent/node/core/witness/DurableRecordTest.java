@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records that share a journal, on a real disk whose errands run when the test says so. */
+/** Tests records that share a journal, on a real disk whose background tasks the test runs. */
 class DurableRecordTest {
   private static final WitnessRecord OLD = Records.empty();
   private static final WitnessRecord NEW = Records.full();
@@ -38,7 +38,7 @@ class DurableRecordTest {
       (delay, task) -> (delay.toSeconds() == 0 ? soon : later).add(task);
   private Journal journal;
 
-  /** As after a crash, where one has run before. */
+  /** Starts a process. If one has run before, this is like a restart after a crash. */
   @BeforeEach
   void startProcess() throws IOException {
     soon.clear();
@@ -251,7 +251,8 @@ class DurableRecordTest {
     done(acme.write(OLD));
     int before = disk.steps();
     done(other.write(OLD));
-    lastGood.set(2 * disk.steps() - before - 1); // All of a write but the force of the folder.
+    // Allow every step of a write except the sync of the directory.
+    lastGood.set(2 * disk.steps() - before - 1);
     List<CompletableFuture<Void>> failed = List.of(acme.write(NEW), acme.close());
     work();
     assertThat(failed).allMatch(CompletableFuture::isCompletedExceptionally);

@@ -22,8 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * S2 with a journal, on a disk that forgets: witnesses start, write and end in any order, steps
- * fail, and the process is killed. Before each step, all that a power cut may leave is read.
+ * Tests S2 with a journal on a simulated disk. Witnesses start, write and stop in any order,
+ * operations fail, and the process is killed. Before each operation, the test reads every state
+ * that a power failure could leave.
  */
 class JournalPowerCutTest {
   private static final Path JOURNAL = Path.of("/clusters/.journal");
@@ -55,7 +56,7 @@ class JournalPowerCutTest {
     }
   }
 
-  /** Its records are told apart by their promises. */
+  /** A witness whose records are identified by their promises. */
   private static final class Seat {
     private final Path folder;
     private Optional<DurableRecord> record = Optional.empty();
@@ -92,7 +93,7 @@ class JournalPowerCutTest {
           act(seats.get(random.nextInt(seats.size())));
         } catch (ForgetfulDisk.EndError end) {
           assertThat(killed).isTrue();
-        } catch (IOException e) { // It is started again.
+        } catch (IOException e) { // The witness is restarted.
           assertThat(e).as("seed %d", seed).isInstanceOf(ForgetfulDisk.BrokenException.class);
         } catch (IllegalStateException e) {
           assertThat(e).as("seed %d", seed).hasCauseInstanceOf(ForgetfulDisk.BrokenException.class);

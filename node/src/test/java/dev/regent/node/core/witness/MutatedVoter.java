@@ -8,7 +8,7 @@ import dev.regent.protocol.values.Epoch;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
-/** The production voter with one clause less each: the simulator must notice. */
+/** Variants of the production voter that each lack one clause. The simulator must detect them. */
 public final class MutatedVoter {
   private static final long LONG_AGO = 1_000_000_000_000L;
 
@@ -29,7 +29,7 @@ public final class MutatedVoter {
             holdsData);
   }
 
-  /** It acknowledges and records what is below its promise. */
+  /** It acknowledges and records epochs that are lower than its promise. */
   public static Ballot deafToItsPromise() {
     return (record, memory, from, request, now, lease, holdsData) -> {
       Optional<Epoch> epoch =
@@ -67,7 +67,7 @@ public final class MutatedVoter {
     return WitnessRecordBuilder.from(record).clusterState(Optional.empty()).build();
   }
 
-  /** It votes although it acknowledged another's heartbeat within the lease. */
+  /** It votes although it has acknowledged another member's heartbeat within the lease. */
   public static Ballot forgettingWhomItReaches() {
     return (record, memory, from, request, now, lease, holdsData) -> {
       boolean vote = request instanceof Request.PreVote || request instanceof Request.RequestVote;
@@ -97,14 +97,14 @@ public final class MutatedVoter {
             holdsData);
   }
 
-  /** It holds its vote for half a lease only. */
+  /** It withholds its vote for only half a lease. */
   public static Ballot holdingTooShort() {
     return (record, memory, from, request, now, lease, holdsData) ->
         Voter.answer(
             record, memory, from, leasing(request, nanos -> nanos / 2), now, lease, holdsData);
   }
 
-  /** It holds its vote for a lease of its own configuration, whatever the primary's is. */
+  /** It withholds its vote for its own configured lease instead of the primary's. */
   public static Ballot holdingForItsOwnLease() {
     return (record, memory, from, request, now, lease, holdsData) ->
         Voter.answer(record, memory, from, leasing(request, any -> lease), now, lease, holdsData);
@@ -120,7 +120,9 @@ public final class MutatedVoter {
         : request;
   }
 
-  /** After a start it waits for a lease of its own configuration, whatever it acknowledged. */
+  /**
+   * After a start, it waits for its own configured lease instead of the last one that it granted.
+   */
   public static Ballot forgettingTheLease() {
     return (record, memory, from, request, now, lease, holdsData) -> {
       boolean vote = request instanceof Request.PreVote || request instanceof Request.RequestVote;
@@ -138,7 +140,7 @@ public final class MutatedVoter {
     return WitnessRecordBuilder.from(record).leaseNanos(lease).build();
   }
 
-  /** Its refusals say no and nothing else. */
+  /** Its refusals do not include the cluster state. */
   public static Ballot refusingWithoutState() {
     return (record, memory, from, request, now, lease, holdsData) -> {
       Voter.Result result = Voter.answer(record, memory, from, request, now, lease, holdsData);
@@ -178,7 +180,7 @@ public final class MutatedVoter {
     return WitnessRecordBuilder.from(record).resignation(Optional.empty()).build();
   }
 
-  /** It refuses the primary of an epoch in which it did not vote for that one. */
+  /** It refuses a primary for which it did not vote. */
   public static Ballot refusing() {
     return (record, memory, from, request, now, lease, holdsData) -> {
       Optional<Epoch> epoch =

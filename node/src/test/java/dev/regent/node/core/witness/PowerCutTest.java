@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * S2, on a disk that forgets: a witness finds its record and writes three more, one step goes wrong
- * or the process is killed and another comes, and then the power is cut. Every such course, and all
- * that may be left of the record after each.
+ * Tests S2 on a simulated disk. A witness reads its record and writes three more. One operation
+ * fails or the process is restarted, and then the power fails. The test tries every such sequence,
+ * and reads every state that it could leave.
  */
 class PowerCutTest {
   private static final Logger LOG = LoggerFactory.getLogger(PowerCutTest.class);
@@ -38,7 +38,7 @@ class PowerCutTest {
   private static final Path RECORD = FOLDER.resolve("record.json");
   private static final int WRITES = 3;
 
-  /** Told apart by their promises; the first is the one that is not there yet. */
+  /** The records are identified by their promises. The first one means that no record exists. */
   private static final List<WitnessRecord> RECORDS =
       IntStream.rangeClosed(0, WRITES)
           .mapToObj(number -> Records.full().promising(new Epoch(number), Optional.empty()))
@@ -47,13 +47,13 @@ class PowerCutTest {
   private static final Set<Fate> MISHAPS =
       EnumSet.of(Fate.FAILS_UNDONE, Fate.FAILS_DONE, Fate.THE_PROCESS_IS_KILLED);
 
-  /** What all the record's possible remains are, so that each is read once. */
+  /** Caches the result of reading each possible file content. */
   private final Map<Optional<String>, Integer> numbers = new HashMap<>();
 
   private int courses;
   private int remains;
 
-  /** What others were told, by the number of the newest record in it. */
+  /** The newest record that other members were told about. */
   private static final class Word {
     private int begun;
     private int spoken;
@@ -79,7 +79,7 @@ class PowerCutTest {
         .isInstanceOf(AssertionError.class);
   }
 
-  /** Cuts the power before each step that is still to come and at the end, mishaps first. */
+  /** Cuts the power before each remaining operation and at the end, with and without failures. */
   private void explore(
       Function<ForgetfulDisk, Disk> code, SortedMap<Integer, Fate> course, int mishaps) {
     int steps = run(code, course);
@@ -100,7 +100,7 @@ class PowerCutTest {
     return longer;
   }
 
-  /** Until the power is cut. */
+  /** Runs until the power is cut. */
   private int run(Function<ForgetfulDisk, Disk> code, SortedMap<Integer, Fate> course) {
     ForgetfulDisk disk = new ForgetfulDisk(step -> course.getOrDefault(step, Fate.GOES_WELL));
     Word word = new Word();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** S2: what is not whole is no promise, and no proof that there was none. */
+/** S2: a damaged record is not a promise, but does not prove that there was none. */
 class RecordFormatTest {
 
   private static byte[] whole() {
@@ -85,7 +85,7 @@ class RecordFormatTest {
     refuses(content.getBytes(StandardCharsets.UTF_8), content);
   }
 
-  /** Where this fails, the format has changed and needs another number. */
+  /** If this test fails, the format has changed and needs a new number. */
   @Test
   void theFormatIsAsItWas() throws Exception {
     WitnessRecord record =

@@ -75,7 +75,7 @@ class RecordRecoveryTest {
     assertThat(recover(false, known(true, true, 5), NEW_AND_SILENT)).isEmpty();
   }
 
-  /** Both lists are {pg-master, pg-slave}'s and the arbiter's; a fourth member was just added. */
+  /** The voters are pg-master, pg-slave and the arbiter. A fourth member has just been added. */
   @Test
   void s2ANewcomerThatIsSilentItselfIsNotWaitedFor() {
     MemberId newcomer = new MemberId("newcomer");
@@ -163,7 +163,7 @@ class RecordRecoveryTest {
     return known(2, Optional.of(clusterState), Optional.empty(), 1);
   }
 
-  /** It was replaced while another one is still gone. */
+  /** The member was replaced while another member is still down. */
   @Test
   void s2WhoIsNoVoterNeedsAMajorityOfTheVoters() {
     assertThat(recover(false, counting(Records.MASTER))).isPresent();
@@ -177,7 +177,7 @@ class RecordRecoveryTest {
     assertThat(recover(false, ofThree, NEW)).isPresent();
   }
 
-  /** Every vote or record from its time as a voter is shared by a member that it asks now. */
+  /** Every majority that included this member also includes a member that it asks now. */
   @Test
   void s2AMajorityOfTheVotersMeetsEachThatNeededItsVote() {
     for (int size = 1; size <= 6; size++) {

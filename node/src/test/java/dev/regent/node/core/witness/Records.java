@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Witness records of the examples: the arbiter's. */
+/** Sample witness records of the arbiter. */
 public final class Records {
   static final MemberId MASTER = new MemberId("pg-master");
   static final MemberId SLAVE = new MemberId("pg-slave");
@@ -33,22 +33,22 @@ public final class Records {
 
   private Records() {}
 
-  /** As in a file that needs no journal. */
+  /** Renders the record as a file that needs no journal. */
   static byte[] render(WitnessRecord record) {
     return RecordFormat.render(new RecordFormat.Content(record, Optional.empty()));
   }
 
-  /** The file of the full one. */
+  /** Returns the file content of the {@link #full} record. */
   public static byte[] file() {
     return render(full());
   }
 
-  /** Leaves the full one in its file. */
+  /** Writes the {@link #full} record to its file. */
   public static void keep(Path folder) throws IOException {
     new RecordFile(new LocalDisk(), Files.createDirectories(folder)).write(full());
   }
 
-  /** Leaves the full one in the journal only, as a crash does. */
+  /** Writes the {@link #full} record only to the journal, as a crash would leave it. */
   public static void keepInJournal(Path folder, Path journal) throws IOException {
     Disk disk = new LocalDisk();
     DiskScheduler atOnce =
@@ -72,7 +72,7 @@ public final class Records {
     return WitnessRecord.empty(CLUSTER, ARBITER);
   }
 
-  /** 2.3 = {pg-slave, R={pg-master}, k=1}, after a failover. */
+  /** Returns revision 2.3, after a failover: pg-slave is the primary, and pg-master is in sync. */
   static ClusterState clusterState() {
     return new ClusterState(
         new Epoch(2),
@@ -102,7 +102,7 @@ public final class Records {
         new Epoch(1), MASTER, Optional.of(new Position(2, new Lsn(0x5000000))), Optional.of(SLAVE));
   }
 
-  /** One with something in every field. */
+  /** Returns a record with a value in every field. */
   static WitnessRecord full() {
     return empty()
         .acknowledging(new Epoch(2), SLAVE, 1_000_000_000)

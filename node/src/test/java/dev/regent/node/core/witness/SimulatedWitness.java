@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Opens the production voter to the simulator, which owns the disk, the time and the messages. */
+/** Exposes the production voter to the simulator, which controls the disk, time and messages. */
 public final class SimulatedWitness {
 
-  /** A record as it stands on a disk. */
+  /** A record as it is stored on disk. */
   public record OnDisk(WitnessRecord record) {
     public Epoch promise() {
       return record.promise();
@@ -42,10 +42,12 @@ public final class SimulatedWitness {
     }
   }
 
-  /** What it comes to, once that is on disk; an unchanged record needs no writing. */
+  /** The answer to a request, and the record that must be written first if it has changed. */
   public record Outcome(Optional<OnDisk> toWrite, Answer answer, long lease) {}
 
-  /** How a witness answers; the production voter, or one with a clause less. */
+  /**
+   * Decides how a witness answers. It is the production voter, or a variant that lacks a clause.
+   */
   @FunctionalInterface
   public interface Ballot {
     Voter.Result answer(
@@ -84,7 +86,7 @@ public final class SimulatedWitness {
     this.record = found.map(OnDisk::record);
   }
 
-  /** S2: without a record it says only that it has none. */
+  /** S2: a witness without a record answers only that it has none. */
   public boolean isSilent() {
     return record.isEmpty();
   }
@@ -93,13 +95,15 @@ public final class SimulatedWitness {
     return record.map(OnDisk::new);
   }
 
-  /** Another's answer to a witness without a record; a new record once all have answered. */
+  /**
+   * Collects an answer for a witness without a record. Returns a new record once all have answered.
+   */
   public Optional<OnDisk> recall(MemberId from, Answer.Known answer, Set<MemberId> others) {
     known.put(from, answer);
     return RecordRecovery.recover(CLUSTER, me, holdsData, others, known).map(OnDisk::new);
   }
 
-  /** What it must not do: begin as if it had never promised anything. */
+  /** Breaks S2 on purpose: starts with an empty record, as if no promise had been made. */
   public OnDisk beginAnew() {
     return new OnDisk(WitnessRecord.empty(CLUSTER, me));
   }

@@ -8,14 +8,14 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
 
-/** The production voter among values that never change, for a search that goes back and forth. */
+/** Wraps the production voter in immutable values, so that the exhaustive search can backtrack. */
 public final class StillWitness {
   private StillWitness() {}
 
-  /** What a restart forgets. */
+  /** The state that a restart discards. */
   public record Mind(Voter.Memory memory, boolean holdsData) {}
 
-  /** What an answer leaves behind; the record is on disk by then. */
+  /** An answer, with the record and the memory after it. */
   public record Said(OnDisk record, Mind mind, Answer answer) {}
 
   public static Mind begin(boolean holdsData, long now) {

@@ -28,10 +28,10 @@ class VoterTest {
   private static final MemberId THIRD = new MemberId("pg-third");
   private static final Duration LEASE = Duration.ofSeconds(1);
 
-  /** The lease and a fiftieth of it, for clocks that run apart. */
+  /** The lease plus 2% for clock drift. */
   private static final Duration HOLD = Duration.ofMillis(1020);
 
-  /** A witness under a clock that is moved by hand. */
+  /** A witness with a manual clock. */
   private static final class WitnessFixture {
     private WitnessRecord record = Records.empty();
     private long now = 1_000_000_000_000L;
@@ -63,7 +63,7 @@ class VoterTest {
     }
   }
 
-  /** One that started long ago. */
+  /** Returns a witness that started long ago. */
   private static WitnessFixture witness() {
     return new WitnessFixture().later(HOLD);
   }
@@ -179,7 +179,7 @@ class VoterTest {
     }
   }
 
-  /** This member's own is 1 s. */
+  /** This member's own lease is 1 s. */
   @ParameterizedTest(name = "the primary''s lease is {0} ms => no vote for {1} ms")
   @CsvSource({"3000, 3060", "300, 306"})
   void s10AVoteIsHeldForThePrimarysLeaseAndARestartKnowsIt(long lease, long held) {
@@ -232,7 +232,8 @@ class VoterTest {
   void s2AResignationOfAnOlderEpochThanWasAcknowledgedEndsNoWait() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     witness.asks(MASTER, resign(1, MASTER));
-    witness.asks(SLAVE, heartbeat(2)); // Elected by others; that cluster state is not here yet.
+    // Other members elected it, and that cluster state has not arrived yet.
+    witness.asks(SLAVE, heartbeat(2));
     assertRefused(witness.restarts().asks(THIRD, vote(3)), Refusal.JUST_STARTED);
   }
 
@@ -412,7 +413,7 @@ class VoterTest {
 
   // Resignations
 
-  /** A message that was under way for long takes back nothing. */
+  /** A message that was delayed must not undo a later one. */
   @Test
   void s14AResignationAheadIsReplacedByTheOneThatTellsTheEnd() {
     Resignation ahead = Resignation.ahead(new Epoch(1), MASTER, SLAVE);
@@ -478,7 +479,7 @@ class VoterTest {
     }
   }
 
-  // All together
+  // Inquiries
 
   @Test
   void anInquiryIsAnsweredWithAllThatIsKnown() {
@@ -490,7 +491,7 @@ class VoterTest {
                 true, false, new Epoch(2), Optional.of(clusterState), Optional.empty(), 0, 0));
   }
 
-  /** Random requests: what may never happen does not. A failure names its seed. */
+  /** Checks the invariants under random requests. A failure names its seed. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void s2APromiseNeverFallsAndNoEpochHasTwoVotes(long seed) {

@@ -175,7 +175,7 @@ class WitnessTest {
     }
   }
 
-  /** A database that is to be adopted is no member's copy yet. */
+  /** A database that is marked for adoption is not a member's copy yet. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatIsToBeAdoptedIsTold(boolean recorded) throws IOException {

@@ -36,8 +36,8 @@ class HealthRoutesTest {
   }
 
   /**
-   * The columns: a primary that serves, one that is cut off, a standby in sync, one that is not and
-   * replays late, an arbiter.
+   * The columns are a serving primary, an isolated primary, an in-sync standby, a lagging standby
+   * and an arbiter.
    */
   @ParameterizedTest
   @CsvSource({
@@ -134,7 +134,7 @@ class HealthRoutesTest {
     assertThat(pages.get("/ready").statusCode()).isEqualTo(200);
   }
 
-  /** As HAProxy's {@code option httpchk} does: HTTP/1.0, without a header. */
+  /** Sends a request like HAProxy's {@code option httpchk}: HTTP/1.0, without headers. */
   private static String ask(String method, String path) throws Exception {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), pages.port())) {
       OutputStream out = socket.getOutputStream();

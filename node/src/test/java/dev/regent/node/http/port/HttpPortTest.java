@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Whatever one client does, others are answered. */
+/** A misbehaving client does not keep others from being answered. */
 @Timeout(120)
 @Isolated // It measures how long other clients wait.
 class HttpPortTest {
-  /** An address of this machine's, too; clients are told apart by theirs. */
+  /** A second local address, because clients are identified by their addresses. */
   private static final String STRANGER = "127.0.0.2";
 
   private static final byte[] QUESTION =
       "GET / HTTP/1.1\r\nHost: p\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** Fewer than may wait to be accepted: of more, some would be tried again after a second. */
+  /** This is below the accept backlog, so that no connection is retried after a second. */
   private static final int A_FEW = 50;
 
   private static Pages pages;
@@ -84,7 +84,7 @@ class HttpPortTest {
           TimeUnit.MILLISECONDS.sleep(50);
         }
       } catch (IOException e) {
-        // As it should be.
+        // The connection is expected to fail.
       }
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(30));
     }
@@ -110,7 +110,7 @@ class HttpPortTest {
             sent += chunk.length;
           }
         } catch (IOException e) {
-          // As it should be.
+          // The connection is expected to fail.
         }
         assertThat(sent).as(header).isLessThan(100_000_000);
       }
@@ -124,14 +124,14 @@ class HttpPortTest {
     for (int i = 0; i < 2000; i++) {
       byte[] noise = new byte[random.nextInt(5000)];
       random.nextBytes(noise);
-      if (i % 2 == 0) { // After something that makes sense.
+      if (i % 2 == 0) { // Begin with valid input.
         System.arraycopy(
             QUESTION, 0, noise, 0, Math.min(noise.length, random.nextInt(QUESTION.length)));
       }
       try (Socket noisy = connect()) {
         noisy.getOutputStream().write(noise);
       } catch (IOException e) {
-        // It may be closed at any time.
+        // The server may close the connection at any time.
       }
       if (i % A_FEW == 0) {
         allAreAccepted();
@@ -157,7 +157,7 @@ class HttpPortTest {
     }
   }
 
-  /** Waits for that. */
+  /** Waits for the server to close the socket. */
   private static boolean isClosed(Socket socket) {
     try (socket) {
       socket.setSoTimeout(20_000);

@@ -13,7 +13,7 @@ class OpenConnectionsTest {
     return open.admit(InetAddress.getByName(address));
   }
 
-  /** Who has one address of IPv6 has 2^64. */
+  /** A client with one IPv6 address usually has a whole /64 network. */
   @Test
   void anIpv6NetworkIsOneAddress() throws UnknownHostException {
     for (int i = 0; i < OpenConnections.MAX_PER_ADDRESS; i++) {

@@ -57,9 +57,7 @@ class AuthorityTest {
         .hasToString("[[2, pg-slave], [7, 10.0.0.2], [2, db2.example.org]]");
   }
 
-  /**
-   * OpenSSL and others look for the issuer by it, and older authorities have another form of it.
-   */
+  /** OpenSSL finds the issuer by this name, and older authorities encode it differently. */
   @Test
   void aCertificateNamesItsAuthorityAsThatOneNamesItself() throws Exception {
     Authority authority = Authority.create(Instant.now());

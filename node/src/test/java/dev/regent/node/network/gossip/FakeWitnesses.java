@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** All members' witnesses, as far as rings concern them, without network or disk. */
+/** In-memory witnesses of all members. They answer only requests about gossip rings. */
 final class FakeWitnesses {
   private static final class Witness {
     long ring;
@@ -43,7 +43,7 @@ final class FakeWitnesses {
     witnesses.forEach((member, witness) -> witness.silent = Set.of(members).contains(member));
   }
 
-  /** The witnesses as this member reaches them. */
+  /** Returns the witnesses as this member sees them. */
   Witnesses of(MemberId me) {
     return new Witnesses() {
       @Override

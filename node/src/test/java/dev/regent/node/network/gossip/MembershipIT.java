@@ -39,7 +39,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real ring systems on loopback ports, in one JVM; the witnesses are {@link FakeWitnesses}'s. */
+/** Runs real ring systems on loopback in one JVM, with {@link FakeWitnesses}. */
 @ParameterizedClass(name = "b and c are arbiters of many clusters: {0}")
 @ValueSource(booleans = {false, true})
 @Execution(ExecutionMode.CONCURRENT)
@@ -70,7 +70,10 @@ class MembershipIT {
     assertThat(awaitWhole(A, B, C)).isPositive();
   }
 
-  /** One that finds a number claimed cannot know whether the claimant lives, and takes the next. */
+  /**
+   * A member that finds a ring number claimed cannot know whether the claimant is alive, so it
+   * takes the next number.
+   */
   @Test
   void threeMeetThoughAClaimCameToNothing() {
     voters.of(B).claim(1, TIMEOUT);
@@ -130,7 +133,7 @@ class MembershipIT {
     assertThat(of(B).state().lost()).containsExactly(C);
   }
 
-  /** Waits for longest, and so begins first. */
+  /** This test waits the longest, so it starts first. */
   @Test
   @Order(1)
   void twoOfThreeMeetAgainThoughTheThirdIsDead() {
@@ -161,7 +164,10 @@ class MembershipIT {
         .containsOnly(Set.of());
   }
 
-  /** Ring 1 with all three. Of those that start at once, a slow one may claim the next number. */
+  /**
+   * Forms ring 1 with all three members. If they started together, a slow one might claim the next
+   * number.
+   */
   private void formRing(Duration downAfter) {
     start(downAfter, A);
     awaitWhole(1, A);
@@ -199,7 +205,7 @@ class MembershipIT {
     }
   }
 
-  /** Its ring system ends without telling the others. */
+  /** Terminates the member's ring system without informing the others. */
   private void kill(MemberId member) {
     testKit.stop(node(member));
     terminated(of(member));
@@ -237,7 +243,7 @@ class MembershipIT {
     assertThat(Cluster.get(of(member).system()).state().getMembers()).hasSize(size);
   }
 
-  /** The old incarnation has left the gossip of that member. */
+  /** Waits until the old incarnation has left this member's gossip. */
   private void awaitGone(MemberId member, MemberId gone) {
     var probe = testKit.createTestProbe();
     probe.awaitAssert(
@@ -261,7 +267,7 @@ class MembershipIT {
     return Optional.ofNullable(nodes.get(member)).orElseThrow();
   }
 
-  /** The first one leads the ring, by its lowest port. */
+  /** The first member has the lowest port, so it leads the ring. */
   private static List<Member> addresses(List<MemberId> members) {
     List<Integer> ports = FreePorts.choose(members.size()).stream().sorted().toList();
     return members.stream().map(it -> Members.member(it, ports.get(members.indexOf(it)))).toList();

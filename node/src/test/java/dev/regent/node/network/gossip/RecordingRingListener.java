@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Keeps all that one member was told of its ring, and lets a test wait for more. */
+/** Records the reports about one member's gossip ring, and lets a test wait for them. */
 final class RecordingRingListener implements RingListener {
-  /** What it was last told. */
+  /** The last report. */
   record State(long ring, Set<MemberId> lost, int systems) {}
 
   private final MemberId me;
@@ -61,7 +61,7 @@ final class RecordingRingListener implements RingListener {
     notifyAll();
   }
 
-  /** Returns as soon as the state is like that, and fails when it is not so in time. */
+  /** Waits until the state meets the condition, and fails after the timeout. */
   synchronized void await(String what, Duration timeout, Predicate<State> wanted) {
     long deadline = System.nanoTime() + timeout.toNanos();
     try {

@@ -45,18 +45,20 @@ class RingCleanerTest {
     testKit.shutdownTestKit();
   }
 
-  /** {@code ab|cd}: those of one side hear one another; who is in no side is in no ring. */
+  /**
+   * In {@code ab|cd}, members on the same side reach each other. A member on no side is in no ring.
+   */
   @ParameterizedTest(name = "{0} seen by {1} => downs {2}")
   @CsvSource({
     "abcde, a, ''",
     "abcd|e, a, e",
-    "abcd|e, b, ''", // a acts.
+    "abcd|e, b, ''", // Member a does it.
     "bcd|a|e, b, ae",
     "abc|de, a, de",
     "abc|de, d, ''", // No majority.
     "ab|cde, a, ''",
     "ab|cde, c, ab",
-    "ab|cd, a, ''", // Of five configured.
+    "ab|cd, a, ''", // Five members are configured.
     "abc, a, ''",
     "ac|d, a, ''",
   })

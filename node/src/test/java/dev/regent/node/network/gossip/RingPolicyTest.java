@@ -165,7 +165,7 @@ class RingPolicyTest {
     return new Row(name, standing, event);
   }
 
-  /** The reason is whatever the policy says. */
+  /** Accepts any reason that the policy gives. */
   private static Arguments renewed(String name, Standing standing, Event event) {
     Move said = new RingPolicy(Members.ringMembers(B, A, B, C)).decide(standing, event).move();
     Move expected = said instanceof Renew ? said : new Renew(name);

@@ -43,7 +43,7 @@ class RingSystemTest {
   @Test
   void pekkoKnowsEveryKeyOfRingConf() {
     Config known = ConfigFactory.defaultReference();
-    // A phase may leave its time to the default.
+    // A shutdown phase may use the default timeout.
     assertThat(ConfigFactory.parseResources("ring.conf").entrySet())
         .isNotEmpty()
         .extracting(entry -> entry.getKey().replaceFirst("(phases\\..*)\\.timeout$", "$1"))

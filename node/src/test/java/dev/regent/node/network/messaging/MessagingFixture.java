@@ -24,8 +24,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * An actor system whose timers are moved by hand, in which every member has the same address: one
- * actor receives the messages to all of them, and the test answers for each.
+ * An actor system with manual timers in which all members share one address. One actor receives
+ * every member's messages, and the test answers them.
  */
 public final class MessagingFixture implements AutoCloseable {
   /** The member under test. */
@@ -34,10 +34,10 @@ public final class MessagingFixture implements AutoCloseable {
   /** A member for which the test answers. */
   public static final MemberId SLAVE = new MemberId("pg-slave");
 
-  /** Another one. */
+  /** A second member for which the test answers. */
   public static final MemberId ARBITER = new MemberId("arbiter");
 
-  /** How long to listen before it counts as silence: a wrong message comes within microseconds. */
+  /** How long to wait for unexpected messages. A wrong message would arrive within microseconds. */
   private static final Duration SILENCE = Duration.ofMillis(50);
 
   private static final List<MemberId> MEMBERS = List.of(MASTER, SLAVE, ARBITER);
@@ -69,7 +69,8 @@ public final class MessagingFixture implements AutoCloseable {
     envelopes = actors.createTestProbe(Envelope.class);
     TestProbe<Done> routed = actors.createTestProbe(Done.class);
     actors.spawn(requestRouterFor(envelopes.getRef(), routed.getRef()), "coordinator");
-    routed.receiveMessage(); // A path that is resolved before its actor is there stays nobody's.
+    // A path that is resolved before its actor exists would stay unresolved.
+    routed.receiveMessage();
     currentMembers = new CurrentMembers(member(MASTER), memberList(MEMBERS));
     peers = new Peers(actors.system(), CLUSTER, currentMembers, true);
   }
@@ -120,7 +121,7 @@ public final class MessagingFixture implements AutoCloseable {
     return actors.createTestProbe(type);
   }
 
-  /** Passes on to that listener all messages but those of that kind. */
+  /** Forwards all messages to the listener, except those of the given type. */
   public <T> ActorRef<T> without(Class<? extends T> kind, ActorRef<T> listener) {
     return actors.spawn(
         Behaviors.receiveMessage(
@@ -132,12 +133,12 @@ public final class MessagingFixture implements AutoCloseable {
             }));
   }
 
-  /** Moves the timers. */
+  /** Advances the timers. */
   public void passes(Duration time) {
     this.time.timePasses(time);
   }
 
-  /** Exactly so many messages were sent, all with the same request. */
+  /** Asserts that exactly this many messages were sent, all with the same request. */
   public Envelope envelopes(int number) {
     List<Envelope> all = new ArrayList<>(envelopes.receiveSeveralMessages(number));
     envelopes.expectNoMessage(SILENCE);
@@ -153,7 +154,7 @@ public final class MessagingFixture implements AutoCloseable {
     envelope.replyTo().tell(envelope.reply(from, answer, true));
   }
 
-  /** An answer that claims to be from that cluster. */
+  /** Sends an answer that claims to come from the given cluster. */
   public void answer(Envelope envelope, ClusterHash cluster, MemberId from, Answer answer) {
     envelope.replyTo().tell(new Reply(cluster, from, envelope.nonce(), answer, true));
   }

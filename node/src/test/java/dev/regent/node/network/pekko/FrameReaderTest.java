@@ -42,7 +42,8 @@ class FrameReaderTest {
   @Test
   void aFrameWithAShortNameIsPassedOver() {
     byte[] compressed = frame(1).bytes();
-    compressed[Integer.BYTES + 23] = -1; // The highest byte of the recipient's place.
+    // This is the most significant byte of the recipient field.
+    compressed[Integer.BYTES + 23] = -1;
     channel.writeInbound(Unpooled.wrappedBuffer(BEGINNING, compressed, frame(2).bytes()));
     assertThat(frames).containsExactly(frame(2));
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** That all gossip of real members is admitted is shown by {@code MembershipIT}. */
+/** {@code MembershipIT} shows that the filter admits all gossip of real members. */
 class GossipFilterTest {
   private static final int GOSSIP = 5;
   private static final int SELECTION = 6;

@@ -53,14 +53,14 @@ import scala.Option;
 
 /** An arbiter with the shared transport, and a member with Pekko's own. */
 class SharedTransportIT extends ControlSystems {
-  /** Words are written as the messages of members are. */
+  /** Serializes strings in the same way as members' messages. */
   private static final Config WORDS =
       ConfigFactory.parseString(
           "pekko.actor.serialization-bindings {\"java.lang.String\" = jackson-cbor}");
 
   private static final Config SHARED = ActorSystems.resource("shared.conf").withFallback(WORDS);
 
-  /** It agrees on short names for actors at once. */
+  /** Makes Pekko compress actor names immediately. */
   private static final Config PEKKO =
       ConfigFactory.parseString(
               """
@@ -91,11 +91,11 @@ class SharedTransportIT extends ControlSystems {
     return new Codec(extended(system), (serializer, manifest, message) -> true);
   }
 
-  /** Repeats a new word until it arrives. */
+  /** Sends a new string repeatedly until it arrives. */
   private void reaches(ActorSystem<String> from, Member to) throws InterruptedException {
     String word = "word " + ++conversations;
     while (!firstWord(attempt -> tell(from, to, word)).equals(word)) {
-      Thread.onSpinWait(); // An earlier one has been said again.
+      Thread.onSpinWait(); // An earlier string has arrived again.
     }
   }
 
@@ -155,7 +155,7 @@ class SharedTransportIT extends ControlSystems {
     }
   }
 
-  /** One task follows the other, so that the thread seldom looks at its sockets. */
+  /** Keeps the thread busy with tasks, so that it rarely polls its sockets. */
   private static void occupy(AtomicBoolean busy) {
     NettyLoop.THREAD.execute(
         () -> {
@@ -177,7 +177,7 @@ class SharedTransportIT extends ControlSystems {
     assertThat(codec.read(new Frame(1, 6, sender, "/", "", ByteBuffer.allocate(0)))).isEmpty();
   }
 
-  /** A member says so on each of its streams, in the same words, and counts the answers. */
+  /** A member announces its shutdown on each of its streams, and counts the answers. */
   @Test
   void eachNoticeOfAnEndIsAnswered() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
@@ -207,7 +207,7 @@ class SharedTransportIT extends ControlSystems {
     }
   }
 
-  /** The member has agreed with its former arbiter on short names for actors. */
+  /** The member has already negotiated compressed actor names with its former arbiter. */
   @Test
   void itTakesThePlaceOfAnArbiterWithPekkosTransport() throws Exception {
     ActorSystem<String> former = start(arbiter, tls(arbiter), PEKKO);
@@ -223,7 +223,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   /**
-   * Pekko overlooks a greeting that comes just as it gives up the former system at that address.
+   * Pekko ignores a handshake that arrives just as it drops the previous system at that address.
    */
   @Test
   void aMemberIsGreetedAgain() throws Exception {
@@ -266,7 +266,7 @@ class SharedTransportIT extends ControlSystems {
             attempt -> {
               tell(plain, arbiter, "plain");
               tell(foreign, arbiter, "foreign");
-              if (attempt > 10) { // Until then only the strangers have tried.
+              if (attempt > 10) { // Until now, only the untrusted clients have tried to connect.
                 tell(ours, arbiter, "ours");
               }
             });
@@ -293,7 +293,10 @@ class SharedTransportIT extends ControlSystems {
     }
   }
 
-  /** Another protocol; frames that are too long, of negative length, too short, of version 1. */
+  /**
+   * The inputs are another protocol, and frames that are too long, negative, too short or of
+   * version 1.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -315,7 +318,7 @@ class SharedTransportIT extends ControlSystems {
     awaitWord("said once");
   }
 
-  /** Packed with LZ4 it would have 2 GB; the others have a serializer that no member uses. */
+  /** The LZ4 message would expand to 2 GB. The others use a serializer that no member uses. */
   @ParameterizedTest
   @CsvSource({"33, java.lang.String, 87d96df67ffffff000", "20, '', 6e6f", "17, j, 00"})
   void whatNoMemberSendsIsDropped(int serializer, String manifest, String bytes) throws Exception {
@@ -355,7 +358,7 @@ class SharedTransportIT extends ControlSystems {
     awaitWord("found");
   }
 
-  /** So a member learns that the ring has removed it while it was away. */
+  /** This is how a member learns that it was removed from the ring while it was unreachable. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void whoIsQuarantinedIsToldSo(boolean byArbiter) throws Exception {

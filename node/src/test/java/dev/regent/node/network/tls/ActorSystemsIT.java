@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The control systems of members and of strangers, on loopback. */
+/** Connects the control systems of members and of untrusted clients over loopback. */
 class ActorSystemsIT extends ControlSystems {
   private static final int COMPRESSION_MILLIS = 100;
 
@@ -51,7 +51,7 @@ class ActorSystemsIT extends ControlSystems {
             attempt -> {
               tell(plain, called, "plain");
               tell(foreign, called, "foreign");
-              if (attempt > 10) { // Until then only the strangers have tried.
+              if (attempt > 10) { // Until now, only the untrusted clients have tried to connect.
                 tell(ours, called, "ours");
               }
             });

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 
-/** For tests of control systems on loopback, which tell one another words. */
+/** The base class for tests of control systems that exchange strings over loopback. */
 public abstract class ControlSystems {
   private static final int ATTEMPTS = 600;
   private static final int PAUSE_MILLIS = 100;
@@ -37,12 +37,12 @@ public abstract class ControlSystems {
     systems.forEach(ControlSystems::end);
   }
 
-  /** Ends a system as a node does. */
+  /** Terminates a system the way a node does. */
   protected static void end(ActorSystem<?> system) {
     assertThat(ActorSystems.terminate(system)).succeedsWithin(1, TimeUnit.MINUTES);
   }
 
-  /** What is heard first while these attempts are made. */
+  /** Repeats the attempt until a string arrives, and returns that string. */
   protected String firstWord(IntConsumer attempt) throws InterruptedException {
     for (int i = 0; i < ATTEMPTS; i++) {
       attempt.accept(i);
@@ -54,7 +54,7 @@ public abstract class ControlSystems {
     throw new AssertionError("nothing was heard");
   }
 
-  /** Passes over earlier ones that were said again. */
+  /** Waits for this string, and skips duplicates of earlier ones. */
   protected void awaitWord(String word) throws InterruptedException {
     String next = "";
     while (!word.equals(next)) {
@@ -85,7 +85,7 @@ public abstract class ControlSystems {
     return system;
   }
 
-  /** What it is told has been heard. */
+  /** Returns an actor that records the strings that it receives. */
   protected Behavior<String> listener() {
     return Behaviors.receiveMessage(
         word -> {

@@ -6,7 +6,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** Two ends of a connection, in memory. */
+/** Runs a TLS handshake in memory. */
 final class Handshake {
   private static final int ROUNDS = 100;
 
@@ -23,7 +23,7 @@ final class Handshake {
     toClient = ByteBuffer.allocate(packet);
   }
 
-  /** Carries messages between them until both are content; throws what the first one objects. */
+  /** Exchanges messages until the handshake completes, or throws the first error. */
   static void between(SSLEngine client, SSLEngine server) throws SSLException {
     new Handshake(client, server).run();
   }

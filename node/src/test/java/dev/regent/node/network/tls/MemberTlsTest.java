@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both ends of connections between members, and what strangers get. */
+/** Tests both ends of TLS connections between members, and the rejection of other clients. */
 class MemberTlsTest {
   private static final Member MASTER = member("pg-master", 1);
   private static final Member SLAVE = member("pg-slave", 2);

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 
-/** A cluster's authority in a temporary folder, and what members make of its certificates. */
+/** A certificate authority in a temporary directory, which issues certificates for test members. */
 public final class TestCertificates {
   private final Path folder;
   private final Authority authority;
 
-  /** Makes the authority, unless it is there. */
+  /** Creates the authority if it does not exist. */
   public TestCertificates(Path folder) {
     this.folder = folder;
     try {
@@ -27,7 +27,7 @@ public final class TestCertificates {
     }
   }
 
-  /** TLS as that member speaks it, with a new certificate. */
+  /** Issues a certificate and returns the member's TLS configuration. */
   public MemberTls member(Member me, MemberList members) {
     issue(me.name(), Instant.now());
     return open(me.name(), members);
@@ -43,12 +43,12 @@ public final class TestCertificates {
     }
   }
 
-  /** Makes or replaces that member's. */
+  /** Issues or replaces the member's certificate. */
   public void issue(MemberId member, Instant now) {
     issue(folder(member), member, now);
   }
 
-  /** The same for a member at that address. */
+  /** Issues or replaces the certificate of a member at the given address. */
   public void issue(MemberId member, String host, Instant now) {
     issue(folder(member), member, host, now);
   }
@@ -67,7 +67,7 @@ public final class TestCertificates {
     }
   }
 
-  /** With that member's certificate. */
+  /** Returns the directory that contains the member's certificate. */
   public Path folder(MemberId member) {
     return folder.resolve(member.name());
   }

@@ -32,7 +32,7 @@ class HistoryTest {
     history = new History(ME, folder);
   }
 
-  /** Else it would write while the folder is deleted. */
+  /** Otherwise the history would write while its directory is being deleted. */
   @AfterEach
   void end() {
     saved();
@@ -43,7 +43,7 @@ class HistoryTest {
     history.add(change("one"));
     history.add(change("two"));
     saved();
-    Files.writeString( // A crash.
+    Files.writeString( // Simulate a crash during a write.
         folder.resolve("history.jsonl"), "{\"number\":3,\"at", StandardOpenOption.APPEND);
 
     history = new History(ME, folder);
@@ -52,7 +52,7 @@ class HistoryTest {
     assertThat(last(history, 3).json()).contains("\"member\":\"pg-1\"", "\"sentence\":\"three\"");
     assertThat(history.entries()).extracting(Entry::number).containsExactly(1L, 2L, 3L);
     saved();
-    assertThat(lines()).hasSize(4); // The cut one stands alone.
+    assertThat(lines()).hasSize(4); // The truncated entry is on its own line.
     last(new History(ME, folder), 3);
   }
 
@@ -103,7 +103,7 @@ class HistoryTest {
     return Files.readAllLines(folder.resolve("history.jsonl"));
   }
 
-  /** Waits until the entry of that number is there, and those before it. */
+  /** Waits until the entries up to this number exist. */
   private static Entry last(History history, long number) throws InterruptedException {
     BlockingQueue<Entry> arrived = new LinkedBlockingQueue<>();
     history.follow(number - 1, entry -> !arrived.add(entry));

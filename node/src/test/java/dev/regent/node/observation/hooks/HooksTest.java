@@ -41,7 +41,7 @@ class HooksTest {
     history.followNew(entries::add);
   }
 
-  /** Else it would write while the folder is deleted. */
+  /** Otherwise the history would write while its directory is being deleted. */
   @AfterEach
   void end() {
     assertThat(history.awaitSaved(Duration.ofSeconds(20))).isTrue();

@@ -157,7 +157,7 @@ class DiagnosisTest {
     return MemberRowBuilder.from(standby(name, "has no primary to follow")).ready(false).build();
   }
 
-  /** Gossip between two members may break while the third one has both. */
+  /** Gossip between two members may fail while the third member reaches both. */
   @Test
   void aPrimaryWhoseWalArrivesMayServe() {
     assertThat(lines(three("a", silent(primary("p"), 2), standby("s"), arbiter("a"))))
@@ -166,7 +166,7 @@ class DiagnosisTest {
             "What now: p does not answer a, but s is receiving its WAL; run regent status on p");
   }
 
-  /** It would be wrong advice for most restarts, and dangerous for some. */
+  /** This advice would be wrong for most restarts, and dangerous for some. */
   @Test
   void nothingIsProposedBeforeItHasLasted() {
     MemberRow alone =
@@ -198,7 +198,7 @@ class DiagnosisTest {
             .remedy();
   }
 
-  /** Numbers that change would be read aloud again and again. */
+  /** Screen readers would announce a changing number again and again. */
   @Test
   void sentencesDoNotCount() {
     for (ClusterStatus situation : ALL) {

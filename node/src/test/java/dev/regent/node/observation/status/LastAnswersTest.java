@@ -37,12 +37,12 @@ class LastAnswersTest {
         .isEqualTo(Map.of(P, Duration.ofSeconds(3)));
   }
 
-  /** {a primary that hands over answers late} => it does not seem to serve as before. */
+  /** A primary that answers late during a handover must not appear to be serving. */
   @Test
   void noAnswerFromBeforeAnOrderStandsForALaterOne() {
     after(0, PRIMARY, STANDBY, Statuses.arbiter());
     answers.invalidate();
-    after(0, PRIMARY, STANDBY); // These were asked for before.
+    after(0, PRIMARY, STANDBY); // These answers were requested before the command.
     assertThat(after(1, STANDBY, Statuses.arbiter()).members()).doesNotContain(PRIMARY);
 
     after(1, PRIMARY, STANDBY, Statuses.arbiter());

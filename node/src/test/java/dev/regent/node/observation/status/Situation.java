@@ -10,7 +10,7 @@ import dev.regent.protocol.status.MemberRowBuilder;
 import java.util.List;
 import java.util.Optional;
 
-/** What an operator may find a cluster in: a status for each sentence of the {@link Diagnosis}. */
+/** Sample cluster statuses, one for each message of the {@link Diagnosis}. */
 final class Situation {
   private static final String M = "pg-master";
   private static final String S = "pg-slave";
@@ -130,7 +130,7 @@ final class Situation {
     return ClusterStatusBuilder.from(status).clusterState(Optional.of(paused)).build();
   }
 
-  /** A new cluster whose first member cannot begin. */
+  /** Returns a new cluster whose first member cannot create the database. */
   private static ClusterStatus without(MemberRow first) {
     return status(M, List.of(), 0, List.of(M, S, A), first, standby(S, "no data yet"), arbiter(A));
   }
@@ -205,7 +205,7 @@ final class Situation {
     return row(name, "arbiter", "voting");
   }
 
-  /** The same, once it has not answered for so long. */
+  /** Returns the member's row after it has been unreachable for this many seconds. */
   static MemberRow silent(MemberRow row, int seconds) {
     return MemberRowBuilder.builder()
         .member(row.member())

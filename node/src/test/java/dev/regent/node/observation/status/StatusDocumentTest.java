@@ -29,7 +29,7 @@ class StatusDocumentTest {
   void everybodyAnswers() {
     ObjectNode document =
         Statuses.document(Statuses.primary(true), Statuses.standby(COPY_OF_S), Statuses.arbiter());
-    document.remove("mandate"); // As clusterState.
+    document.remove("mandate"); // This key duplicates clusterState.
 
     assertThat(document.toPrettyString().replace(" : ", ": "))
         .isEqualTo(
@@ -216,7 +216,7 @@ class StatusDocumentTest {
         .isEqualTo(status);
   }
 
-  /** As the first release had it, and as a page that is not a member's may be. */
+  /** The first release had fewer keys, and a server that is not a member may send none. */
   @Test
   void whatIsMissingIsUnknown() throws Exception {
     ClusterStatus status =

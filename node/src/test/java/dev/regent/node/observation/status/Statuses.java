@@ -67,23 +67,23 @@ public final class Statuses {
         .resolve();
   }
 
-  /** It is not known for how long the others have been silent. */
+  /** Returns answers that do not say how long the other members have been unreachable. */
   public static Answers answers(List<MemberStatus> answers) {
     return new Answers(answers, Map.of());
   }
 
-  /** What the members' answers say together. */
+  /** Combines the members' answers into a cluster status. */
   public static ClusterStatus status(MemberStatus... answers) {
     return StatusDocument.of(
         settings(7626), currentMembers(settings(7626)), answers(List.of(answers)));
   }
 
-  /** As {@code /regent/status} shows it. */
+  /** Returns the JSON that {@code /regent/status} would serve. */
   public static ObjectNode document(MemberStatus... answers) {
     return StatusDocument.json(status(answers));
   }
 
-  /** As configured. */
+  /** Returns the configured members. */
   public static CurrentMembers currentMembers(NodeSettings settings) {
     return new CurrentMembers(settings.me(), settings.memberList());
   }
@@ -146,7 +146,7 @@ public final class Statuses {
         Optional.empty());
   }
 
-  /** It knows an older cluster state than the others. */
+  /** Returns an arbiter that knows an older cluster state than the other members. */
   public static MemberStatus arbiter() {
     return new MemberStatus(
         A,

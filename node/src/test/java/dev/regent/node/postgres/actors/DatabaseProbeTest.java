@@ -61,7 +61,9 @@ class DatabaseProbeTest {
     answer();
   }
 
-  /** {a question is under way, a standby's session ends} => its answer may still have that one. */
+  /**
+   * If a standby disconnects while a poll is running, the result may still include that standby.
+   */
   @Test
   void asksOnceMoreWhenTheAnswerMayBeOld() throws Exception {
     probe.tell(new Poller.Within(Duration.ofMillis(10)));

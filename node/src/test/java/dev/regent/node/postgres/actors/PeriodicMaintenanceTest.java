@@ -26,7 +26,7 @@ class PeriodicMaintenanceTest {
       new PeriodicMaintenance(this::call, () -> call(List.of()));
   private ActorRef<Poller.Command> actor = stage.probe(Poller.Command.class).getRef();
 
-  /** One call to keep the slots of these members, which ends when the test says so. */
+  /** One maintenance run for these members. The test decides when it completes. */
   private record Call(List<Upstream> others, CompletableFuture<Void> end) {}
 
   private static Upstream upstream(String name) {

@@ -46,7 +46,7 @@ class PromotionRequestsTest {
     assertThat(watch.getAllLogEntries()).isEmpty();
   }
 
-  /** What another user may leave in a folder that all can write to. */
+  /** The files that another user could leave in a world-writable directory. */
   private enum Trap {
     LINK {
       @Override

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** In which order calls reach PostgreSQL; the {@code IT}s show that a real server obeys them. */
+/** Tests the order of the calls to PostgreSQL. The integration tests cover the real server. */
 class ServerActuatorTest {
   private static final Position END = new Position(2, Lsn.parse("0/6000000"));
 
@@ -44,7 +44,7 @@ class ServerActuatorTest {
     kit.shutdownTestKit();
   }
 
-  /** A PostgreSQL whose stops and kills end when the test says so. */
+  /** Returns a PostgreSQL whose stops and kills complete when the test says so. */
   @SuppressWarnings("unchecked")
   private Postgres slowly() {
     return (Postgres)
@@ -75,7 +75,7 @@ class ServerActuatorTest {
     assertThat(calls.poll(1, TimeUnit.MINUTES)).isEqualTo(method);
   }
 
-  /** {a stop and a kill are under way} => a late kill would end the server that is started next. */
+  /** If a stop and a kill are both pending, a late kill could hit the next server. */
   @Test
   void startsWhenEveryEndThatWasOrderedHasCome() throws Exception {
     called("onExit");
@@ -96,7 +96,10 @@ class ServerActuatorTest {
     called("start");
   }
 
-  /** {shut down, an archive_command still runs} => the successor need not wait, a start must. */
+  /**
+   * While an archive_command outlives the shutdown, the successor need not wait, but a new start
+   * must.
+   */
   @Test
   void tellsOfTheShutDownBeforeTheLastProcessHasEnded() throws Exception {
     called("onExit");

@@ -38,7 +38,7 @@ class AdoptedBackupIT {
 
   @TempDir Path folder;
 
-  /** As an operator makes one, into another member's data directory. */
+  /** Takes a base backup into another member's data directory, as an operator would. */
   private static void backUp(
       TestMember source, Path binaries, String user, TestMember to, String... options)
       throws Exception {
@@ -81,7 +81,7 @@ class AdoptedBackupIT {
     }
   }
 
-  /** Nothing in it says where its timeline began. */
+  /** The backup does not say where its timeline began. */
   @Test
   void s13BackupOfAStandbyWithoutAHistoryIsClonedAnew() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -97,7 +97,7 @@ class AdoptedBackupIT {
     }
   }
 
-  /** Its WAL is of two timelines; a tool that restores leaves a recovery.signal. */
+  /** The backup's WAL spans two timelines, and restore tools leave a recovery.signal. */
   @Test
   void backupFromBeforeTheFoundingIsAdoptedWhereItStands() throws Exception {
     try (TestMember one = TestMember.member("one", folder);
@@ -138,7 +138,7 @@ class AdoptedBackupIT {
     }
   }
 
-  /** It begins in the history of both, and ends in that of the old primary only. */
+  /** The backup begins in the common history, and ends in WAL that only the old primary has. */
   @Test
   void s13BackupThatEndsInAnotherPastIsClonedAnew() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);

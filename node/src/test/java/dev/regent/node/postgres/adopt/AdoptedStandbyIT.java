@@ -60,7 +60,7 @@ class AdoptedStandbyIT {
     standby.app("drop table streamed");
   }
 
-  /** Its WAL has come, and the server that is to replay it dies. */
+  /** The WAL has been fetched, and then the server that replays it dies. */
   static void isInterrupted(TestMember standby, TestMember primary) throws Exception {
     JdbcPostgres mortal = standby.with(OddBinaries.dyingAtReplay(standby));
     assertThatThrownBy(() -> standby.ask("join", mortal.cloneFrom(primary.upstream())))

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An existing database becomes a cluster's first primary, with all that is in it. */
+/** An existing database becomes a cluster's first primary, with all of its content. */
 @NeedsPostgres
 class AdoptionIT {
   private static final String[] CONFIGURATION = {
@@ -115,7 +115,7 @@ class AdoptionIT {
       assertThat(setting(one, "wal_level")).isEqualTo("logical");
       assertThat(setting(one, "fsync")).isEqualTo("on");
       assertThat(setting(one, "restore_command")).isEmpty();
-      try (Connection app = one.app()) { // Its password is that of the secrets.
+      try (Connection app = one.app()) { // The role has the password from the secrets directory.
         assertThat(
                 FormerServer.text(app, "select rolconnlimit from pg_roles where rolname = 'app'"))
             .isEqualTo("9");
@@ -152,7 +152,7 @@ class AdoptionIT {
     }
   }
 
-  /** Killed after more and more lines of SQL in single-user mode; a new node begins again. */
+  /** The adoption is killed after an increasing number of SQL lines, and a new node repeats it. */
   @Test
   void interruptedAdoptionIsRepeated() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
@@ -161,7 +161,7 @@ class AdoptionIT {
       for (int lines = 0; !adopts(one, lines); lines = lines * 2 + 1) {
         assertThat(lines).isLessThan(100);
       }
-      marking(one, true).mark(); // As if it had ended before it took the mark away.
+      marking(one, true).mark(); // Simulate a crash before the mark was removed.
       assertThat(one.ask("inspect", one.postgres.inspect()))
           .isInstanceOf(DataDirectory.Present.class);
       one.ask("start", one.postgres.start());
@@ -171,7 +171,7 @@ class AdoptionIT {
     }
   }
 
-  /** Also after PostgreSQL has run with Regent's files, as long as it took no writes. */
+  /** This also holds after PostgreSQL has run with Regent's files, if it accepted no writes. */
   @Test
   void everythingIsUndoneUntilAClientCouldHaveWritten() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
@@ -217,7 +217,7 @@ class AdoptionIT {
     return adopts(member, lines);
   }
 
-  /** The names on its first level, with the text of configuration files. */
+  /** Returns the top-level file names, with the content of configuration files. */
   private static Map<String, String> files(TestMember member) throws IOException {
     Map<String, String> files = new TreeMap<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(member.settings.dataDirectory())) {

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What `regent adopt` finds, and what a node leaves alone. */
+/** Tests what {@code regent adopt} reports, and what a node leaves unchanged. */
 @NeedsPostgres
 class AdoptionRequestIT {
   @TempDir Path folder;
@@ -23,7 +23,7 @@ class AdoptionRequestIT {
     return new AdoptionRequest(member.me, member.settings, founder).assess();
   }
 
-  /** S13: neither a node nor the mark stops it, until the operator asks for that. */
+  /** S13: a running server is stopped only at the operator's request. */
   @Test
   void aServerThatRunsIsLeftAloneUntilItIsToBeStopped() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
@@ -43,7 +43,7 @@ class AdoptionRequestIT {
       assertThat(one.ask("inspect", one.postgres.inspect()))
           .isInstanceOf(DataDirectory.Adoptable.class);
 
-      former.start(); // The old way still works.
+      former.start(); // The server still starts without Regent.
       assertThatThrownBy(() -> one.ask("look", one.postgres.refuseForeignServer()))
           .hasMessageContaining("did not start");
       former.stop();
@@ -52,7 +52,7 @@ class AdoptionRequestIT {
     }
   }
 
-  /** Read from its files: nothing is started, and nothing written. */
+  /** The check reads only files. It starts nothing and writes nothing. */
   @Test
   void whatRegentCannotPromiseIsSaidBeforehand() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
@@ -139,7 +139,7 @@ class AdoptionRequestIT {
     }
   }
 
-  /** On the very binaries and locales that would run it. */
+  /** The check uses the binaries and locales that would run the database. */
   @Test
   void whatThisSystemLacksIsSaidAllAtOnceAndHowItGetsThere() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {

@@ -23,12 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Data directories as images, distributions and other tools leave them, each adopted. */
+/** Adopts data directories that images, distributions and other tools have created. */
 @NeedsPostgres
 class OriginsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** The first official image whose volume has the database in a folder. */
+  /**
+   * The first version of the official image that keeps the database in a subdirectory of its
+   * volume.
+   */
   private static final int WITH_A_FOLDER = 18;
 
   @TempDir Path folder;
@@ -37,7 +40,7 @@ class OriginsIT {
     return IntStream.rangeClosed(KnownVersions.OLDEST, KnownVersions.NEWEST);
   }
 
-  /** A shop of a thousand sales, whose clerk logs in with a password. */
+  /** Creates a table with a thousand sales, and a role that logs in with a password. */
   private static FormerServer open(FormerServer former) throws Exception {
     former.start();
     former.run(
@@ -55,7 +58,7 @@ class OriginsIT {
     return new AdoptionRequest(member.me, member.settings, true).assess();
   }
 
-  /** Adopts it as the founder of a cluster does, and counts the sales as a client. */
+  /** Adopts the database as a cluster's first member does, and counts the sales as a client. */
   private static void serves(TestMember member, int sales) throws Exception {
     assertThat(look(member).obstacles()).isEmpty();
     new AdoptionRequest(member.me, member.settings, true).mark();
@@ -75,7 +78,7 @@ class OriginsIT {
     }
   }
 
-  /** {@code POSTGRES_USER} has made its superuser: there is no role postgres. */
+  /** The superuser comes from {@code POSTGRES_USER}, so there is no role postgres. */
   @ParameterizedTest(name = "PostgreSQL {0}")
   @MethodSource("known")
   void volumeOfAnOfficialImage(int major) throws Exception {
@@ -109,7 +112,7 @@ class OriginsIT {
     Files.move(volume, data);
   }
 
-  /** Its configuration is in {@code /etc/postgresql}, and has a folder of more. */
+  /** The configuration is in {@code /etc/postgresql}, and includes a directory. */
   @Test
   void clusterOfDebian() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
@@ -157,7 +160,7 @@ class OriginsIT {
     }
   }
 
-  /** Its main file includes the former one, and says whom a standby follows and until when. */
+  /** Patroni's main configuration file includes the original one, and has recovery settings. */
   @Test
   void serverThatPatroniRan() throws Exception {
     try (TestMember one = TestMember.member("one", folder, Map.of())) {
@@ -209,7 +212,7 @@ class OriginsIT {
     }
   }
 
-  /** It was a standby once; its library and its extension are not installed here. */
+  /** The server was once a standby. The repmgr library and extension are not installed here. */
   @Test
   void serverThatRepmgrRan() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
@@ -238,7 +241,7 @@ class OriginsIT {
     }
   }
 
-  /** It recovers first, as far as the archive goes. */
+  /** The backup first recovers to the end of the archive. */
   @Test
   void restoredBackupOfPgBackRest() throws Exception {
     Path archive = Files.createDirectory(folder.resolve("archive"));

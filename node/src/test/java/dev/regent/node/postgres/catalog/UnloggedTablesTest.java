@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** On catalogs made here, in the layout of PostgreSQL 17. */
+/** Uses synthetic catalog files in the layout of PostgreSQL 17. */
 class UnloggedTablesTest {
   private static final Logger LOG = LoggerFactory.getLogger(UnloggedTablesTest.class);
 
@@ -51,7 +51,7 @@ class UnloggedTablesTest {
     return page;
   }
 
-  /** What runs with a member's memory: the first look takes longest. */
+  /** The program that runs with a member's heap limit. The first scan takes the longest. */
   static final class Member {
     private Member() {}
 
@@ -66,7 +66,7 @@ class UnloggedTablesTest {
     }
   }
 
-  /** A schema for each customer makes such databases. */
+  /** Databases with a schema for each customer have this many tables. */
   @Test
   void aMemberReadsTheCatalogOfAMillionTables() throws Exception {
     Files.writeString(data.resolve("PG_VERSION"), "17\n");

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written for PostgreSQL to read. */
+/** Tests the configuration files that Regent generates for PostgreSQL. */
 class GeneratedFilesTest {
   private static final MemberId ME = new MemberId("pg-master");
   private static final Tls TLS = new Tls(true, Path.of("/tls"));
@@ -55,7 +55,7 @@ class GeneratedFilesTest {
         .isEqualTo(new RuntimeSettings("", "", "ANY 1 (\"b\")", "regent_b", "", "", "", "on 7"));
   }
 
-  /** A server with {@code wal_level = replica} would end if it were told to copy slots. */
+  /** A server with {@code wal_level = replica} would exit if it were told to synchronize slots. */
   @Test
   void onlyAStandbyThatIsToCopySlotsHasItOn() {
     RuntimeSettings replica = RuntimeSettings.EMPTY.streaming("host='b'", "regent_a");
@@ -66,7 +66,7 @@ class GeneratedFilesTest {
     assertThat(logical.detached().render()).doesNotContain("sync_replication_slots");
   }
 
-  /** A subscription of a primary's own may wait for a busy publisher. */
+  /** A primary's own subscription may have to wait for a busy publisher. */
   @Test
   void onlyAStandbyGivesItsPrimaryUpSoon() {
     RuntimeSettings standby = RuntimeSettings.EMPTY.streaming("host='b'", "");
@@ -269,7 +269,7 @@ class GeneratedFilesTest {
             """);
   }
 
-  /** Those that initdb writes for replication are nobody's wish. */
+  /** The replication lines that initdb writes were not chosen by the operator. */
   @Test
   void formerLinesThatLetNobodyInAreNamed() {
     String former =
@@ -305,7 +305,9 @@ class GeneratedFilesTest {
         .isEqualTo(admits);
   }
 
-  /** S5: with it a standby would get WAL from elsewhere than its upstream. */
+  /**
+   * S5: with a real restore_command, a standby would get WAL from a source other than its upstream.
+   */
   @Test
   void restoreCommandOnlyComparesWhatTheArchiveRefuses() {
     Map<String, String> own =
@@ -335,7 +337,7 @@ class GeneratedFilesTest {
     return new ServerSettings.Place(Path.of("/data"), limits, former, List.of());
   }
 
-  /** Going back to {@code replica} waits for them: PostgreSQL would not start. */
+  /** PostgreSQL would not start with {@code wal_level = replica} while logical slots exist. */
   @Test
   void logicalSlotsThatAreLeftKeepTheWalLevel() {
     ServerSettings.Place left =
@@ -413,7 +415,7 @@ class GeneratedFilesTest {
     assertThat(Files.readString(folder.resolve("pg_hba.conf"))).doesNotContain("hostnossl");
   }
 
-  /** Members know it by its certificate, whichever its clients would like. */
+  /** Members identify the server by this certificate, even if clients would prefer another. */
   @Test
   void theServerHasTheMembersCertificate() {
     assertThat(ServerSettings.render(ME, settings(Map.of()), 17, place(Map.of(), Map.of())))

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever clients do or hold, a member gets its copy of the data. */
+/** A member can be cloned regardless of what clients do or lock. */
 @NeedsPostgres
 class CloneIT {
   private static final int CONNECTIONS = 14;
@@ -82,7 +82,7 @@ class CloneIT {
     return all;
   }
 
-  /** All that can be read is there twice, and the table is named until it has another file. */
+  /** All readable data is copied, and the damaged table is reported until it has been rewritten. */
   @Test
   void damagedPageIsToldAndKeepsNoCopyAway() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -118,7 +118,7 @@ class CloneIT {
         member.settings.dataDirectory().resolve(path.getString(1)).toFile(), "rw");
   }
 
-  /** Its server first replays all WAL of the time of the clone, and streams only then. */
+  /** The server replays all WAL from the time of the clone before it starts to stream. */
   @Test
   void whatIsWrittenAfterACloneIsKeptForIt() throws Exception {
     Map<String, String> sparing = Map.of("wal_keep_size", "0", "max_connections", "20");
@@ -158,7 +158,7 @@ class CloneIT {
     }
   }
 
-  /** It knows no database for members, and neither does its pg_hba.conf. */
+  /** An older primary has no database for members, and no pg_hba.conf line for it. */
   @Test
   void primaryOfAnOlderReleaseIsCopied() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -186,7 +186,7 @@ class CloneIT {
     }
   }
 
-  /** As where its own disk was replaced. */
+  /** This happens when the standby's WAL disk was replaced. */
   @ParameterizedTest(name = "its log goes to {0}")
   @ValueSource(strings = {"syslog", "csvlog"})
   void standbyWithoutItsWalIsAtFaultItself(String log) throws Exception {
@@ -205,7 +205,9 @@ class CloneIT {
     }
   }
 
-  /** PostgreSQL can reserve none of them, so clients lose what is beyond their own. */
+  /**
+   * PostgreSQL cannot reserve WAL senders, so Regent disconnects clients that exceed their share.
+   */
   @Test
   void clientsWithAllSendersKeepNoCopyAway() throws Exception {
     List<Connection> readers = new ArrayList<>();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What a member has already is not sent to it again. */
+/** Data that a member already has is not sent again. */
 @NeedsPostgres
 class ContinuedCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -66,7 +66,7 @@ class ContinuedCloneIT {
     }
   }
 
-  /** Begins a clone and ends it when most is there; returns what is left of it. */
+  /** Starts a clone, interrupts it near the end, and returns the partial directory. */
   private static Path breakOff(TestMember one, TestMember two) throws Exception {
     Path begun = two.settings.dataDirectory().resolveSibling("data.regent/clone");
     CompletableFuture<DataDirectory.Present> clone =

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long copies take, beside {@code pg_basebackup} alone, and what clients feel of them. With
- * {@code -Dregent.gigabytes=10}, on a machine that does nothing else.
+ * Compares the time of a clone with plain {@code pg_basebackup}, and measures its effect on
+ * clients. Run it with {@code -Dregent.gigabytes=10} on an idle machine.
  */
 @EnabledIfSystemProperty(
     named = "regent.gigabytes",
@@ -86,7 +86,8 @@ class CopySpeedIT {
     standby.ask("start", standby.postgres.start());
     standby.ask("follow", standby.postgres.follow(primary.upstream()));
     primary.awaitStreaming(standby);
-    standby.ask("slots", standby.postgres.runMaintenance()); // As its node does every few seconds.
+    // A real node does this every few seconds.
+    standby.ask("slots", standby.postgres.runMaintenance());
   }
 
   private static void changeOnePercent(TestMember member, int part) throws Exception {
@@ -118,7 +119,7 @@ class CopySpeedIT {
     return seconds;
   }
 
-  /** Runs it while a client commits; returns the seconds that it took. */
+  /** Runs the copy while a client commits, and returns its duration in seconds. */
   private static double felt(TestMember primary, String what, Callable<?> copy) throws Exception {
     AtomicBoolean enough = new AtomicBoolean();
     CompletableFuture<List<Long>> client =
@@ -141,7 +142,7 @@ class CopySpeedIT {
     return seconds;
   }
 
-  /** How long each took, in nanoseconds, the quickest first. */
+  /** Returns the commit latencies in nanoseconds, in ascending order. */
   private static List<Long> commits(TestMember primary, AtomicBoolean enough) {
     List<Long> taken = new ArrayList<>();
     try (Connection connection = primary.app();
@@ -165,7 +166,7 @@ class CopySpeedIT {
     return null;
   }
 
-  /** All bytes that this machine has sent to itself. */
+  /** Returns the number of bytes sent over the loopback interface. */
   private static long sent() throws Exception {
     return Files.readAllLines(Path.of("/proc/net/dev")).stream()
         .filter(line -> line.strip().startsWith("lo:"))

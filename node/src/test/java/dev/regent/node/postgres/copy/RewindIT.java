@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An old primary that wrote on after another was promoted. */
+/** Rewinds an old primary that kept writing after another member was promoted. */
 @NeedsPostgres
 class RewindIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -102,7 +102,7 @@ class RewindIT {
     }
   }
 
-  /** {@code pg_rewind} needs it back to the last checkpoint that both have. */
+  /** {@code pg_rewind} needs the WAL back to the last common checkpoint. */
   @Test
   void walThatTheOldPrimaryHasRemovedComesFromTheNewOne() throws Exception {
     Map<String, String> own = Map.of("wal_keep_size", "0");
@@ -115,7 +115,7 @@ class RewindIT {
           two,
           () -> {
             nextSegments(one);
-            one.checkpoint(); // Removes what is older than this one's predecessor.
+            one.checkpoint(); // This removes the WAL from before the previous checkpoint.
             one.checkpoint();
           });
       one.ask("rewind", one.postgres.rewindTo(two.upstream()));
@@ -124,7 +124,8 @@ class RewindIT {
   }
 
   /**
-   * It was made too late to be copied, and its reader goes on when this member is primary again.
+   * The slot was created too late to be synchronized. Its consumer continues when this member is
+   * primary again.
    */
   @Test
   void slotThatIsToSurviveAndThatTheNewPrimaryLacksIsKept() throws Exception {
@@ -166,7 +167,10 @@ class RewindIT {
     }
   }
 
-  /** Else the server would wait for WAL before it opens, and it starts without upstream (S5). */
+  /**
+   * Otherwise the server would wait for WAL before it opens, but it starts without an upstream
+   * (S5).
+   */
   @Test
   void rewindThatIsMadeUnderLoadStartsStreamingFromNobody() throws Exception {
     try (TestMember one = rewindable("one");
@@ -190,7 +194,7 @@ class RewindIT {
     }
   }
 
-  /** The end that recovery must reach is what the primary has inserted, on disk or not. */
+  /** Recovery must reach the primary's insert position, which may not have been flushed. */
   @Test
   void rewindOfWhatThePrimaryHasNotFlushedStartsStreamingFromNobody() throws Exception {
     try (TestMember one = rewindable("one");
@@ -241,7 +245,7 @@ class RewindIT {
     }
   }
 
-  /** PostgreSQL's own words for WAL that is needed and gone are many; all of them are a failure. */
+  /** PostgreSQL has many messages for missing WAL, and all of them count as a failure. */
   @Test
   void whatFailsOnceItHasBegunIsNeverStartedAndIsClonedThen() throws Exception {
     try (TestMember one = rewindable("one");

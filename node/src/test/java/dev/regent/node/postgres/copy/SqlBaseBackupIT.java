@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members with no more than initdb, pg_ctl and postgres, side by side on one machine. */
+/** Clones members that have only initdb, pg_ctl and postgres. */
 @NeedsPostgres
 class SqlBaseBackupIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -100,7 +100,7 @@ class SqlBaseBackupIT {
     }
   }
 
-  /** A clone that is ordered and cancelled at once may not have begun by then. */
+  /** A clone that is cancelled immediately may not have started yet. */
   @Test
   void stopEndsACopyThatHasYetToBegin() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
@@ -112,7 +112,7 @@ class SqlBaseBackupIT {
     }
   }
 
-  /** Idle all along the copy, which its slot must outlive. */
+  /** The session that holds the slot is idle during the whole copy. */
   @Test
   void operatorsTimeoutForIdleSessionsIsNotForTheCopys() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
@@ -120,7 +120,8 @@ class SqlBaseBackupIT {
       Path generated = one.settings.dataDirectory().resolve("regent.conf");
       Files.writeString(generated, "idle_session_timeout = '1min'\n", StandardOpenOption.APPEND);
       superuser.run("select pg_reload_conf()");
-      String shown = "SHOW idle_session_timeout"; // Replication knows it in capitals only.
+      // Replication connections accept this command only in upper case.
+      String shown = "SHOW idle_session_timeout";
       assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, shown).equals("1min"))).isTrue();
       try (Session reservation = one.sessions().replicator(one.upstream(), TIMEOUT)) {
         assertThat(reservation.text(shown)).isEqualTo("0");
@@ -128,7 +129,7 @@ class SqlBaseBackupIT {
     }
   }
 
-  /** So that the clients of the source do not feel it. */
+  /** The limit protects the clients of the source. */
   @Test
   void noMoreIsSentInASecondThanTheLimit() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
@@ -157,7 +158,7 @@ class SqlBaseBackupIT {
     }
   }
 
-  /** Numbers from 1 on, one per commit; how many. */
+  /** Inserts consecutive numbers from 1, one per commit, and returns the count. */
   private static long write(TestMember primary, AtomicBoolean enough) {
     long written = 0;
     try (Connection connection = primary.app();
@@ -178,7 +179,7 @@ class SqlBaseBackupIT {
     return ControlFile.of(trial.settings.dataDirectory());
   }
 
-  /** What SQL does not tell is taken from the file. */
+  /** Reads the control data by SQL, and takes the remaining fields from the file. */
   private static ControlFile told(TestMember trial) throws Exception {
     ControlFile file = read(trial);
     try (Session session = trial.superuser()) {

@@ -46,7 +46,7 @@ class StandbyCloneIT {
     try {
       return FormerServer.text(member.app(), sql);
     } catch (SQLException e) {
-      return String.valueOf(e.getMessage()); // The table has yet to come.
+      return String.valueOf(e.getMessage()); // The table has not been replicated yet.
     }
   }
 
@@ -81,8 +81,8 @@ class StandbyCloneIT {
   }
 
   /**
-   * Of a former primary, which has all that a primary has, and a mark of its promotion; its last
-   * restartpoint is of the timeline before.
+   * The source is a former primary, so it has a promotion mark, and its last restartpoint is on the
+   * previous timeline.
    */
   @ParameterizedTest(name = "over SQL: {0}")
   @ValueSource(booleans = {false, true})
@@ -139,7 +139,7 @@ class StandbyCloneIT {
     }
   }
 
-  /** Else the clone's server would wait for the other timeline's WAL, without an upstream. */
+  /** Otherwise the clone's server would wait for the new timeline's WAL without an upstream. */
   @Test
   void standbyThatFollowsAPromotionMeanwhileIsNotCloned() throws Exception {
     try (TestMember one = member("one", false).asFirstPrimary();
@@ -163,7 +163,7 @@ class StandbyCloneIT {
     }
   }
 
-  /** A standby's checkpoint does nothing until it has replayed one of its primary's. */
+  /** A standby's checkpoint does nothing until it has replayed a checkpoint of its primary. */
   private static boolean isOnDisk(TestMember standby, int timeline) throws Exception {
     standby.checkpoint();
     try (Session session = standby.superuser()) {

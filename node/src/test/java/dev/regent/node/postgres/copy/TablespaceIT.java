@@ -15,7 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A database with a tablespace: outside the data directory, and at one place on every member. */
+/** Tests a tablespace outside the data directory, at the same path on every member. */
 @NeedsPostgres
 class TablespaceIT {
   private static final String SUM = "select count(*) || ' ' || sum(n) from far";
@@ -45,7 +45,7 @@ class TablespaceIT {
     }
   }
 
-  /** What a member's status says of a server that does not start is what this fails with. */
+  /** The member's status shows the message of this failure. */
   @Test
   void standbyWithoutItsFolderSaysWhichOneIsMissing() throws Exception {
     Path space = Files.createDirectory(folder.resolve("space"));

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The control files of servers that ran with 77 connections, 9 worker processes, 6 WAL senders, 5
- * prepared transactions and 70 locks per transaction, and what those servers told by SQL.
+ * Compares control files with what their servers reported by SQL. The servers ran with 77
+ * connections, 9 worker processes, 6 WAL senders, 5 prepared transactions and 70 locks per
+ * transaction.
  */
 @EnabledIf("recordedInThisByteOrder")
 class ControlFileTest {

@@ -18,7 +18,7 @@ import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** S4: after which boots a copy is still itself, through a life of real servers. */
+/** S4: tests with real servers after which reboots a copy keeps its id. */
 @NeedsPostgres
 class CopyFileIT {
   private static final String ANY = "-";
@@ -51,7 +51,10 @@ class CopyFileIT {
     }
   }
 
-  /** As long as its primary runs the one level, and from when it is to run the other. */
+  /**
+   * The standby records {@code remote_write} before the primary relies on it, and checks the level
+   * when it connects.
+   */
   @Test
   void aStandbyThatStreamsNotesItBeforeCommitsRelyOnItAndAsksWhenItStartsAnew() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -74,7 +77,8 @@ class CopyFileIT {
       follows(two, one);
       assertThat(boot(two)).as("statements may go on as they began").isEqualTo(CopyFile.boot());
 
-      two.ask("promote", two.postgres.promote(new Epoch(2))); // By force: it has not detached.
+      // This is a forced promotion, because the standby has not detached.
+      two.ask("promote", two.postgres.promote(new Epoch(2)));
       two.ask("stop", two.postgres.stop());
       two.postgres = two.reborn();
       two.ask("note", two.postgres.confirmFromMemory());
@@ -96,7 +100,7 @@ class CopyFileIT {
     }
   }
 
-  /** By another run of its node, which knows nothing of the one before. */
+  /** Follows the primary with a new node, which knows nothing of the previous one. */
   private static void follows(TestMember standby, TestMember primary) throws Exception {
     standby.ask("stop", standby.postgres.stop());
     standby.postgres = standby.reborn();

@@ -50,7 +50,7 @@ class CopyFileTest {
     Optional<Copy> another = file.read();
     assertThat(another).isPresent().isNotEqualTo(Optional.of(COPY));
 
-    file.settle("third"); // It has confirmed nothing under its new name.
+    file.settle("third"); // The copy has confirmed nothing under its new id.
     assertThat(file.read()).isEqualTo(another);
   }
 

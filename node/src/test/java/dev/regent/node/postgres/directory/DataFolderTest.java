@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A swap that a crash interrupted after each of its steps. */
+/** Tests a directory swap that a crash interrupts after each step. */
 class DataFolderTest {
   @TempDir Path parent;
   private DataFolder folder;
@@ -125,7 +125,7 @@ class DataFolderTest {
     assertThat(names()).containsExactly("data");
   }
 
-  /** An operator's, who put the recorded copy back as he was told. */
+  /** An operator may have put the recorded copy there, as the status advised. */
   @Test
   void whatElseStandsBesideTheDataStays() throws Exception {
     List<String> others = List.of("data.clone", "data.initdb", "data.old", "data.rewind");

@@ -19,10 +19,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Full, locked or with one process that hangs is not dead; a stopped postmaster is. */
+/**
+ * A server that is full, locked or has one hung process is alive. A suspended postmaster is not.
+ */
 @NeedsPostgres
 class ProbesIT {
-  /** An open session is asked more than twice meanwhile. */
+  /** This is long enough for more than two checks of an open session. */
   private static final Duration LONG = Duration.ofMillis(2500);
 
   private static final Duration LOOK = Duration.ofMillis(100);
@@ -100,7 +102,10 @@ class ProbesIT {
     }
   }
 
-  /** Also after it has been asked again; on a busy machine an answer may be late in between. */
+  /**
+   * Asserts that the server stays healthy over several probes. A single answer may be late on a
+   * busy machine.
+   */
   private static void staysWell(TestMember one, String situation) throws Exception {
     long later = System.nanoTime() + LONG.toNanos();
     while (System.nanoTime() - later < 0) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a program in initdb's place that notes how it was called. */
+/** Replaces initdb with a program that records its arguments. */
 class InitdbTest {
   private static final String OWN = "--locale-provider=builtin --builtin-locale=C.UTF-8";
 

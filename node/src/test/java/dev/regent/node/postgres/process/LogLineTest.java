@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** As PostgreSQL 15 to 19 log it. */
+/** The samples are log lines of PostgreSQL 15 to 19. */
 class LogLineTest {
   private static Optional<ProcessFailure> failureIn(String line) {
     return LogLine.parse(line).flatMap(LogLine::failure);

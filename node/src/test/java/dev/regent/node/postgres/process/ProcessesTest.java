@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a process that bears the name of PostgreSQL's, in a directory that stands for its data. */
+/** Uses a process with PostgreSQL's name that runs in a fake data directory. */
 class ProcessesTest {
   @TempDir Path folder;
   private Process victim;
@@ -49,7 +49,7 @@ class ProcessesTest {
     assertThat(Processes.isServer(lockFile)).isTrue();
   }
 
-  /** An upgrade replaces the code on disk under a guard that has yet to kill. */
+  /** A package upgrade may replace the guard's code on disk before the guard has to kill. */
   @Test
   void whoHasRehearsedNeedsNoMoreOfItsCode() throws Exception {
     Disk disk = new Disk();

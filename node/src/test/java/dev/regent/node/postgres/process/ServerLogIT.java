@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** PostgreSQL's log reaches the logger for which logback.xml has an appender of its own. */
+/** PostgreSQL's log reaches the logger that has its own appender in logback.xml. */
 @NeedsPostgres
 class ServerLogIT {
   private static final String PREFIX =

@@ -20,7 +20,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replication slots of subscribers, which a standby copies for the time after a failover. */
+/**
+ * Tests subscribers' replication slots, which a standby synchronizes so that they survive a
+ * failover.
+ */
 @NeedsPostgres
 class LogicalSlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -92,7 +95,7 @@ class LogicalSlotsIT {
     }
   }
 
-  /** As members of an older release do, which have no such database. */
+  /** Members of an older release have no database for members. */
   @Test
   void aPrimaryThatTellsNoSlotsIsFollowedAllTheSame() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
@@ -114,7 +117,7 @@ class LogicalSlotsIT {
     }
   }
 
-  /** PostgreSQL itself would not start. */
+  /** Without Regent, PostgreSQL would not start. */
   @Test
   void aSlotThatIsLeftDoesNotKeepAServerWithoutWalLevelLogicalFromStarting() throws Exception {
     try (TestMember one = member("one").asFirstPrimary()) {

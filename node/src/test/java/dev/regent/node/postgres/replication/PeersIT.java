@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may replicate changes while the server runs. */
+/** The members that may replicate change while the server is running. */
 @NeedsPostgres
 class PeersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A standby that gets WAL from others than its primary, which is in another site. */
+/** Tests a standby whose primary is in another site, and that gets its WAL from another standby. */
 @NeedsPostgres
 class RemoteUpstreamIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -19,7 +19,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A standby that is to replay an hour later, because its primary is in another site. */
+/** Tests a standby in another site that replays WAL with a delay of one hour. */
 @NeedsPostgres
 class ReplayDelayIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -102,7 +102,7 @@ class ReplayDelayIT {
     return standby.ask("look", standby.postgres.replication());
   }
 
-  /** As PostgreSQL has it now; the node looks at replication all the time. */
+  /** Whether PostgreSQL currently delays replay. A real node polls replication continuously. */
   private static boolean isDelayed(TestMember standby) throws Exception {
     look(standby);
     try (Session session = standby.superuser()) {

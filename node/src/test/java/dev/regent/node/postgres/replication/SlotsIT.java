@@ -107,7 +107,7 @@ class SlotsIT {
     }
   }
 
-  /** Its receivers stream for a moment each, again and again, before they are refused. */
+  /** The WAL receiver streams for a moment on each attempt before it is refused. */
   @Test
   void standbyWhoseWalIsGoneIsNeverSeenToReceive() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
@@ -126,7 +126,7 @@ class SlotsIT {
     }
   }
 
-  /** Its own log is in a file, with an operator's prefix. */
+  /** The standby's own log goes to a file, with a custom prefix. */
   @Test
   void standbyLearnsFromItsPrimaryThatItsWalIsGone() throws Exception {
     Map<String, String> settings = new HashMap<>(SPARING);
@@ -158,7 +158,8 @@ class SlotsIT {
   }
 
   /**
-   * As much as a segment of 16 MB, with a row; what nothing holds is gone after two checkpoints.
+   * Writes this many WAL segments of 16 MB, each with a row. Two checkpoints remove WAL that no
+   * slot retains.
    */
   private static void writeSegments(TestMember primary, int count) throws Exception {
     try (Session session = primary.superuser()) {

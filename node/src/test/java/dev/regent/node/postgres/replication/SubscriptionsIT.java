@@ -61,7 +61,7 @@ class SubscriptionsIT {
     }
   }
 
-  /** The same setting is the pause before a standby reconnects, which has to be short. */
+  /** The same setting is a standby's reconnect delay, which has to be short. */
   @Test
   void failingSubscriptionIsRetriedAtPostgresqlsOwnPace() throws Exception {
     String pause = "show wal_retrieve_retry_interval";
@@ -80,7 +80,7 @@ class SubscriptionsIT {
     }
   }
 
-  /** S10: no firewall is between it and the server. */
+  /** S10: no firewall can block a subscription's worker. */
   @Test
   void aPrimaryWithoutALeaseTakesInNothing() throws Exception {
     try (Pair pair = Pair.start(folder)) {
@@ -106,7 +106,7 @@ class SubscriptionsIT {
     }
   }
 
-  /** The same for a procedure that never ends, and asks the other server again and again. */
+  /** The same must hold for a procedure that keeps querying another server. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -143,7 +143,7 @@ class SubscriptionsIT {
       pair.one.postgres.admitInside(false);
       awaitSuspended(worker);
       pair.source.run("insert into public.t values (2)");
-      Thread.sleep(200); // Twenty times as long as it takes otherwise.
+      Thread.sleep(200); // This is twenty times the usual replication delay.
       assertThat(pair.has(1)).isTrue();
       assertThat(pair.source.isTrue("select count(*) = 1 from public.t")).isTrue();
 
@@ -154,7 +154,7 @@ class SubscriptionsIT {
     }
   }
 
-  /** Members give one another up after 4 s; a subscriber that works through much may say less. */
+  /** Members time out after 4 s, but a busy subscriber may send feedback less often. */
   @Test
   void aSlowSubscriberGetsALargeTransaction() throws Exception {
     try (Pair pair = Pair.start(folder)) {

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What administrators do to roles and passwords locks out neither the node nor other members. */
+/** Changes to roles and passwords lock out neither the node nor the other members. */
 @NeedsPostgres
 class RolesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -38,7 +38,7 @@ class RolesIT {
   void nodeIsNeverLockedOut() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
-      one.ask("probe", one.postgres.probe()); // Has a session from before.
+      one.ask("probe", one.postgres.probe()); // This opens a session before the change.
       one.ask("keep", one.postgres.runMaintenance());
       List<String> acts =
           new ArrayList<>(
@@ -76,7 +76,7 @@ class RolesIT {
     return Integer.parseInt(version.replaceFirst("\\D.*", "")) >= 17;
   }
 
-  /** Such a role is refused as clients are that find no free connection. */
+  /** Such a role gets the same error as a client that finds no free connection. */
   @Test
   void noSuperuserAtItsLimitLocksNobodyOut() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -111,7 +111,7 @@ class RolesIT {
     }
   }
 
-  /** A database of an older release has none of them. */
+  /** A database of an older release has none of these privileges. */
   @Test
   void membersHaveTheirRightsWhateverIsTaken() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -177,7 +177,7 @@ class RolesIT {
     }
   }
 
-  /** What members need of each other is kept beside the data. */
+  /** The passwords that members need for each other are kept next to the data. */
   @Test
   void lostSecretsStopNoStandby() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {

@@ -22,14 +22,14 @@ class ScramVerifierTest {
     assertThat(ScramVerifier.fits("md5abc", "pencil")).isFalse();
   }
 
-  /** Else a login with the very same characters would fail. */
+  /** Otherwise a login with the identical password would fail. */
   @ParameterizedTest
   @CsvSource({
     "\uFEFFsecret, secret", // An editor's byte order mark.
     "se\u00ADcret, secret",
     "my\u00A0secret, my secret",
     "\u2168, IX",
-    "a\tb, a\tb", // Not allowed, and sent as it is.
+    "a\tb, a\tb", // SASLprep rejects this character, so the password is used unchanged.
   })
   void passwordIsWhatClientsMakeOfIt(String written, String sent) {
     assertThat(ScramVerifier.fits(ScramVerifier.of(written), sent)).isTrue();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.PGReplicationConnection;
 
-/** Whom and what a planned stop of a real primary waits for. */
+/** Tests what a planned stop of a real primary waits for. */
 @NeedsPostgres
 class DemotionIT {
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -38,7 +38,7 @@ class DemotionIT {
 
   @TempDir Path folder;
 
-  /** Each of them held a fast stop for as long as it liked. */
+  /** Each of these could otherwise delay a fast shutdown indefinitely. */
   @Test
   void successorWaitsForNoDecoderNoSilentClientAndNoArchive() throws Exception {
     Path archive = Files.createDirectories(folder.resolve("archive"));
@@ -72,7 +72,10 @@ class DemotionIT {
     }
   }
 
-  /** PostgreSQL fills its last segment up when it archives: that takes as long as it takes. */
+  /**
+   * With archiving, PostgreSQL pads its last segment at shutdown, which takes longer for large
+   * segments.
+   */
   @Test
   void largeSegmentsMakeNoCrashOfAPlannedStop() throws Exception {
     Map<String, String> own = Map.of("archive_mode", "on", "archive_command", "/bin/true");
@@ -89,7 +92,7 @@ class DemotionIT {
     }
   }
 
-  /** They would hold the stop up, for which clients wait. */
+  /** These sessions would delay the shutdown, while clients are waiting. */
   @Test
   void ownSessionsEndWithTheLastCheckpointAndAreBackWhereNoStopFollows() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -148,7 +151,7 @@ class DemotionIT {
     return decoder;
   }
 
-  /** Clients that connect and say nothing, one after the other, also while the server stops. */
+  /** Opens connections that send nothing, one at a time, even while the server is stopping. */
   private static final class SilentClients implements AutoCloseable {
     private final List<Socket> sockets = new ArrayList<>();
     private final Thread thread;

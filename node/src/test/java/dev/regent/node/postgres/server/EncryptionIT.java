@@ -26,7 +26,7 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What travels between real servers. */
+/** Tests the encryption between real servers. */
 @NeedsPostgres
 class EncryptionIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -68,7 +68,9 @@ class EncryptionIT {
     }
   }
 
-  /** The driver compares addresses as text. The rejection of logins from there is the next step. */
+  /**
+   * The driver compares addresses as text. The login is rejected only after that check has passed.
+   */
   @Test
   void anAddressOfIpv6IsCheckedToo() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {

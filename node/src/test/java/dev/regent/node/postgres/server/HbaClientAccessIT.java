@@ -87,7 +87,7 @@ class HbaClientAccessIT {
     }
   }
 
-  /** Forked before the reload, it would be let in by the old file once it sends its password. */
+  /** A backend that was forked before the reload would authenticate with the old file. */
   @Test
   void shuttingEndsWhoHasYetToAuthenticate() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
@@ -104,7 +104,7 @@ class HbaClientAccessIT {
     }
   }
 
-  /** S9: it would be sent commits that no standby has confirmed. */
+  /** S9: a logical replication client would receive commits that no standby has confirmed. */
   @Test
   void shuttingEndsWhoDecodesWal() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
@@ -162,7 +162,7 @@ class HbaClientAccessIT {
     }
   }
 
-  /** S14: it is a planned stop all the same, and tells how far its WAL reaches. */
+  /** S14: it is still a planned stop, and reports the end of its WAL. */
   @Test
   void stopThatCannotWriteTheAccessFileIsAStop() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
@@ -175,13 +175,14 @@ class HbaClientAccessIT {
     }
   }
 
-  /** A busy session goes on to serve its client when its postmaster is gone. */
+  /** A busy session keeps serving its client after the postmaster has died. */
   @Test
   void serverThatEndedIsShutOnlyWhenItsSessionsAreGone() throws Exception {
     CompletableFuture<Void> query;
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       one.ask("admit", one.postgres.admit(true));
-      Statement statement = one.app().createStatement(); // Its close would wait for the query.
+      // Closing this statement would wait for the query.
+      Statement statement = one.app().createStatement();
       query = start(statement, BUSY);
       await(() -> count(one, "state = 'active' and usename = 'app'") == 1);
       CompletableFuture<Void> exit = new CompletableFuture<>();
@@ -257,7 +258,7 @@ class HbaClientAccessIT {
     }
   }
 
-  /** Of pg_prewarm. */
+  /** Returns the worker processes of pg_prewarm. */
   private static List<ProcessHandle> workers(TestMember of) throws IOException {
     long postmaster = Processes.postmaster(of.settings.dataDirectory());
     return ProcessHandle.of(postmaster)
@@ -289,7 +290,7 @@ class HbaClientAccessIT {
     assertThat(Polling.until(TIMEOUT, LOOK, condition)).isTrue();
   }
 
-  /** Not on the common pool, whose only thread the exit of a process needs too. */
+  /** Avoids the common pool, whose only thread is also needed to report a process's exit. */
   private static CompletableFuture<Void> start(Statement statement, String sql) {
     return CompletableFuture.runAsync(
         () -> {

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What administrators do to catalogs and databases keeps no server from being the next primary. */
+/** Locked catalogs and closed databases do not keep a standby from becoming the primary. */
 @NeedsPostgres
 class NoLoginIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -59,7 +59,7 @@ class NoLoginIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       one.app("create table t (n int)");
       lock(one);
-      await(() -> isLocked(two)); // Received is not replayed.
+      await(() -> isLocked(two)); // The standby may not have replayed the lock yet.
       one.ask("power loss", one.postgres.kill());
 
       two.ask("stop", two.postgres.stop());
@@ -68,7 +68,8 @@ class NoLoginIT {
       ReplicationView view = two.ask("look", two.postgres.replication());
       assertThat(view.inRecovery()).isTrue();
       assertThat(view.lsn()).isEqualTo(start.lsn());
-      for (int probe = 0; probe < 3; probe++) { // Else it would be killed, and start as it was.
+      // Otherwise the server would be killed and restarted with the same lock.
+      for (int probe = 0; probe < 3; probe++) {
         assertThat(two.ask("probe", two.postgres.probe())).isInstanceOf(Health.Busy.class);
       }
       await(
@@ -91,7 +92,7 @@ class NoLoginIT {
     }
   }
 
-  /** As during a long VACUUM FULL: a standby that is gone holds up no commit. */
+  /** During a long VACUUM FULL, a lost standby must not block commits. */
   @Test
   void primaryChangesWhomCommitsWaitForThoughItsCatalogsAreLocked() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -110,7 +111,7 @@ class NoLoginIT {
       Lsn after =
           one.ask("one", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
       assertThat(after).isGreaterThan(Lsn.ZERO);
-      commit.get(1, TimeUnit.MINUTES); // Its standby is back, and confirms it alone.
+      commit.get(1, TimeUnit.MINUTES); // The standby has returned, and confirms the commit.
 
       two.ask("kill", two.postgres.kill());
       CompletableFuture<Void> another =
@@ -137,7 +138,7 @@ class NoLoginIT {
         .anyMatch(child -> Processes.title(child).orElse("").contains("INSERT waiting for "));
   }
 
-  /** Commits wait as soon as that is said, however busy the checkpointer is. */
+  /** Commits wait as soon as the change is reported, even if the checkpointer is busy. */
   @Test
   void commitsWaitOnceTheListIsInForce() throws Exception {
     Copy ghost = new Copy(new MemberId("three"), "0123456789abcdef");
@@ -191,7 +192,7 @@ class NoLoginIT {
     Session administrator = primary.superuser();
     administrators.add(administrator);
     administrator.run(LOCK);
-    administrator.run("select pg_switch_wal()"); // On the disk with that.
+    administrator.run("select pg_switch_wal()"); // This flushes the WAL.
   }
 
   @Test

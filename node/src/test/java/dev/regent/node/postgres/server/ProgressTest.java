@@ -48,7 +48,7 @@ class ProgressTest {
         .hasMessageContaining("promotion has made no progress for 2 s");
   }
 
-  /** Progress of that program, which looks like one of PostgreSQL's processes. */
+  /** Watches a script that looks like a PostgreSQL process. */
   private Progress watched(String program) throws IOException {
     Process process =
         new ProcessBuilder("bash", "-c", "exec -a 'postgres: startup' " + program).start();

@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Other settings for a server that runs. */
+/** Changes the settings of a running server. */
 @NeedsPostgres
 class ReconfigurationIT {
   @TempDir Path folder;
@@ -62,7 +62,9 @@ class ReconfigurationIT {
     }
   }
 
-  /** Each start is a recovery, which refuses less than the primary had that wrote the WAL. */
+  /**
+   * Every start is a recovery, which rejects limits below those of the primary that wrote the WAL.
+   */
   @Test
   void whatNoStartCanLowerIsNamed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
@@ -84,7 +86,7 @@ class ReconfigurationIT {
               Map.of("max_connections", "30", "wrok_mem", "7MB"),
               Map.of("max_connections", "30", "shared_preload_libraries", "pg_sat_statements"),
               Map.of("max_connections", "30", "fsync", "off"),
-              // Each is accepted by itself, and no server starts with all.
+              // Each setting is valid alone, but no server starts with the combination.
               Map.of("max_connections", "30", "wal_level", "minimal"),
               Map.of("max_connections", "30", "superuser_reserved_connections", "30"),
               Map.of("max_connections", "30", "session_preload_libraries", "no_library"),
@@ -136,7 +138,7 @@ class ReconfigurationIT {
     }
   }
 
-  /** The first is found before the start, the second by it. */
+  /** The first error is found before the start, and the second during the start. */
   @Test
   void aFileWithWhichNoServerStartsIsSetAside() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
-/** Starts and ends that do not go as they should. */
+/** Tests starts and stops that go wrong. */
 @NeedsPostgres
 class ServerLifeIT {
   @TempDir Path folder;
@@ -65,7 +65,7 @@ class ServerLifeIT {
     }
   }
 
-  /** As a server leaves it that is killed, or loses its power, at the very start. */
+  /** A server leaves an empty lock file if it is killed, or loses power, at the very start. */
   @Test
   void emptyLockIsNoObstacle() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
@@ -75,7 +75,7 @@ class ServerLifeIT {
     }
   }
 
-  /** PostgreSQL does not start where another server has its socket. */
+  /** PostgreSQL does not start if another server uses the same socket. */
   @Test
   void administratorsHaveASocketUnlessItIsAnotherServers() throws Exception {
     Path sockets = Files.createDirectory(folder.resolve("sockets"));
@@ -96,7 +96,7 @@ class ServerLifeIT {
     }
   }
 
-  /** Up to 17 text search asks libc, and not the database's own locale. */
+  /** Up to PostgreSQL 17, text search uses libc instead of the database's locale provider. */
   @Test
   void newDatabaseFindsWordsThatAreNotAscii() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
@@ -106,7 +106,7 @@ class ServerLifeIT {
     }
   }
 
-  /** Found by the simulator: what was started then ran beside a rewind. */
+  /** Otherwise the started server would run during a rewind. */
   @Test
   void startThatIsOvertakenByAnEndLeavesNothingRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
@@ -117,7 +117,8 @@ class ServerLifeIT {
         Thread.sleep(Duration.ofMillis(5L * moment));
         one.ask("kill", one.postgres.kill());
         Throwable failure = start.handle((position, reason) -> reason).get(10, TimeUnit.SECONDS);
-        if (failure != null) { // Else the start was quicker, and its end an ordinary one.
+        // Otherwise the start completed first, and the server was stopped normally.
+        if (failure != null) {
           overtaken++;
           assertThat(failure)
               .as("%d ms after the order", 5 * moment)
@@ -134,7 +135,7 @@ class ServerLifeIT {
   void startThatFailsSaysWhyAndLeavesNothingRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.ask("stop", one.postgres.stop());
-      // On all addresses, those of IPv6 too: the server needs one of them.
+      // Occupy the port on IPv4 and IPv6, because the server needs only one of them.
       try (ServerSocket taken = new ServerSocket(one.settings.port())) {
         assertThatThrownBy(() -> one.ask("start", one.postgres.start()))
             .hasMessageContaining("could not create any TCP/IP sockets");
@@ -154,7 +155,7 @@ class ServerLifeIT {
                   .getFirst());
       one.ask("probe", one.postgres.probe());
       Processes.signal("STOP", pid);
-      // A busy machine stops it a little later.
+      // On a busy machine, the signal takes effect slightly later.
       assertThat(
               Polling.until(
                   Duration.ofMinutes(1),
@@ -167,7 +168,8 @@ class ServerLifeIT {
   }
 
   /**
-   * Else an old primary that was isolated would take clients as a standby, and leave them there.
+   * Otherwise an isolated old primary would restart as a standby, and leave its new clients
+   * suspended.
    */
   @Test
   void clientsAreSuspendedNoLongerThanTheirServerLives() throws Exception {

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A promotion writes the very file by which operators ask for one. */
+/** A promotion writes the same file with which operators request a promotion. */
 class TriggerFileTest {
   @TempDir private Path folder = Path.of("");
 

@@ -50,7 +50,8 @@ class WarmStandbyIT {
         two.ask("list", two.postgres.setSyncStandbys(InSyncSet.EMPTY));
         Lsn sampled =
             one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
-        one.app("insert into t values (1)"); // Confirmed by a standby without sessions.
+        // The standby confirms this commit although it accepts no sessions.
+        one.app("insert into t values (1)");
         one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
         await(() -> two.ask("look", two.postgres.replication()).receiving());
 
@@ -108,7 +109,7 @@ class WarmStandbyIT {
       }
     }
     primary.checkpoint();
-    // From there its standby is to start: it misses how that transaction began.
+    // The standby starts from this checkpoint, so it misses the beginning of the transaction.
     try (Session session = primary.superuser()) {
       String reached = session.text("select pg_current_wal_insert_lsn()");
       String replayed = "select replay_lsn >= '%s' from pg_stat_replication".formatted(reached);

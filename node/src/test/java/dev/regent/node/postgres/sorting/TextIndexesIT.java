@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a database whose catalogs say that other rules have sorted it. */
+/** Uses a database whose catalogs record a different collation version. */
 @NeedsPostgres
 class TextIndexesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -23,7 +23,10 @@ class TextIndexesIT {
       "select string_agg(relname || relfilenode, ' ' order by relname) from pg_class"
           + " where relname in (%s)";
 
-  /** Of the database, of a column, of an expression and of a condition. */
+  /**
+   * These indexes depend on a collation through the database, a column, an expression or a
+   * predicate.
+   */
   private static final String DEPENDENT = "'name', 'german', 'lower_case', 'of_a', 'excluded'";
 
   private static final String OTHERS = "'number', 'bytes'";
@@ -95,7 +98,7 @@ class TextIndexesIT {
     }
   }
 
-  /** Wrong rules have let a second one in: only its owner knows which is right. */
+  /** The changed collation has let in a duplicate, and only the owner knows which row is right. */
   @Test
   void whatCannotBeRebuiltKeepsItsVersionAndLeavesNothingBehind() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);

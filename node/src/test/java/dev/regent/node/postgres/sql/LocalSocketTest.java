@@ -65,7 +65,7 @@ class LocalSocketTest {
     assertThat(socket.isClosed()).isTrue();
   }
 
-  /** The look that the first read asked for must neither end the second nor serve it late. */
+  /** The first read's timer must neither abort nor delay the second read. */
   @Test
   void eachReadHasATimeOfItsOwn() throws IOException {
     socket.setSoTimeout(60_000);

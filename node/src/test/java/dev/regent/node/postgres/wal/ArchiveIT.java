@@ -37,7 +37,7 @@ class ArchiveIT {
 
   @TempDir Path folder;
 
-  /** The archive that PostgreSQL's manual has first: it refuses any file that is there. */
+  /** Uses the simple archive_command from PostgreSQL's manual, which refuses existing files. */
   private TestMember member(String name) throws Exception {
     return TestMember.member(
         name,
@@ -95,7 +95,10 @@ class ArchiveIT {
     }
   }
 
-  /** S13: a copy is as it was until the archive has all that it lacks, here of two timelines. */
+  /**
+   * S13: the copy is unchanged until the archive has supplied all missing WAL, here from two
+   * timelines.
+   */
   @Test
   void whoWasAwayForTooLongGetsWhatItLacksAtItsNextStart() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
@@ -164,7 +167,7 @@ class ArchiveIT {
     assertThat(text(primary, end)).isEqualTo("t");
   }
 
-  /** Ends it once it has said that its primary has removed what it needs. */
+  /** Stops the standby once it reports that the primary has removed WAL that it needs. */
   private static void lacksWal(TestMember standby, TestMember primary) {
     CompletableFuture<Boolean> said = new CompletableFuture<>();
     standby.postgres.onComplaint(
@@ -178,7 +181,7 @@ class ArchiveIT {
     standby.ask("kill", standby.postgres.kill());
   }
 
-  /** One that came twice is the same, and goes through; a different one is refused. */
+  /** An identical file is accepted, and a different one is refused. */
   @Test
   void archiveThatHasAnotherFileOfThatNameKeepsIt() throws Exception {
     try (TestMember one = member("one").asFirstPrimary()) {
@@ -193,7 +196,7 @@ class ArchiveIT {
     }
   }
 
-  /** Returns when it ended, as its primary says. */
+  /** Takes a base backup, and returns its end time as the primary reports it. */
   private static Instant backUp(TestMember primary) throws Exception {
     assertThat(lastBackup(primary)).as("a clone is none").isEmpty();
     try (Session session = primary.superuser()) {
@@ -222,7 +225,7 @@ class ArchiveIT {
     }
   }
 
-  /** All of timeline 2 from the first archived segment on. */
+  /** Lists the segments of timeline 2, from the first archived one to the given one. */
   private List<String> upTo(String last) throws IOException {
     String first =
         archived().stream()
@@ -240,7 +243,7 @@ class ArchiveIT {
     await("the standby has it all", () -> text(standby, replayed).equals("t"));
   }
 
-  /** Returns the name of the last one. */
+  /** Writes WAL segments, and returns the name of the last one. */
   private static String segments(TestMember primary, int count) throws Exception {
     String last = "";
     try (Session session = primary.superuser()) {

@@ -17,8 +17,8 @@ class ArchiveStatusTest {
   @TempDir Path data;
 
   /**
-   * The third segment is whole on timeline 5 only. The last one is marked as done since it was
-   * copied, and still being received.
+   * The third segment is complete only on timeline 5. The last one was marked as done when it was
+   * copied, but is still being received.
    */
   @Test
   void whatAStandbyReceivedWaitsForTheArchiveAgainButNoSegmentThatIsIncompleteHere()

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PrimaryTimelinesTest {
   private static final int SEGMENT = 16 << 20;
 
-  /** Timeline 3 began in the midst of a segment, 5 at the end of one. */
+  /** Timeline 3 began in the middle of a segment, and timeline 5 at the end of one. */
   private static final PrimaryTimelines primaryTimelines =
       new PrimaryTimelines(
           Timelines.startLsns(5, "1\t0/2800000\tno recovery target\n3\t0/5000000\tat a border\n"));

@@ -39,7 +39,7 @@ class PrimaryWalTest {
     return new BackupLabel(new Position(2, redo), checkpoint, false);
   }
 
-  /** A record's header, two bytes, the checkpoint; its pages' headers in between. */
+  /** Writes a checkpoint record, with page headers where it crosses a page boundary. */
   private void write(Lsn at, int info, int manager, Lsn redo) throws IOException {
     ByteBuffer record = ByteBuffer.allocate(100).order(ByteOrder.nativeOrder());
     record.putInt(0, 114).put(16, (byte) info).put(17, (byte) manager).putLong(26, redo.value());

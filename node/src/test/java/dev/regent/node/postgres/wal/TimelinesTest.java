@@ -24,7 +24,7 @@ class TimelinesTest {
     timelines = new Timelines(data);
   }
 
-  /** Else the next start would take the newest of them for its future. */
+  /** Otherwise the next start would try to follow the newest reserved timeline. */
   @Test
   void whatWasReservedForAPromotionThatNeverHappenedIsGivenBack() throws IOException {
     timelines.reserve(2, 4);
@@ -46,7 +46,7 @@ class TimelinesTest {
     assertThat(histories()).isEmpty();
   }
 
-  /** As a clone finds them that was made after two promotions, with a number left out. */
+  /** These are the files of a clone made after two promotions, with one timeline skipped. */
   @Test
   void olderHistoriesFollowFromTheNewest() throws IOException {
     String first = "1\t0/3000000\tno recovery target specified\n";
@@ -61,7 +61,7 @@ class TimelinesTest {
     assertThat(wal.resolve("00000004.history")).isEmptyFile();
   }
 
-  /** As a standby on timeline 3 finds them, whose primary was promoted by force. */
+  /** These are the files of a standby on timeline 3 whose primary was promoted by force. */
   @Test
   void whatAPrimarysHistoryLeavesOutIsReserved() throws IOException {
     timelines.reserve(2, 3);

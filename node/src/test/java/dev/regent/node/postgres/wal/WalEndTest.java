@@ -58,7 +58,7 @@ class WalEndTest {
         .hasMessageContaining("no shutdown checkpoint");
   }
 
-  /** A page's end parts its header in the middle. */
+  /** A page boundary splits the record's header. */
   @ParameterizedTest(name = "{0}: segment {1}, byte {2}")
   @CsvSource({"2/1001FF0, 1, 8216", "2/1FFFFF0, 2, 40"})
   void kindIsReadBehindThePagesHeader(String start, String segment, int kindAt) throws IOException {
@@ -70,7 +70,7 @@ class WalEndTest {
         .hasMessageContaining("no shutdown checkpoint");
   }
 
-  /** Bytes of a segment; a number begins with its lowest, as on any machine that runs this. */
+  /** Writes bytes into a segment. Numbers are little-endian, as on all supported machines. */
   private void put(String segment, int offset, int... bytes) throws IOException {
     Path file = folder.resolve("pg_wal/00000003000000020000000" + segment);
     Files.createDirectories(folder.resolve("pg_wal"));

@@ -7,12 +7,12 @@ public record Clock(long offset, double drift) {
     return offset + now + (long) (now * drift);
   }
 
-  /** How long a time of this clock really takes. */
+  /** Converts a duration on this clock to real time. */
   public long real(long duration) {
     return (long) (duration / (1 + drift));
   }
 
-  /** When this clock shows that. */
+  /** Converts a reading of this clock to real time. */
   public long when(long local) {
     return (long) ((local - offset) / (1 + drift));
   }

@@ -1,6 +1,6 @@
 package dev.regent.node.simulation.engine;
 
-/** A process from its start to its end; meanwhile it may be frozen. */
+/** The lifetime of a process, which can be frozen for a while. */
 public final class Life {
   private boolean dead;
   private long frozenUntil;
@@ -13,7 +13,7 @@ public final class Life {
     dead = true;
   }
 
-  /** Nothing of it happens before then. */
+  /** Suspends the process until the given time. */
   public void freeze(long until) {
     frozenUntil = Math.max(frozenUntil, until);
   }

@@ -4,10 +4,10 @@ import dev.regent.protocol.values.MemberId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The network between members: each direction of each link may be cut, and loses now and then. */
+/** The network between members. Each direction of a link can be cut, and can lose messages. */
 public final class Links {
 
-  /** How bad it is: chances per message. */
+  /** The probabilities of faults per message, and the typical latency. */
   public record Quality(double loss, double doubled, long typicalDelay) {}
 
   private record Way(MemberId from, MemberId to) {}
@@ -25,7 +25,7 @@ public final class Links {
     quality = next;
   }
 
-  /** One way only; the other way is a cut of its own. */
+  /** Cuts the link in one direction. */
   public void cut(MemberId from, MemberId to, long until) {
     cutUntil.merge(new Way(from, to), until, Math::max);
   }
@@ -34,7 +34,7 @@ public final class Links {
     cutUntil.clear();
   }
 
-  /** That one way; what is held back comes when it would have come. */
+  /** Restores the link in one direction. Delayed messages still arrive at their scheduled time. */
   public void heal(MemberId from, MemberId to) {
     cutUntil.remove(new Way(from, to));
   }
@@ -51,7 +51,10 @@ public final class Links {
     return scheduler.around(quality.typicalDelay());
   }
 
-  /** A message: late, lost or doubled; what a cut holds back may come when it is healed. */
+  /**
+   * Sends a message, which may be late, lost or duplicated. A message on a cut link may arrive
+   * after the link is restored.
+   */
   public void send(MemberId from, MemberId to, Runnable arrival) {
     if (from.equals(to)) {
       scheduler.after(scheduler.between(1_000, 50_000), arrival);

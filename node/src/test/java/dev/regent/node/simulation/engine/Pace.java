@@ -1,14 +1,14 @@
 package dev.regent.node.simulation.engine;
 
 /**
- * How long what disks do typically takes, in milliseconds.
+ * The typical durations of disk operations, in milliseconds.
  *
- * @param flush a standby flushes what it was sent
+ * @param flush a standby flushes received WAL
  * @param write a witness writes its record
- * @param checkpoint a primary makes one
- * @param copy a clone is made
+ * @param checkpoint a primary runs a checkpoint
+ * @param copy a member is cloned
  */
 public record Pace(int flush, int write, int checkpoint, int copy) {
-  /** Good disks. */
+  /** The durations on fast disks. */
   public static final Pace QUICK = new Pace(1, 1, 200, 150);
 }

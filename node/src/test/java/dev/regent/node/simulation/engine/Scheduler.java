@@ -3,7 +3,7 @@ package dev.regent.node.simulation.engine;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
-/** The only time and the only chance that there are: a queue of what happens next, and a seed. */
+/** The simulation's only source of time and randomness: an event queue and a seed. */
 public final class Scheduler {
   public static final long MICRO = 1_000;
   public static final long MILLI = 1_000_000;
@@ -48,7 +48,10 @@ public final class Scheduler {
     at(now + delay, action);
   }
 
-  /** After the delay, unless the process has died by then; once it is thawed, if it is frozen. */
+  /**
+   * Runs the action after the delay, unless the process has died. A frozen process runs it when it
+   * resumes.
+   */
   public void in(Life life, long delay, Runnable action) {
     after(delay, () -> run(life, action));
   }
@@ -64,7 +67,7 @@ public final class Scheduler {
     }
   }
 
-  /** Lets the next thing happen; the queue is never empty, because clocks tick. */
+  /** Runs the next event. The queue is never empty, because clocks tick. */
   public void step() {
     Due next = queue.remove();
     now = next.at();
@@ -80,7 +83,7 @@ public final class Scheduler {
     return low >= high ? low : random.nextLong(low, high);
   }
 
-  /** Around that long; now and then many times that long. */
+  /** Returns a random duration near the typical one, and occasionally many times longer. */
   public long around(long typical) {
     long usual = between(typical / 2, typical * 3 / 2 + 1);
     return random.nextInt(64) == 0 ? usual * random.nextInt(2, 30) : usual;

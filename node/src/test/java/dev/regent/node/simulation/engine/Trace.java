@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
 
-/** Who did what: kept only when a run is replayed to be read, and then the last lines of it. */
+/** Keeps the last lines of a run's trace. It is enabled only when a run is replayed. */
 public final class Trace {
   private final int most;
   private final Deque<String> lines = new ArrayDeque<>();

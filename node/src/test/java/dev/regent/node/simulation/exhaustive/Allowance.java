@@ -1,11 +1,11 @@
 package dev.regent.node.simulation.exhaustive;
 
 /**
- * What may still happen to a cluster; it bounds the search.
+ * The remaining budget of events, which bounds the search.
  *
- * @param faults of any kind that the root allows
- * @param writes of clients
- * @param waits times that a little more than a lease passes
+ * @param faults the number of faults, of any kind that the root allows
+ * @param writes the number of client writes
+ * @param waits how often slightly more than a lease may pass
  */
 public record Allowance(int faults, int writes, int waits) {
   static final Allowance NONE = new Allowance(0, 0, 0);

@@ -10,20 +10,23 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** One state of the small model: all that the next step depends on, and what has been seen. */
+/**
+ * One state of the small model: everything that the next step depends on, and the observations so
+ * far.
+ */
 record Cluster(List<Host> hosts, World world) {
   Cluster {
     hosts = List.copyOf(hosts);
   }
 
-  /** A request whose sender asks something else by now, or is gone. */
+  /** A stale request, whose sender has sent a newer one or has died. */
   record Message(int from, int to, Request request) {}
 
   /**
-   * What is not on any machine.
+   * The state that belongs to no machine.
    *
-   * @param time in steps of a little more than a lease
-   * @param cut the link that is cut, by its two ends
+   * @param time the time, in steps of slightly more than a lease
+   * @param cut the link that is cut
    */
   record World(
       int time, Optional<Link> cut, List<Message> late, Ledger ledger, Allowance allowance) {
@@ -51,7 +54,7 @@ record Cluster(List<Host> hosts, World world) {
     }
   }
 
-  /** Two ends, the lower first. */
+  /** A link between two members, with the lower index first. */
   record Link(int low, int high) {
     static Link of(int one, int other) {
       return new Link(Math.min(one, other), Math.max(one, other));
@@ -59,13 +62,13 @@ record Cluster(List<Host> hosts, World world) {
   }
 
   /**
-   * What clients and onlookers know.
+   * The observations of clients and invariants.
    *
-   * @param writes how many were begun
-   * @param acknowledged the writes that a client was told of
+   * @param writes how many writes were started
+   * @param acknowledged the writes that were acknowledged to a client
    * @param shown the writes that a client may have read
-   * @param under the highest epoch that acknowledged any
-   * @param promoted who was promoted in each epoch
+   * @param under the highest epoch in which a write was acknowledged
+   * @param promoted the member that was promoted in each epoch
    */
   record Ledger(
       int writes,

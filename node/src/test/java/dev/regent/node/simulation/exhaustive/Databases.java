@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What PostgreSQL does: orders wait until it is their turn, and then happen at once. */
+/**
+ * Models PostgreSQL. An operation waits in a queue until the search selects it, and then completes
+ * at once.
+ */
 final class Databases {
   private final Succession play;
   private final Streams streams;
@@ -32,7 +35,7 @@ final class Databases {
     return streams;
   }
 
-  /** A new order replaces an older one of the same kind. */
+  /** A new operation replaces a queued one of the same kind. */
   private enum Turn {
     LIFE,
     UPSTREAM,
@@ -75,7 +78,7 @@ final class Databases {
     return play.host(who).server().filter(Server::recovery).isPresent();
   }
 
-  /** Whether it could come to its end now. */
+  /** Whether the operation could complete now. */
   boolean isReady(int who, Effect.ToServer effect) {
     return switch (effect) {
       case Effect.Stop stop -> play.host(who).server().isEmpty() || streams.isDrained(who);
@@ -150,7 +153,7 @@ final class Databases {
     play.soon(who, new Event.Stopped(server.map(it -> play.host(who).data().wal().position())));
   }
 
-  /** Its last processes, which serve no client, exit later, modeled as another stop. */
+  /** The last processes serve no client and exit later. That is modeled as another stop. */
   private void demote(int who, Copy successor) {
     if (play.host(who).server().isEmpty() || !streams.hasAll(who, successor)) {
       stop(who);
@@ -161,7 +164,7 @@ final class Databases {
     play.soon(who, new Event.ShutDown(play.host(who).data().wal().position()));
   }
 
-  /** A stop whose WAL does not drain in time, or a rewind or a clone that broke off. */
+  /** Fails a stop whose WAL is not sent in time, or a rewind or clone that was interrupted. */
   void giveUp(int who, Effect.ToServer effect) {
     play.node(who, it -> it.without(effect));
     if (isStop(effect)) {
@@ -252,13 +255,13 @@ final class Databases {
     play.soon(who, new Event.DirectoryMade(folder.seen()));
   }
 
-  /** It exits by itself. */
+  /** PostgreSQL exits unexpectedly. */
   void exit(int who) {
     end(who);
     play.soon(who, new Event.Exited());
   }
 
-  /** Every process of it is gone; what was ordered of them fails. */
+  /** All of PostgreSQL's processes have exited, so its pending operations fail. */
   void end(int who) {
     if (play.host(who).server().isEmpty()) {
       return;
@@ -280,7 +283,7 @@ final class Databases {
     play.soon(who, new Event.Failed(overSession(effect).orElseThrow(), "there is no server"));
   }
 
-  /** What needs a server that answers. */
+  /** Returns the operation if it needs a server that answers. */
   private static Optional<Operation> overSession(Effect.ToServer effect) {
     return switch (effect) {
       case Effect.Follow follow -> Optional.of(Operation.FOLLOW);

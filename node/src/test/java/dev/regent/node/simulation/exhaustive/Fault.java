@@ -1,12 +1,12 @@
 package dev.regent.node.simulation.exhaustive;
 
-/** What may go wrong in a small cluster, or be asked of it. */
+/** The faults and operator commands that the small model supports. */
 public enum Fault {
   /** A machine is gone, with its node, PostgreSQL and firewall rules; it may start again. */
   CRASH,
   /** A node is gone, and its PostgreSQL and firewall are as they were; it may start again. */
   KILL,
-  /** A PostgreSQL exits by itself. */
+  /** PostgreSQL exits unexpectedly. */
   EXIT,
   /** A link is cut, and may heal. */
   CUT,
@@ -16,6 +16,6 @@ public enum Fault {
   LOSS,
   /** An operator asks a member to stop. */
   STOP,
-  /** An operator orders a switchover. */
+  /** An operator requests a switchover. */
   SWITCH_OVER
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A machine: its witness's record, its node and PostgreSQL as far as they run, its firewall. */
+/** A machine: its witness record, its firewall, and its node and PostgreSQL if they are running. */
 record Host(
     OnDisk record,
     Optional<Node> node,
@@ -26,7 +26,7 @@ record Host(
     Optional<Server> server,
     Firewall firewall) {
 
-  /** A node that runs: what a crash forgets. */
+  /** The state of a running node, which is lost in a crash. */
   record Node(
       State state,
       StillWitness.Mind mind,
@@ -35,7 +35,8 @@ record Host(
       List<Effect.ToServer> orders) {
 
     /**
-     * Equal states are one object, see {@link MemoizedCore}, and hashing a whole one takes long.
+     * Uses the state's identity, because hashing it is slow. {@link MemoizedCore} makes equal
+     * states identical.
      */
     @Override
     public int hashCode() {
@@ -105,11 +106,11 @@ record Host(
   }
 
   /**
-   * A PostgreSQL that runs and answers.
+   * A running PostgreSQL server.
    *
-   * @param receiver from whom it streams
-   * @param senders who streams from it, and what each confirmed
-   * @param released up to there commits wait no more
+   * @param receiver the member from which it streams
+   * @param senders its standbys, with the position that each has confirmed
+   * @param released the position up to which commits no longer wait
    */
   record Server(
       boolean recovery,
@@ -148,10 +149,10 @@ record Host(
   }
 
   /**
-   * The kernel's rules.
+   * The kernel's firewall rules.
    *
-   * @param until the lease's end
-   * @param opened for a fence that does not work: it was told to open once
+   * @param until the end of the lease
+   * @param opened whether access was ever opened; a broken fence then stays open
    */
   record Firewall(long until, boolean opened, boolean readers, Optional<MemberId> blocked) {
     static final Firewall CLOSED = new Firewall(0, false, false, Optional.empty());

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The simulator's invariants, by their names, over the states of the small model. */
+/** Checks the simulator's invariants, under the same names, on the states of the small model. */
 final class Invariants {
   private final Succession play;
 
@@ -66,7 +66,7 @@ final class Invariants {
     }
   }
 
-  /** Those of the writes that are not among these. */
+  /** Returns the elements of {@code writes} that {@code these} does not contain. */
   private static String lacking(String these, String writes) {
     return writes
         .chars()

@@ -10,7 +10,7 @@ import dev.regent.node.simulation.member.ShellClause;
 import java.util.List;
 import java.util.Optional;
 
-/** Machines, their nodes and firewalls: start, end, open and block client access. */
+/** Starts and stops machines and nodes, and opens and blocks client access. */
 final class Machines {
   private final Succession play;
 
@@ -30,7 +30,10 @@ final class Machines {
     play.host(who, play.host(who).node(Optional.empty()));
   }
 
-  /** Blocks client access first, then ends what an earlier run left, then looks at its data. */
+  /**
+   * Blocks client access, kills the processes of an earlier run, and then inspects the data
+   * directory.
+   */
   void boot(int who) {
     play.databases().end(who);
     play.firewall(who, it -> Firewall.CLOSED);
@@ -72,7 +75,7 @@ final class Machines {
     }
   }
 
-  /** Leases end, streams that lead nowhere are given up, and every clock ticks. */
+  /** Expires leases, times out dead streams, and ticks every clock. */
   void passTime() {
     long before = play.now();
     play.world(play.world().time(play.world().time() + 1));

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What was decided once is not decided again, since most steps differ in another member only. Equal
- * states are one object, so that it costs nothing to compare them.
+ * Caches decisions, because most steps change only one member. Equal states become the same object,
+ * so they can be compared by identity.
  */
 final class MemoizedCore implements Core {
   private final Core core;
@@ -23,7 +23,7 @@ final class MemoizedCore implements Core {
 
   private record Arguments(Rules rules, State state, Event event, long now) {
     @Override
-    @SuppressWarnings("ReferenceEquality") // Whole states take long to compare.
+    @SuppressWarnings("ReferenceEquality") // Comparing whole states is slow.
     public boolean equals(Object other) {
       return other instanceof Arguments that
           && rules == that.rules

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Questions and answers: the own witness answers at once, another when it is that question's turn.
+ * Models requests and answers. The local witness answers at once, and other witnesses when the
+ * search selects the request.
  */
 final class Messages {
   private static final long REPLY_IDS = 8;
@@ -28,7 +29,7 @@ final class Messages {
     this.play = play;
   }
 
-  /** Replaces the question before, whose messages may still be on their way. */
+  /** Replaces the previous request, whose messages may still be in flight. */
   void ask(int who, Effect.Ask ask) {
     play.host(who).up().question().ifPresent(old -> supersede(who, old));
     play.node(who, it -> it.question(ask));
@@ -59,19 +60,19 @@ final class Messages {
     play.world(play.world().late(late));
   }
 
-  /** The sender is gone; what it asked may still arrive. */
+  /** The sender has died, but its request may still arrive. */
   void orphaned(int who) {
     play.host(who).node().flatMap(Host.Node::question).ifPresent(old -> supersede(who, old));
   }
 
-  /** One member's current question reaches another, and its answer comes back unless it is lost. */
+  /** Delivers one member's current request to another. The answer returns unless it is lost. */
   void exchange(int from, int to, boolean answered) {
     if (play.host(from).node().isEmpty()) {
       return;
     }
     Optional<Effect.Ask> question = play.host(from).up().question();
     if (question.isEmpty() || !question.get().to().contains(play.member(to))) {
-      return; // It asks something else by now.
+      return; // The member has sent a newer request.
     }
     Effect.Ask ask = question.get();
     if (ask.request() instanceof Request.Detach(Epoch epoch)) {
@@ -85,7 +86,7 @@ final class Messages {
     }
   }
 
-  /** Ignores an answer to a question that is no longer asked. */
+  /** Delivers an answer, unless its request is outdated. */
   private void came(int to, int from, long round, Answer answer) {
     boolean asked =
         play.host(to)
@@ -100,7 +101,7 @@ final class Messages {
 
   void reply(int who, Effect.Reply reply) {
     if (reply.replyId() < 0) {
-      return; // To an operator.
+      return; // The reply is for an operator.
     }
     int to = (int) (reply.replyId() % REPLY_IDS);
     if (play.isWhole(who, to)) {

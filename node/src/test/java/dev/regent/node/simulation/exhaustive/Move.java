@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One thing that may happen next.
+ * One possible next step.
  *
- * @param who the member to which it happens
- * @param other another member, or which of several things
+ * @param who the member that it affects
+ * @param other a second member, or the index of an alternative
  */
 record Move(Kind kind, int who, int other) {
-  /** In words. */
+  /** The kinds of steps, with their descriptions. */
   enum Kind {
     ANSWERED("the question of %s is answered by %s"),
     UNHEARD("the question of %s reaches %s, whose answer is lost"),
@@ -52,7 +52,7 @@ record Move(Kind kind, int who, int other) {
       new Event.CommandReceived(
           new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()), -1);
 
-  /** Whether it is the cluster's own work, which goes on whatever happens. */
+  /** Whether the step is part of normal operation, rather than a fault or a client's action. */
   boolean isWork() {
     return switch (kind) {
       case ANSWERED, HEARTBEAT, DONE, STREAMED -> true;
@@ -185,7 +185,7 @@ record Move(Kind kind, int who, int other) {
     }
   }
 
-  /** The state to which it leads; throws what it violates. */
+  /** Returns the next state, or throws if an invariant is violated. */
   Cluster from(Scenario scenario, Cluster cluster, Consumer<String> trace) {
     Succession play = new Succession(scenario, cluster, trace);
     spend(play);

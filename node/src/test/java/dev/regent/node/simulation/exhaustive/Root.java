@@ -18,13 +18,15 @@ public enum Root {
   TAKING_IN,
   /** All standbys are in sync, and nothing is under way. */
   REDUNDANT,
-  /** The primary was not heard for a lease, and its standby has the votes to succeed it. */
+  /**
+   * The primary has been unreachable for a lease, and its standby has enough votes to replace it.
+   */
   ELECTED,
   /** The primary's machine is gone, and its standby has just been promoted. */
   PROMOTED,
   /**
-   * The same, except that the old primary was paused for only one lease, and asks to be re-elected
-   * above the epoch that was promised to its standby.
+   * The standby was elected while the old primary was paused for one lease. The old primary now
+   * asks to be re-elected in a higher epoch.
    */
   OVERTAKEN,
   /** The primary's PostgreSQL crashed with an unconfirmed write, and is promoted once more. */
@@ -161,12 +163,14 @@ public enum Root {
     return at;
   }
 
-  /** Without faults: all work that is possible is done before time passes. */
+  /**
+   * Runs without faults until the condition holds. All possible work is done before time passes.
+   */
   private static Cluster until(Scenario scenario, Cluster from, Predicate<Cluster> there) {
     return until(scenario, from, there, move -> true);
   }
 
-  /** The same, where nothing else goes on. */
+  /** Runs only the given steps until the condition holds. */
   private static Cluster until(
       Scenario scenario, Cluster from, Predicate<Cluster> there, Predicate<Move> which) {
     Cluster at = from;

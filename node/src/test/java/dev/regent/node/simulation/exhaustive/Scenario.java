@@ -18,7 +18,7 @@ public final class Scenario {
   private static final List<MemberId> NAMES = Stream.of("a", "b", "c").map(MemberId::new).toList();
   private static final MemberId ARBITER = new MemberId("x");
 
-  /** Waits pass a little more than a lease: what lasts longer ends after a few of them. */
+  /** Each wait lasts slightly more than a lease, so longer timeouts expire after a few waits. */
   private static final Rules.Timing TIMING =
       new Rules.Timing(
           Duration.ofSeconds(1),
@@ -62,13 +62,13 @@ public final class Scenario {
     this.allowance = allowance;
   }
 
-  /** Two data members and an arbiter, to which nothing happens. */
+  /** Returns two data members and an arbiter, without faults. */
   public static Scenario twoAndAnArbiter() {
     return new Scenario(
         NAMES.subList(0, 2), List.of(ARBITER), Mutation.NONE, true, true, Set.of(), Allowance.NONE);
   }
 
-  /** Three data members, to which nothing happens. */
+  /** Returns three data members, without faults. */
   public static Scenario three() {
     return new Scenario(NAMES, List.of(), Mutation.NONE, true, true, Set.of(), Allowance.NONE);
   }
@@ -77,18 +77,21 @@ public final class Scenario {
     return new Scenario(data, arbiters(), next, fenceWorks, waits, faults, allowance);
   }
 
-  /** The same, for one search: what was decided once is not decided again. */
+  /** Returns a copy that caches its decisions, for use in one search. */
   Scenario memoizing() {
     Mutation all = mutation;
     return playing(new Mutation(new MemoizedCore(all.core()), all.ballot(), all.broken()));
   }
 
-  /** What a node begins with: one object for each time, as {@link MemoizedCore} needs it. */
+  /**
+   * Returns a node's initial state. It is the same object for the same time, as {@link
+   * MemoizedCore} requires.
+   */
   State begun(long now) {
     return begun.computeIfAbsent(now, it -> State.initial(new Moment(it)));
   }
 
-  /** So many faults of these kinds, so many writes, and so many times that a lease passes. */
+  /** Sets the budget of faults, writes and lease periods. */
   public Scenario allowing(Set<Fault> kinds, int number, int writes, int leases) {
     return new Scenario(
         data,

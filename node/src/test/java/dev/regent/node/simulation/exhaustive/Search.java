@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Breadth first from one root, so that the first violation is a shortest one. */
+/** Searches breadth first from one root, so that the first violation has a shortest path. */
 public final class Search {
   static final Consumer<String> SILENT = line -> {};
 
@@ -31,7 +31,7 @@ public final class Search {
   }
 
   /**
-   * Goes one step deeper as long as fewer states than these were reached.
+   * Searches one more level while fewer than this many states have been reached.
    *
    * @return the first violation, if there is one
    */
@@ -86,7 +86,7 @@ public final class Search {
     return table.size();
   }
 
-  /** The same again, in words. */
+  /** Replays a path and describes each step. */
   public String replay(List<Integer> path) {
     List<String> lines = new ArrayList<>();
     Cluster at = root;

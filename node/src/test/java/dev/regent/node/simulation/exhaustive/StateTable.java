@@ -7,14 +7,12 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Every state that was reached, whole and exact, in a few numbers each: equal parts are kept once.
- */
+/** Stores every reached state exactly, as a few numbers. Equal parts are stored once. */
 final class StateTable {
   private final int width;
   private final Map<Object, Integer> numbers = new HashMap<>();
 
-  /** A step leaves most parts as they were: those are known at a glance. */
+  /** A step leaves most parts unchanged, so they are looked up by identity first. */
   private final IdentityHashMap<Object, Integer> familiar = new IdentityHashMap<>();
 
   private final List<Object> parts = new ArrayList<>();
@@ -53,7 +51,7 @@ final class StateTable {
     return new Cluster(hosts, (Cluster.World) parts.get(states[state * width + width - 1]));
   }
 
-  /** Whether it is a new one. */
+  /** Adds the state, and returns whether it is new. */
   boolean add(Cluster cluster, int parent, int move) {
     int[] key = new int[width];
     for (int i = 0; i < width - 1; i++) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who streams from whom, which commits wait for it, and what clients are told. */
+/** Models streaming replication, the commits that wait for it, and their acknowledgements. */
 final class Streams {
   private final Succession play;
 
@@ -30,7 +30,7 @@ final class Streams {
     return play.isWhole(who, source) && !blocked;
   }
 
-  /** Whom it streams from, or will; an older stream ends. */
+  /** Sets the member's upstream, and ends its previous stream. */
   void upstream(int who, Optional<MemberId> next) {
     play.folder(who, it -> it.upstream(next));
     Optional<MemberId> receiver = play.host(who).running().receiver();
@@ -53,7 +53,7 @@ final class Streams {
     }
   }
 
-  /** The server ends: each end of its streams notices if the link is whole. */
+  /** Ends a stopping server's streams. The other end notices only if the link works. */
   void endAll(int who) {
     closeReceiver(who);
     for (int each = 0; each < play.size(); each++) {
@@ -71,7 +71,7 @@ final class Streams {
         .isPresent();
   }
 
-  /** After a while a stream over a cut link, or to one that is gone, is noticed at both ends. */
+  /** Times out, at both ends, the streams over a cut link or to a dead server. */
   void timeOut() {
     for (int each = 0; each < play.size(); each++) {
       Optional<Server> server = play.host(each).server();
@@ -120,7 +120,7 @@ final class Streams {
             : play.host(source).data().wal().feeds(play.host(who).data().wal()));
   }
 
-  /** It connects, if need be, and has all that its upstream has. */
+  /** Connects if necessary, and receives all of the upstream's WAL. */
   void receive(int who) {
     int source = play.indexOf(play.host(who).data().upstream().orElseThrow());
     Wal wal = play.host(source).data().wal();
@@ -165,7 +165,10 @@ final class Streams {
     release(who);
   }
 
-  /** Commits go on as far as the list lets them, and clients are told if they can be. */
+  /**
+   * Releases the commits that the synchronous standbys have confirmed, and acknowledges them to
+   * reachable clients.
+   */
   void release(int who) {
     Host host = play.host(who);
     if (!host.isPrimary()) {

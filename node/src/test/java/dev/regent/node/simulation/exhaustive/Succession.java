@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** One step from one state to the next: what follows from it at once follows within it. */
+/** One step from a state to the next, including its immediate consequences. */
 final class Succession {
-  /** A little more than a lease, and than a witness holds its vote for it. */
+  /** This is slightly longer than a lease, and than a witness withholds its vote. */
   static final long PASSING = 1_100_000_000;
 
   private static final int RESTLESS = 200;
@@ -47,7 +47,7 @@ final class Succession {
     this.trace = trace;
   }
 
-  /** Until nothing more follows: then sensors have looked, and clocks have ticked. */
+  /** Runs sensors and clock ticks until nothing more happens. */
   Cluster settled(List<Host> before) {
     List<Host> looked = new ArrayList<>(before);
     drain();
@@ -82,7 +82,7 @@ final class Succession {
     }
   }
 
-  /** Later within this step, if its node still runs then. */
+  /** Delivers the event later in this step, if the node is still running then. */
   void soon(int who, Event event) {
     due.add(() -> tell(who, event));
   }

@@ -5,7 +5,10 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.util.stream.Collectors;
 
-/** A log as its records: one sign each, and a promotion's sign names timeline and member. */
+/**
+ * Models WAL as a string with one character per record. A promotion's character encodes its
+ * timeline and member.
+ */
 record Wal(String records) {
   private static final char PROMOTIONS = '\u4000';
   private static final int MEMBERS = 8;
@@ -24,7 +27,7 @@ record Wal(String records) {
     return and((char) (PROMOTIONS + timeline * MEMBERS + member));
   }
 
-  /** What clients wrote, between these two places. */
+  /** Returns the client writes between these two positions. */
   String writes(int from, int upTo) {
     return records
         .substring(from, upTo)
@@ -64,7 +67,10 @@ record Wal(String records) {
     return Point.lsn(last);
   }
 
-  /** As PostgreSQL judges: by the timeline's number and the position, not by what is written. */
+  /**
+   * Whether the standby can stream. Like PostgreSQL, this compares timeline numbers and positions,
+   * not content.
+   */
   boolean feeds(Wal standby) {
     return standby.length() <= endOf(standby.timeline());
   }

@@ -6,12 +6,14 @@ import dev.regent.node.simulation.model.Timeline;
 import dev.regent.protocol.values.Epoch;
 
 /**
- * The claim itself: what was acknowledged, or shown to a reader (S9), is on every later primary.
+ * The main guarantee: every write that was acknowledged, or shown to a reader (S9), is on every
+ * later primary.
  */
 public final class AcknowledgedWritesStay implements Invariant {
   @Override
   public void acknowledged(Server by, Point end, Overview all) {
-    if (by.waitedFor(end.index())) { // Who does not know of its successor gets no confirmation.
+    // A primary that does not know of its successor must get no confirmation.
+    if (by.waitedFor(end.index())) {
       end.timeline().keep(end.index());
       for (Timeline later : all.history().timelinesAfter(by.promotionEpoch())) {
         if (!new Point(later, later.switchAt()).holds(end.timeline(), end.index())) {

@@ -31,7 +31,7 @@ public final class History {
   private Epoch acknowledgedUnder = Epoch.NONE;
   private long acknowledged;
 
-  /** By epoch and revision; the first one's content is what counts. */
+  /** Identifies cluster states by epoch and revision, and keeps the first content seen for each. */
   public ClusterState recorded(ClusterState clusterState, MemberId by) {
     Set<MemberId> all = recordedBy.computeIfAbsent(clusterState, first -> new HashSet<>());
     all.add(by);
@@ -43,8 +43,8 @@ public final class History {
   }
 
   /**
-   * Its author has heard that the member recorded it, and counts that, even if the member has lost
-   * its record while the answer was on its way.
+   * Notes that the author has received this member's acknowledgement. It counts even if the member
+   * has lost its record since.
    */
   public void confirmed(ClusterState clusterState, MemberId by) {
     confirmedBy.computeIfAbsent(clusterState, first -> new HashSet<>()).add(by);
@@ -97,7 +97,7 @@ public final class History {
     return bound;
   }
 
-  /** The timelines that were begun under a lower epoch; a promotion may come to its end late. */
+  /** Returns the timelines that began in a lower epoch. A promotion may complete late. */
   public List<Timeline> timelinesBefore(Epoch epoch) {
     return begun.stream().filter(each -> epoch.isAfter(each.epoch())).map(Begun::timeline).toList();
   }

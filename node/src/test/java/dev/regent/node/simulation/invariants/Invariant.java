@@ -5,7 +5,7 @@ import dev.regent.node.simulation.model.Point;
 import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.values.Epoch;
 
-/** A sentence that must stay true; it throws a {@link Violation} when it is not. */
+/** A condition that must always hold. It throws a {@link Violation} otherwise. */
 public interface Invariant {
 
   /** Checked after every event. */
@@ -26,7 +26,7 @@ public interface Invariant {
   /** A witness has written its record. */
   default void recorded(Member member, Overview all) {}
 
-  /** Fails with the name of what is violated. */
+  /** Creates a violation that names this invariant. */
   default Violation violated(String what, Object... values) {
     return new Violation(getClass().getSimpleName(), what.formatted(values));
   }

@@ -43,7 +43,7 @@ public final class ListCoversRecord implements Invariant {
 
   private static boolean covers(InSyncSet list, InSyncSet set) {
     int acks = list.acks();
-    for (Copy copy : list.copies()) { // A stream would take a tenth of all runs.
+    for (Copy copy : list.copies()) { // A stream here would take a tenth of the total run time.
       if (!set.contains(copy)) {
         acks--;
       }

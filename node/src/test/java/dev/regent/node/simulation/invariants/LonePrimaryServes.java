@@ -8,7 +8,7 @@ import dev.regent.protocol.values.MemberId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** S11: a primary with an empty in-sync set serves, whatever becomes of all others. */
+/** S11: a primary with an empty in-sync set serves clients, regardless of the other members. */
 public final class LonePrimaryServes implements Invariant {
   private static final long TIMEOUT = Scheduler.SECOND;
 
@@ -29,7 +29,10 @@ public final class LonePrimaryServes implements Invariant {
     }
   }
 
-  /** Alone in the cluster state in force and in every one sent, with a healthy server and node. */
+  /**
+   * Whether the member is healthy, and is a lone primary in the cluster state in force and in every
+   * proposed one.
+   */
   private static boolean isLone(Member member, Overview all) {
     Node node = member.node();
     return node != null

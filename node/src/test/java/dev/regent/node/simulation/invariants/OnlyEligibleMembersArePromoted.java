@@ -36,7 +36,7 @@ public final class OnlyEligibleMembersArePromoted implements Invariant {
     }
   }
 
-  /** The primary may use the upgraded copy, as long as no client has been in it. */
+  /** The primary may switch to the upgraded copy as long as no client has used it. */
   private static boolean isUpgraded(Server server, ClusterState clusterState) {
     return clusterState
         .nextSystem()
@@ -45,7 +45,7 @@ public final class OnlyEligibleMembersArePromoted implements Invariant {
         .isPresent();
   }
 
-  /** Before there is a system, no copy is named. */
+  /** The cluster state names no copy until the database exists. */
   private static boolean wasPrimary(Server server, ClusterState clusterState) {
     Optional<Copy> named = clusterState.primaryCopy();
     return clusterState.primary().equals(server.me())

@@ -5,8 +5,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 
 /**
- * A promotion that an operator has ordered: by force, or as a planned change to a member in another
- * site, which has all WAL of the primary before it.
+ * A promotion that an operator has requested: either a forced one, or a switchover to another site.
  */
 final class OrderedPromotion {
   private OrderedPromotion() {}

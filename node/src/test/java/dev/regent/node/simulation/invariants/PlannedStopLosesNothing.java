@@ -48,7 +48,7 @@ public final class PlannedStopLosesNothing implements Invariant {
     }
   }
 
-  /** Else it was elected because the old primary could not be reached. */
+  /** Otherwise the successor was elected because the old primary was unreachable. */
   private boolean isTold(MemberId successor, Overview all) {
     return all.members().stream()
         .filter(member -> member.me().equals(successor))
@@ -56,7 +56,7 @@ public final class PlannedStopLosesNothing implements Invariant {
         .anyMatch(record -> record.resignation().equals(ahead));
   }
 
-  /** The successor may have heard of the end before any disk has it. */
+  /** The successor may learn of the resignation before any witness has stored it. */
   private static boolean isShuttingDown(MemberId primary, Overview all) {
     return all.members().stream()
         .anyMatch(member -> member.me().equals(primary) && member.server().isPrimary());

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** S2: a witness's promise and the revision that it has on disk never go back. */
+/** S2: a witness's promise and its stored revision never decrease. */
 public final class PromisesNeverFall implements Invariant {
   private final Map<MemberId, SimulatedWitness.OnDisk> last = new HashMap<>();
 

@@ -11,7 +11,7 @@ public final class Violation extends RuntimeException {
     this.invariant = invariant;
   }
 
-  /** The name of what was violated. */
+  /** Returns the name of the violated invariant. */
   public String invariant() {
     return invariant;
   }

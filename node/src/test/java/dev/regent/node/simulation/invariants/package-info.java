@@ -1,4 +1,4 @@
-/** What must hold after every event, each a class named for what it says. */
+/** The conditions that must hold after every event, one class for each. */
 @NullMarked
 package dev.regent.node.simulation.invariants;
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The local PostgreSQL's life: started, stopped, killed, looked at. */
+/** Starts, stops, kills and polls the local PostgreSQL. */
 public final class Database {
   private static final long STOP_DEADLINE = 3 * Scheduler.SECOND;
   private static final long START_DEADLINE = 20 * Scheduler.SECOND;
@@ -27,10 +27,10 @@ public final class Database {
   private final Directories directories;
   private final RemoteWrite remoteWrite;
 
-  /** Whether an end was ordered: that one is reported by the order's answer. */
+  /** Whether a stop or kill was requested. Its result then reports the exit. */
   private boolean ending;
 
-  /** Which server's end by an orderly stop has been reported. */
+  /** The server whose clean shutdown has been reported. */
   private @Nullable Life drained;
 
   private boolean starting;
@@ -46,7 +46,7 @@ public final class Database {
     this.remoteWrite = new RemoteWrite(node);
   }
 
-  /** Its commit level may be another one now. */
+  /** The commit level may have changed since the last start. */
   public void begin() {
     remoteWrite.begin();
   }
@@ -215,7 +215,7 @@ public final class Database {
         });
   }
 
-  /** Now and then an archiver or an unauthenticated connection delays a stop. */
+  /** Occasionally an archiver or an unauthenticated connection delays a stop. */
   private void awaitDrained(Life stopped, long until) {
     long lingers = scheduler.chance(0.2) ? scheduler.between(0, STOP_DEADLINE) : 0;
     awaitDrained(stopped, until, scheduler.now() + lingers);
@@ -239,7 +239,7 @@ public final class Database {
         });
   }
 
-  /** Reports the end also when something else caused it: the stop order needs its answer. */
+  /** Reports the exit even if it had another cause, because the stop request needs a result. */
   private void giveUp(Life stopped) {
     if (drained == stopped) {
       return;
@@ -301,12 +301,12 @@ public final class Database {
     return new Event.Probed(new Health.Well());
   }
 
-  /** Sets how often it looks at replication from now on. */
+  /** Sets how often replication is polled. */
   void lookEvery(Duration period) {
     look(++looks, period);
   }
 
-  /** Now and then an answer takes many times as long as usual, however long it waits to ask. */
+  /** Polls replication. Occasionally an answer takes much longer than usual. */
   private void look(long mine, Duration period) {
     Duration brisk = Pace.BRISK.replication();
     node.later(
@@ -314,7 +314,8 @@ public final class Database {
         () -> {
           if (looks == mine) {
             if (server.answers() && (server.isInRecovery() || !server.isLocked())) {
-              node.tell(server.view()); // A standby's processes and files show enough of it.
+              // A standby's processes and files are enough for this, so no login is needed.
+              node.tell(server.view());
             }
             look(mine, period);
           }

@@ -45,7 +45,10 @@ final class Directories {
         });
   }
 
-  /** The directory is away until it is complete; like pg_rewind it compares timelines' numbers. */
+  /**
+   * Rewinds the directory, which is unavailable meanwhile. Like pg_rewind, this compares timeline
+   * numbers.
+   */
   void rewindTo(MemberId primary) {
     long mine = orders;
     Server source = node.environment().server(primary);
@@ -53,7 +56,7 @@ final class Directories {
         scheduler.around(5 * Scheduler.MILLI),
         () -> {
           if (!reaches(source) || !server.hasDirectory()) {
-            if (server.hasDirectory()) { // It was not touched.
+            if (server.hasDirectory()) { // The directory was not modified.
               node.tell(new Event.DirectoryFound(server.directory().seen()));
             }
             fail(Operation.REWIND, "cannot reach " + primary);
@@ -96,7 +99,7 @@ final class Directories {
         });
   }
 
-  /** A base backup fails with its session, and that of a standby at its promotion. */
+  /** A base backup fails if its session ends, or if its source is promoted. */
   private void cloned(Server source, long mine, boolean same) {
     if (!same || breaksOff(source, mine)) {
       fail(Operation.CLONE, "the copy broke off");
@@ -112,7 +115,7 @@ final class Directories {
     return source.directory().clonedAs(copy);
   }
 
-  /** The present directory stays as it is. */
+  /** Creates an upgraded directory, and leaves the current one unchanged. */
   void upgrade() {
     long mine = orders;
     node.later(

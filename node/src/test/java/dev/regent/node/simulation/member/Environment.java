@@ -18,7 +18,7 @@ import dev.regent.protocol.values.MemberId;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What surrounds a member: time, network, the other members and the observers. */
+/** A member's environment: time, the network, the other members and the observers. */
 public interface Environment {
 
   /** The decision: the production one, or one with a broken clause. */
@@ -42,12 +42,12 @@ public interface Environment {
 
   Member member(MemberId member);
 
-  /** The chance that an order to disk or database fails. */
+  /** The probability that a disk or database operation fails. */
   double failures();
 
   Pace pace();
 
-  /** The chance that gossip errs, per look at another member. */
+  /** The probability that gossip is wrong, per check of another member. */
   double mistakes();
 
   /** Sends a request to a member; the answer comes to the node that asked, if it still runs. */
@@ -59,13 +59,13 @@ public interface Environment {
   /** The member's witness has written its record. */
   void recorded(Member member);
 
-  /** Whether a fault prevents that order. */
+  /** Whether a fault prevents this effect. */
   boolean prevents(Node node, Effect effect);
 
   void decided(Node node, Event event, Transition transition);
 
   void trace(MemberId who, Supplier<String> what);
 
-  /** A clause that the modelled shell keeps, and that a mutation may break. */
+  /** Whether the modeled actuators follow this clause. A mutation may break it. */
   boolean keeps(ShellClause clause);
 }

@@ -10,9 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/**
- * Orders about client access, one after the other, as {@code Fencing} and the nftables fence do it.
- */
+/** Changes client access one request at a time, like {@code Fencing} with the nftables fence. */
 final class FenceQueue {
   private static final long AGAIN = 50 * Scheduler.MILLI;
   private static final long SLOW = 50 * Scheduler.MILLI;
@@ -108,7 +106,7 @@ final class FenceQueue {
     node.later(AGAIN, this::done);
   }
 
-  /** One call of nft: the kernel takes the batch a moment after it was composed. */
+  /** Models one call of nft. The kernel applies the batch shortly after it was composed. */
   private void apply(BooleanSupplier batch, Consumer<Boolean> then) {
     scheduler.in(
         node.member().container(),
@@ -132,7 +130,10 @@ final class FenceQueue {
         });
   }
 
-  /** Adds the element that bounds the opening: a batch that comes too late finds it gone. */
+  /**
+   * Adds the expiring element that a later batch needs to open access. A batch that arrives too
+   * late does not find it.
+   */
   private void prepare(long until, int attempt, Consumer<Boolean> then) {
     long composed = node.now();
     long left = left(until) - SLOW;
@@ -163,7 +164,7 @@ final class FenceQueue {
     }
   }
 
-  /** A bare delete and an add: with the element gone, the batch does nothing. */
+  /** Deletes and adds the lease element. If the element has expired, the batch does nothing. */
   private void extend(long until, int attempt, Consumer<Boolean> then) {
     batch(until, attempt, now -> node.member().kernel().hasElement(now), then);
   }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** This member's gossip: reports silent members as unreachable, and now and then errs. */
+/** Models this member's gossip, which reports unreachable members and is occasionally wrong. */
 final class Gossip {
   private static final long LOOK = 100 * Scheduler.MILLI;
 

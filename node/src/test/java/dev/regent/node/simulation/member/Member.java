@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of the cluster: what outlives a node's crash, and the node that runs on it now. */
+/** A machine of the cluster: the state that survives a node's crash, and the current node. */
 public final class Member {
   private Rules rules;
   private final Clock clock;
   private final Server server;
 
-  /** Never ends; while it is frozen nothing on the machine runs but the kernel's timers. */
+  /** The container never exits. While it is frozen, only the kernel's timers run. */
   private final Life container = new Life();
 
   private Optional<SimulatedWitness.OnDisk> record = Optional.empty();
@@ -26,7 +26,7 @@ public final class Member {
   private long fullUntil;
   private int starts;
 
-  /** What the configuration says of commits since it was changed. */
+  /** The commit settings, if they were changed during the run. */
   private Optional<Rules.Commits> commits = Optional.empty();
 
   public Member(Rules rules, Clock clock, Server server) {
@@ -48,12 +48,12 @@ public final class Member {
     rules = byStart.apply(++starts).with(commits);
   }
 
-  /** Has the configuration say that; the node that runs reads it a moment later. */
+  /** Changes the commit settings. A running node reloads them shortly afterwards. */
   public void commits(Rules.Commits next) {
     commits = Optional.of(next);
   }
 
-  /** Whether there may be no commits that no standby has. */
+  /** Whether {@code replication.strict} is set. */
   public boolean isStrict() {
     return commits.orElse(rules.commits()).strict();
   }

@@ -68,7 +68,10 @@ public final class Node {
     gossip = new Gossip(this);
   }
 
-  /** Blocks client access first, then ends what an earlier run left, then looks at its data. */
+  /**
+   * Blocks client access, kills the processes of an earlier run, and then inspects the data
+   * directory.
+   */
   public void start() {
     scheduler.in(
         life,
@@ -102,7 +105,7 @@ public final class Node {
     awaitTick();
   }
 
-  /** Replaces the tick that was awaited at another pace. */
+  /** Schedules the next tick, and cancels one that was scheduled at another pace. */
   private void awaitTick() {
     long mine = ++awaited;
     scheduler.in(
@@ -125,9 +128,7 @@ public final class Node {
     }
   }
 
-  /**
-   * The coordinator decides; its orders are carried out one after the other, each a moment later.
-   */
+  /** Runs the decision, and then executes its effects in order, each after a short delay. */
   public void tell(Event event) {
     Transition transition = environment.core().decide(member.rules(), state, event, now());
     state = transition.next();
@@ -236,7 +237,7 @@ public final class Node {
     return new LinkedHashSet<>(currentMembers.names());
   }
 
-  /** Those of them that have no database. */
+  /** Returns the members that have no database. */
   List<MemberId> arbiters() {
     return currentMembers.names(Role.ARBITER);
   }
@@ -276,7 +277,7 @@ public final class Node {
     return database;
   }
 
-  /** A crash in the midst of a write leaves the old record or the new one. */
+  /** A crash during a write leaves either the old record or the new one. */
   public void crash() {
     witness.crash();
     life.end();

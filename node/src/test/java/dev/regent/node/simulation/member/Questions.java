@@ -9,9 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One question at a time, again and again until each has answered, as {@code RetryingRequest} does.
- */
+/** Repeats one request until every member has answered, like {@code RetryingRequest}. */
 final class Questions {
   private static final long AGAIN = 60 * Scheduler.MILLI;
 

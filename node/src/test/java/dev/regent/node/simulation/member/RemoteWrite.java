@@ -10,7 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Commits rely on standbys' memory once each has noted that, as {@code RemoteWrite} has it (S4).
+ * Enables {@code remote_write} once every standby has recorded it, like the real {@code
+ * RemoteWrite} (S4).
  */
 final class RemoteWrite {
   private static final long AGAIN = 2 * Scheduler.SECOND;
@@ -24,7 +25,7 @@ final class RemoteWrite {
     this.server = node.member().server();
   }
 
-  /** Asks all others, again and again until all have answered. */
+  /** Repeats the request until all other members have answered. */
   void begin() {
     long mine = ++round; // An answer to an earlier question says nothing about this one.
     if (!server.isRemoteWrite() || server.reliesOnMemory()) {

@@ -1,6 +1,9 @@
 package dev.regent.node.simulation.member;
 
-/** Clauses of the safety rules that actuators keep, not the decision or the voter. */
+/**
+ * The clauses of the safety rules that the actuators enforce, rather than the decision or the
+ * voter.
+ */
 public enum ShellClause {
   S1_STRANGERS_ARE_REFUSED,
   S2_ON_ITSELF_FIRST,

@@ -17,7 +17,7 @@ import dev.regent.protocol.values.PromotionRecord;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Orders about replication, step by step as {@code JdbcPostgres} takes them. */
+/** Executes effects that concern replication, in the same steps as {@code JdbcPostgres}. */
 final class Streaming {
   private static final long DEADLINE = 2 * Scheduler.SECOND;
   private static final long LOOK = 10 * Scheduler.MILLI;
@@ -30,7 +30,7 @@ final class Streaming {
   /** Whether the checkpointer's flag is known to be set. */
   private boolean flagged;
 
-  /** Once so, as long as this node runs (S4). */
+  /** Once this is true, it stays true until the node exits (S4). */
   private boolean confirmsFromMemory;
 
   private long upstreamOrders;
@@ -61,7 +61,7 @@ final class Streaming {
         });
   }
 
-  /** Asks the primary; one that does not answer may. */
+  /** Asks the primary. If it does not answer, assumes that it may. */
   private boolean mayRelyOnMemory(Server primary) {
     boolean answers =
         node.environment().links().isWhole(server.me(), primary.me()) && primary.answers();
@@ -89,7 +89,7 @@ final class Streaming {
         });
   }
 
-  /** S5: the position is told only after two looks that found no WAL receiver. */
+  /** S5: reports the position only after two checks have found no WAL receiver. */
   private void awaitSilence(Epoch epoch, int silent, long since) {
     step(
         Operation.DETACH,
@@ -145,7 +145,7 @@ final class Streaming {
     }
   }
 
-  /** It takes a login to see it. */
+  /** Checking the setting requires a login. */
   private boolean sees(InSyncSet list, long mine) {
     return mine == syncStandbysOrders
         && !list.isEmpty()

@@ -48,7 +48,7 @@ final class WitnessQueue {
     }
   }
 
-  /** S2: asks every other member until their answers are enough for a new record. */
+  /** S2: asks the other members until their answers are enough to rebuild the record. */
   private void remember() {
     if (!witness.isSilent()) {
       return;
@@ -115,7 +115,8 @@ final class WitnessQueue {
           }
         };
     if (request instanceof Request.Resign && !from.equals(node.member().me())) {
-      outcome.toWrite().ifPresent(record -> node.tell(record.told())); // True on any disk.
+      // This holds whether or not the write succeeds.
+      outcome.toWrite().ifPresent(record -> node.tell(record.told()));
     }
     if (outcome.toWrite().isEmpty()) {
       speak.run();
@@ -128,7 +129,7 @@ final class WitnessQueue {
     }
   }
 
-  /** With S2 broken: writes the record after the answer, or the own vote after all others. */
+  /** Breaks S2: writes the record after the answer, or the member's own vote after the others. */
   private void writeLater(
       MemberId from, Request.ToWitness request, SimulatedWitness.OnDisk record) {
     if (node.environment().keeps(ShellClause.S2_ON_DISK_BEFORE_SPOKEN)) {
@@ -161,7 +162,7 @@ final class WitnessQueue {
           underWay = Optional.empty();
           boolean full = node.member().isFull(scheduler.now());
           if (full || scheduler.chance(node.environment().failures())) {
-            witness.notWritten(); // Not spoken, and asked again.
+            witness.notWritten(); // No answer is sent, so the request is repeated.
           } else {
             keep(record);
             witness.written(record);

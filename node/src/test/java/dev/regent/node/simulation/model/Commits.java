@@ -5,7 +5,7 @@ import dev.regent.node.simulation.engine.Scheduler;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/** A primary's writes in one life: inserted, flushed, waited for, visible. */
+/** A primary's writes during one run. Each is inserted, flushed, confirmed, and then visible. */
 final class Commits {
   private final Server server;
   private final Scheduler scheduler;
@@ -22,7 +22,7 @@ final class Commits {
     begin(server.directory().written().index());
   }
 
-  /** Everything up to there is recovered and visible. */
+  /** Marks all records up to this index as recovered and visible. */
   void begin(long index) {
     inserted = index;
     visible = index;
@@ -68,7 +68,7 @@ final class Commits {
     }
   }
 
-  /** One record more that no client waits for: a checkpoint's, or a probe's. */
+  /** Writes a record that no client waits for, such as a checkpoint or a probe. */
   void log() {
     flush(++inserted, () -> {});
   }

@@ -8,7 +8,9 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
 
-/** A data directory on a disk. What is written survives a process, what is flushed a machine. */
+/**
+ * A data directory. Written data survives a process crash, and flushed data also a power failure.
+ */
 public final class DataDirectory {
   private final String systemId;
 
@@ -21,7 +23,7 @@ public final class DataDirectory {
   private Point written;
   private Point flushed;
 
-  /** Whether it streams, or streamed, where what is only written is confirmed. */
+  /** Whether it has streamed with {@code remote_write}, and so may have confirmed unflushed WAL. */
   private boolean confirmsFromMemory;
 
   private Epoch reported = Epoch.NONE;
@@ -49,7 +51,7 @@ public final class DataDirectory {
     return copy;
   }
 
-  /** Whether a client has written since it was made, by whatever answer. */
+  /** Whether a client has written to it, regardless of the response that the client got. */
   public boolean isWritten() {
     return clientsWrote;
   }
@@ -67,8 +69,8 @@ public final class DataDirectory {
   }
 
   /**
-   * What {@code pg_upgrade} makes of it: another system with the same content, whose commits wait
-   * for the same standbys.
+   * Returns the result of {@code pg_upgrade}: a new system with the same content and the same
+   * synchronous standbys.
    */
   public DataDirectory upgradedAs(Copy another, String system) {
     DataDirectory upgraded = new DataDirectory(another, system, version + 1, flushed);
@@ -101,17 +103,20 @@ public final class DataDirectory {
     confirmsFromMemory = next;
   }
 
-  /** Its server was promoted, and its node says so. */
+  /** Notes that the node has reported the server's promotion. */
   public void reported(Epoch epoch) {
     reported = epoch;
   }
 
-  /** The epoch of the last promotion that came to its end; it may be recorded before that. */
+  /**
+   * Returns the epoch of the last completed promotion. A promotion may be recorded before it
+   * completes.
+   */
   public Epoch reported() {
     return reported;
   }
 
-  /** A promotion is complete, and has flushed all that was received (S4). */
+  /** Completes a promotion, which flushes all received WAL (S4). */
   public void isPrimary() {
     confirmsFromMemory = false;
   }
@@ -124,7 +129,7 @@ public final class DataDirectory {
     return saved;
   }
 
-  /** Whether its server would come up as a primary, were there no signal file. */
+  /** Whether the server would start as a primary without a signal file. */
   boolean isPrimarys() {
     return primarys;
   }
@@ -141,13 +146,13 @@ public final class DataDirectory {
     return flushed;
   }
 
-  /** What is received may be of clients. */
+  /** Writes received WAL, which may contain client writes. */
   public void write(Point to) {
     written = to;
     clientsWrote = true;
   }
 
-  /** What is flushed already stays so: an older order to flush comes late. */
+  /** Flushes up to this point. A late request for an earlier point has no effect. */
   public void flush(Point to) {
     if (to.index() > flushed.index()) {
       flushed = to;
@@ -157,7 +162,7 @@ public final class DataDirectory {
     }
   }
 
-  /** The machine lost its power: what was only written is gone. */
+  /** Discards WAL that was written but not flushed. */
   public void losePower() {
     written = flushed;
   }

@@ -4,8 +4,8 @@ import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
 
 /**
- * A machine's fence in the firewall, with the kernel's own timer; or one that does not work: once
- * opened it stays open as long as PostgreSQL runs, admits all readers, and blocks nothing.
+ * Models the firewall fence, with the kernel's timer. It can also model a broken fence, which stays
+ * open while PostgreSQL runs, admits all readers, and blocks nothing.
  */
 public final class Kernel {
   private final boolean works;
@@ -30,12 +30,15 @@ public final class Kernel {
     return works ? now < accessUntil : opened;
   }
 
-  /** A new PostgreSQL: even a fence that does not work was not told to open for it yet. */
+  /**
+   * Notes that a new server starts. Even a broken fence is closed until it is opened for that
+   * server.
+   */
   void serverStarts() {
     opened = false;
   }
 
-  /** Whether its element is there, which is what a bare delete needs. */
+  /** Whether the lease element exists, which a delete requires. */
   public boolean hasElement(long now) {
     return now < accessUntil;
   }

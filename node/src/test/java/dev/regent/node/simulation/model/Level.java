@@ -1,6 +1,6 @@
 package dev.regent.node.simulation.model;
 
-/** PostgreSQL's {@code synchronous_commit}. */
+/** The values of {@code synchronous_commit}. */
 public enum Level {
   OFF,
   LOCAL,
@@ -8,7 +8,7 @@ public enum Level {
   ON,
   REMOTE_APPLY;
 
-  /** Whether a commit waits for standbys, when a list is in force. */
+  /** Whether a commit waits for the synchronous standbys, if there are any. */
   public boolean waits() {
     return compareTo(REMOTE_WRITE) >= 0;
   }

@@ -4,7 +4,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import org.jspecify.annotations.Nullable;
 
-/** How far a log reaches: so many records, the last of them on that timeline. */
+/** A position in the WAL: a number of records, and the timeline of the last one. */
 public record Point(Timeline timeline, long index) {
   private static final long BASE = 0x1000000;
   private static final long LENGTH = 64;
@@ -54,7 +54,7 @@ public record Point(Timeline timeline, long index) {
     return new Point(each, records);
   }
 
-  /** The timeline of that number in this log's past, as PostgreSQL finds it. */
+  /** Returns the timeline with this number in the WAL's history, as PostgreSQL would find it. */
   public @Nullable Timeline numbered(int number) {
     @Nullable Timeline each = timeline;
     while (each != null && each.number() != number) {
@@ -63,7 +63,7 @@ public record Point(Timeline timeline, long index) {
     return each;
   }
 
-  /** Where this log left that timeline; its end, when it has not. */
+  /** Returns where this WAL left the timeline, or its end if it is still on that timeline. */
   public long endOn(Timeline of) {
     Timeline each = timeline;
     long end = index;

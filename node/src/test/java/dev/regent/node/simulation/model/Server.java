@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A PostgreSQL: its WAL, its upstream and standbys, and the commits that wait. */
 public final class Server {
 
-  /** What is around it. */
+  /** The server's environment. */
   public record Place(
       Scheduler scheduler,
       Links links,
@@ -38,13 +38,13 @@ public final class Server {
   private final Waiting waiting = new Waiting();
   private final List<Walsender> senders = new ArrayList<>();
 
-  /** The list that the checkpointer read last. */
+  /** The synchronous standbys that the checkpointer read last. */
   private InSyncSet read = InSyncSet.EMPTY;
 
   private @Nullable DataDirectory directory;
   private Optional<String> toAdopt = Optional.empty();
 
-  /** The copy of the version before an upgrade. */
+  /** The data directory from before an upgrade. */
   private @Nullable DataDirectory former;
 
   private @Nullable WalReceiver making;
@@ -63,7 +63,7 @@ public final class Server {
   private Level level;
   private boolean reliesOnMemory;
 
-  /** The last commit that did not wait, if commits do now; everything recovered is confirmed. */
+  /** The last commit from before commits began to wait. Recovered commits count as confirmed. */
   private long unconfirmed = -1;
 
   public Server(MemberId me, Kernel kernel, Place place) {
@@ -135,7 +135,7 @@ public final class Server {
     former = null;
   }
 
-  /** To its source a clone in the making is a standby, under the name that it bears. */
+  /** Streams a clone in progress, which its source sees as a standby with the clone's name. */
   public void streamAs(DataDirectory clone, Server source) {
     clone.upstream = Optional.of(source.me);
     making = new WalReceiver(this, new Life(), clone, () -> true);
@@ -154,7 +154,7 @@ public final class Server {
     return !life.isDead();
   }
 
-  /** Its configuration is read again: commits that begin from now on wait by that level. */
+  /** Reloads the configuration. New commits use this level. */
   public void level(Level next) {
     if (!level.waits() && next.waits() && commits != null) {
       unconfirmed = commits.inserted();
@@ -163,7 +163,7 @@ public final class Server {
     reliesOnMemory &= isRemoteWrite();
   }
 
-  /** Whether that is the configured level. */
+  /** Whether {@code remote_write} is the configured level. */
   public boolean isRemoteWrite() {
     return level == Level.REMOTE_WRITE;
   }
@@ -172,22 +172,22 @@ public final class Server {
     return reliesOnMemory;
   }
 
-  /** Whether the level {@code remote_write}, where it is configured, is in force (S4). */
+  /** Sets whether a configured {@code remote_write} is in force (S4). */
   public void relyOnMemory(boolean next) {
     reliesOnMemory = next && isRemoteWrite();
   }
 
-  /** The one in force. */
+  /** Returns the commit level in force. */
   Level level() {
     return isRemoteWrite() && !reliesOnMemory ? Level.ON : level;
   }
 
-  /** Whether that commit, which was acknowledged, had waited for standbys. */
+  /** Whether this acknowledged commit waited for standbys. */
   public boolean waitedFor(long index) {
     return level.waits() && index > unconfirmed;
   }
 
-  /** Whether standbys have confirmed what was committed before commits began to wait. */
+  /** Whether standbys have confirmed the commits from before commits began to wait. */
   public boolean isConfirmed(Timeline timeline) {
     return level.waits() && unconfirmed <= timeline.kept();
   }
@@ -202,12 +202,12 @@ public final class Server {
     return isPrimary() && answers() && kernel().isAccessOpen(scheduler.now());
   }
 
-  /** Its disk accepts no writes until then, or until its process exits. */
+  /** Makes the disk hang until this time, or until the process exits. */
   public void stall(long until) {
     stalledUntil = Math.max(stalledUntil, until);
   }
 
-  /** How long its disk takes nothing yet. */
+  /** Returns how much longer the disk hangs. */
   public long stalledFor() {
     return Math.max(0, stalledUntil - scheduler.now());
   }
@@ -228,7 +228,7 @@ public final class Server {
     locked = next;
     senders.stream()
         .map(this::standby)
-        .filter(Server::isInRecovery) // Another session may linger for one that was promoted.
+        .filter(Server::isInRecovery) // A session to a server that was promoted may still exist.
         .forEach(each -> each.locked = next);
   }
 
@@ -250,7 +250,7 @@ public final class Server {
     return isAlive() && !recovery;
   }
 
-  /** Under which epoch it was promoted. */
+  /** Returns the epoch of the server's promotion. */
   public Epoch promotionEpoch() {
     return promotionEpoch;
   }
@@ -314,20 +314,20 @@ public final class Server {
     place.watch().exited(this);
   }
 
-  /** Notes whether it confirms from memory, and then streams from that one. */
+  /** Records whether the standby confirms from memory, and then streams from this primary. */
   public void follow(MemberId primary, boolean fromMemory) {
     directory().confirmsFromMemory(fromMemory);
     upstream(Optional.of(primary));
   }
 
-  /** Notes that it confirms from memory, if it streams. */
+  /** Records that the standby confirms from memory, if it is streaming. */
   public void confirmFromMemory() {
     if (directory != null && directory.upstream.isPresent()) {
       directory.confirmsFromMemory(true);
     }
   }
 
-  /** Whom it streams from. */
+  /** Sets the member from which the server streams. */
   public void upstream(Optional<MemberId> next) {
     directory().upstream = next;
     if (reception != null) {
@@ -344,7 +344,10 @@ public final class Server {
     return Objects.requireNonNull(reception);
   }
 
-  /** As PostgreSQL judges: by the timeline's number and the position, not by what is written. */
+  /**
+   * Whether the standby can stream. Like PostgreSQL, this compares timeline numbers and positions,
+   * not content.
+   */
   boolean accepts(WalReceiver standby) {
     if (!standby.systemId().equals(directory().systemId())) {
       place.watch().refused(standby.me());
@@ -363,21 +366,21 @@ public final class Server {
     return true;
   }
 
-  /** {@code pg_terminate_backend}. */
+  /** Terminates the WAL receiver, like {@code pg_terminate_backend}. */
   public void endReceiver() {
     reception().endReceiver();
   }
 
-  /** A session begins to send, from there on. */
+  /** Starts a WAL sender at this position. */
   Walsender stream(WalReceiver standby, long from) {
     Walsender sender = new Walsender(this, standby, from);
     senders.add(sender);
-    standby(sender).locked = locked; // Who runs is told with the WAL.
+    standby(sender).locked = locked; // The lock reaches the standby with the WAL.
     sender.pump();
     return sender;
   }
 
-  /** All end, and those that follow have the list that is in force now. */
+  /** Terminates all WAL senders. Their replacements use the current synchronous standbys. */
   public void replaceWalsenders() {
     List.copyOf(senders).forEach(Walsender::closeAtSource);
   }
@@ -397,9 +400,9 @@ public final class Server {
   }
 
   /**
-   * The list is in the file. A walsender is signalled before a new session shows the list, and
-   * reads its signals before it reads a confirmation; the checkpointer comes to it when it comes to
-   * it, and works through a checkpoint first now and then.
+   * Sets the synchronous standbys. A WAL sender is signaled before a new session shows the setting,
+   * and handles signals before it reads a confirmation. The checkpointer reads the setting later,
+   * sometimes only after a checkpoint.
    */
   public void list(InSyncSet next) {
     directory().list = next;
@@ -411,7 +414,9 @@ public final class Server {
     scheduler.in(life, scheduler.around(busy * Scheduler.MILLI), this::checkpointed);
   }
 
-  /** Whether the checkpointer has read the newest list, which shows when it rests. */
+  /**
+   * Whether the checkpointer has read the newest setting. That is visible only while it is idle.
+   */
   public boolean hasCheckpointerRead() {
     return directory().list.equals(read);
   }
@@ -426,7 +431,7 @@ public final class Server {
     waiting.flag(!read.isEmpty());
   }
 
-  /** {@code pg_promote}: after a while it takes writes, on a timeline of its own. */
+  /** Models {@code pg_promote}: after a delay, the server accepts writes on a new timeline. */
   public void promote(Epoch epoch, int number) {
     reception().endReceiver();
     directory().upstream = Optional.empty();
@@ -463,12 +468,12 @@ public final class Server {
     return commits().inserted();
   }
 
-  /** How far a reader sees. */
+  /** Returns the last record that a reader can see. */
   public long visible() {
     return recovery ? reception().replayed() : commits().visible();
   }
 
-  /** One record more that no client waits for: a checkpoint's, or a probe's. */
+  /** Writes a record that no client waits for, such as a checkpoint or a probe. */
   public void log() {
     if (!recovery && isAlive() && commits != null) {
       commits.log();
@@ -482,7 +487,7 @@ public final class Server {
     log();
   }
 
-  /** Whether all is on the disk, and every standby that streams has it. */
+  /** Whether all WAL is flushed, and every streaming standby has it. */
   public boolean isDrained() {
     return recovery || (directory().flushed().index() >= inserted() && haveAll());
   }
@@ -495,7 +500,7 @@ public final class Server {
     return senders.stream().anyMatch(each -> each.copy().equals(standby));
   }
 
-  /** Whether all is on the disk, and that standby streams and has it. */
+  /** Whether all WAL is flushed, and this standby is streaming and has it. */
   public boolean hasAll(Copy standby) {
     return directory().flushed().index() >= inserted()
         && senders.stream()

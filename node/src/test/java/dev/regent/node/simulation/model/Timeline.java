@@ -3,20 +3,20 @@ package dev.regent.node.simulation.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One promotion's WAL. Two promotions with the same number are two timelines all the same:
- * PostgreSQL cannot tell them apart, the recorded history must (S13).
+ * The WAL of one promotion. Two promotions with the same timeline number are still different
+ * timelines. PostgreSQL cannot distinguish them, but the recorded history must (S13).
  */
 public final class Timeline {
   private final int number;
   private final @Nullable Timeline parent;
   private final long switchAt;
 
-  /** The furthest write that a client was told of, and the furthest that one was shown. */
+  /** The last write that was acknowledged, and the last one that a client has read. */
   private long acknowledged = -1;
 
   private long shown = -1;
 
-  /** The furthest acknowledged write that had waited for standbys. */
+  /** The last acknowledged write that waited for standbys. */
   private long kept = -1;
 
   private long forfeited = -1;
@@ -88,7 +88,7 @@ public final class Timeline {
     shown = Math.max(shown, index);
   }
 
-  /** The furthest write that had waited for standbys, even if a fault has taken it back. */
+  /** Returns the last write that waited for standbys, even if a fault has since discarded it. */
   public long everKept() {
     return Math.max(kept, forfeited);
   }

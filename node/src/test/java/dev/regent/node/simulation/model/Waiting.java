@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Commits that wait for standbys, as PostgreSQL does it: a flag that only the checkpointer sets
- * makes them wait, and each walsender releases them by the list that it has read itself (S7).
+ * Models commits that wait for standbys, as in PostgreSQL: a flag that only the checkpointer sets
+ * makes them wait, and each WAL sender releases them according to the setting that it has read
+ * (S7).
  */
 public final class Waiting {
   private record Waiter(long index, Runnable done) {}
@@ -28,7 +29,7 @@ public final class Waiting {
     return flag;
   }
 
-  /** Emptying the list acknowledges every commit that waits, at once. */
+  /** Sets the flag. Clearing it releases all waiting commits at once. */
   void flag(boolean next) {
     flag = next;
     if (!next) {
@@ -45,7 +46,7 @@ public final class Waiting {
     }
   }
 
-  /** What the walsender of one standby does with its confirmation. */
+  /** Handles a standby's confirmation in its WAL sender. */
   void confirmed(Walsender by, List<Walsender> all) {
     if (!by.isSynchronous()) {
       return;
@@ -70,7 +71,7 @@ public final class Waiting {
     }
   }
 
-  /** A client cancels its wait: it is told of success, with a warning. */
+  /** Cancels one waiting commit. Its client sees a success with a warning. */
   public void cancelOne() {
     waiters.poll();
   }

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A standby's end of streaming in one life: what it receives, flushes, replays and confirms. */
+/** A standby's side of streaming during one run: it receives, flushes, replays and confirms WAL. */
 final class WalReceiver {
   private final Server host;
   private final Server.Place place;
@@ -65,7 +65,7 @@ final class WalReceiver {
     return replayed;
   }
 
-  /** The setting has changed; it is taken over when the configuration is read. */
+  /** Reloads the configuration, which applies a changed upstream. */
   void reload() {
     detached = false;
     scheduler.in(life, scheduler.around(5 * Scheduler.MILLI), this::rethink);
@@ -106,7 +106,7 @@ final class WalReceiver {
     scheduler.in(life, scheduler.between(100, 250) * Scheduler.MILLI, this::connect);
   }
 
-  /** {@code pg_terminate_backend}. */
+  /** Terminates the WAL receiver, like {@code pg_terminate_backend}. */
   void endReceiver() {
     if (receiver != null) {
       receiver.closeAtStandby();
@@ -125,7 +125,7 @@ final class WalReceiver {
   void receiverEnded(Walsender stream) {
     if (receiver == stream) {
       receiver = null;
-      directory.flush(directory.written()); // A receiver that ends flushes first.
+      directory.flush(directory.written()); // A receiver flushes its WAL before it exits.
       again();
     }
   }
@@ -154,7 +154,7 @@ final class WalReceiver {
           directory.flush(upTo);
           confirm();
           host.pump();
-          replay(); // Nothing is replayed that is not on disk.
+          replay(); // Only flushed WAL is replayed.
           flushReceived();
         });
   }

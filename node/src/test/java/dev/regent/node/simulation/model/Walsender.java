@@ -6,11 +6,15 @@ import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 
-/** One streaming session: each end notices the other's death for itself, by a reset or in time. */
+/**
+ * One streaming session. Each end notices the other's death separately, by a reset or a timeout.
+ */
 public final class Walsender {
   private static final long TIMEOUT = 4 * Scheduler.SECOND;
 
-  /** So many records go in one message, or a quarter of the lag: to catch up takes a while. */
+  /**
+   * The minimum batch size in records. A batch is a quarter of the lag, so catching up takes time.
+   */
   private static final long LEAST = 16;
 
   private final Server source;
@@ -52,7 +56,7 @@ public final class Walsender {
     scheduler.after(Scheduler.SECOND, this::look);
   }
 
-  /** It reads the configuration again; one that fed a cascade is counted from then on. */
+  /** Reloads the configuration. A sender that served a cascading standby counts from then on. */
   void reload(InSyncSet list) {
     view = list;
     priority = !source.isInRecovery() && list.contains(copy);
@@ -129,7 +133,7 @@ public final class Walsender {
         });
   }
 
-  /** The standby tells how far it is, at the level in use. */
+  /** Sends the standby's position for the current commit level. */
   void reply(long index) {
     toConfirm = Math.max(toConfirm, index);
     if (!replying && openAtStandby) {

@@ -3,13 +3,13 @@ package dev.regent.node.simulation.model;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 
-/** Sees what PostgreSQL does that no member of the cluster could see as a whole. */
+/** Observes events in all PostgreSQL servers, which no single member could see. */
 public interface Watch {
 
-  /** It answers sessions from now on. */
+  /** The server has begun to accept sessions. */
   void started(Server server);
 
-  /** It takes writes from now on. */
+  /** The server has begun to accept writes. */
   void promoted(Server server, Epoch epoch);
 
   /** A standby streams although its WAL is not part of the upstream's history. */

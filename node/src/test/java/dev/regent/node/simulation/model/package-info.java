@@ -1,4 +1,4 @@
-/** What is modelled: PostgreSQL's log and waiting, and the kernel's fence. */
+/** Models of PostgreSQL's WAL and synchronous commits, and of the kernel's fence. */
 @NullMarked
 package dev.regent.node.simulation.model;
 

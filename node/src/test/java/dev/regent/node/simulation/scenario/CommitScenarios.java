@@ -3,15 +3,15 @@ package dev.regent.node.simulation.scenario;
 import dev.regent.node.simulation.model.Level;
 import java.util.List;
 
-/** An operator changes what commits wait for. */
+/** An operator changes the settings for synchronous commits. */
 final class CommitScenarios {
   private static final List<Level> LEVELS = List.of(Level.values());
 
   private CommitScenarios() {}
 
   /**
-   * The members read it one after the other, a standby is restarted, and the primary dies before,
-   * meanwhile or after.
+   * The members reload the change one at a time and a standby restarts. The primary dies before,
+   * during or after that.
    */
   static void changedAndDown(ScenarioCluster cluster, Roles roles) {
     var random = cluster.scheduler().random();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Witnesses are gone for so long that they lose their votes. */
+/** Witnesses are down for so long that they lose their votes. */
 final class DepartureScenarios {
   private DepartureScenarios() {}
 
@@ -111,7 +111,7 @@ final class DepartureScenarios {
         () -> cluster.boot(roles.witness()));
   }
 
-  /** All but the standby are gone; an operator promotes it; then the others come back. */
+  /** All members but the standby are down, an operator promotes it, and then the others return. */
   static void majorityGone(ScenarioCluster cluster, Roles roles) {
     Member last = roles.standby();
     cluster.others(last).forEach(cluster::down);
@@ -128,8 +128,8 @@ final class DepartureScenarios {
   }
 
   /**
-   * A member that lost its vote and its record comes back when another one is gone: a majority of
-   * the voters is enough to tell it what it forgot.
+   * A member that lost its vote and its record returns while another member is down. A majority of
+   * the voters is enough to rebuild the record.
    */
   static void backWithoutItsRecord(ScenarioCluster cluster, Roles roles) {
     Member back = roles.witness();
@@ -144,7 +144,7 @@ final class DepartureScenarios {
             cluster.boot(back);
             expect(
                 cluster,
-                Scheduler.SECOND, // The one that is gone still has its vote.
+                Scheduler.SECOND, // The member that is down still has its vote.
                 "it waits for the one that is gone",
                 () -> back.record().isPresent(),
                 () -> cluster.boot(gone));

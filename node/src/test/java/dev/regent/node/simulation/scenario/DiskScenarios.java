@@ -15,8 +15,8 @@ final class DiskScenarios {
   }
 
   /**
-   * It is full, and the standby is away for a moment, so that a revision waits for room. Once it is
-   * back it takes over.
+   * The primary's disk is full, and the standby is briefly down, so a revision cannot be written.
+   * The standby takes over when it returns.
    */
   static void full(ScenarioCluster cluster, Roles roles) {
     cluster.fillDisk(roles.primary(), cluster.millis(9000, 20_000));
@@ -30,7 +30,7 @@ final class DiskScenarios {
     cluster.after(cluster.millis(1000, 3000), () -> cluster.stop(roles.primary()));
   }
 
-  /** The stall is permanent, while the node is healthy and all members hear it. */
+  /** The disk hangs permanently, while the node is healthy and reachable. */
   static void dead(ScenarioCluster cluster, Roles roles) {
     cluster.stallDisk(roles.primary(), 1_000_000 * Scheduler.SECOND);
   }

@@ -43,7 +43,10 @@ final class PartitionScenarios {
                                     opening, roles.lease() + cluster.millis(1500, 3000)))));
   }
 
-  /** The answers to its last heartbeats come at the end of the lease that they give. */
+  /**
+   * The answers to the primary's last heartbeats arrive just before the lease that they grant
+   * expires.
+   */
   static void answersHeldBack(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
     long late = roles.lease() * cluster.scheduler().between(70, 98) / 100;
@@ -59,7 +62,7 @@ final class PartitionScenarios {
                 .forEach(other -> cluster.cut(primary, other, 5 * Scheduler.SECOND)));
   }
 
-  /** A lone primary sends the first in-sync standby to be recorded, and is cut off. */
+  /** A lone primary proposes its first in-sync standby, and is then isolated. */
   static void firstStandby(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
     cluster.down(roles.standby(), cluster.millis(1500, 2500));

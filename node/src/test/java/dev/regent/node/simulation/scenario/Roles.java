@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 record Roles(Member primary, Member standby, Member witness, List<Member> rest) {
 
-  /** Present only in a whole cluster: all members up, and every standby in the in-sync set. */
+  /** Assigns the roles. Returns empty unless all members are up and every standby is in sync. */
   static Optional<Roles> of(ScenarioCluster cluster) {
     Optional<ClusterState> clusterState = cluster.inForce();
     if (clusterState.isEmpty() || !cluster.members().stream().allMatch(Member::isUp)) {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes wrong in a run: anything at any time, or one sequence of faults again and again, chosen
- * because a clause of the rules is needed there.
+ * The faults of a run: either random ones, or one repeated sequence that needs a certain clause of
+ * the rules.
  */
 public enum Scenario {
   CHANGEABLE(null, null),
@@ -85,10 +85,10 @@ public enum Scenario {
   STOPPED_AHEAD(
       ScenarioSettings.small().at(Level.OFF, Level.LOCAL), StopScenarios::aheadOfItsStandby);
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of values.
+  @SuppressWarnings("ImmutableEnumChecker") // The field is an immutable record.
   private final @Nullable ScenarioSettings settings;
 
-  @SuppressWarnings("ImmutableEnumChecker") // A function, and a pure one.
+  @SuppressWarnings("ImmutableEnumChecker") // The field is a pure function.
   private final @Nullable ScenarioStep step;
 
   Scenario(@Nullable ScenarioSettings settings, @Nullable ScenarioStep step) {
@@ -100,7 +100,7 @@ public enum Scenario {
     return ScenarioSettings.small().witnessGone(Duration.ofMillis(1500));
   }
 
-  /** Empty where anything may happen, in any cluster. */
+  /** Returns the clusters for this scenario; empty if it runs in any cluster. */
   public Optional<ScenarioSettings> settings() {
     return Optional.ofNullable(settings);
   }
@@ -127,9 +127,9 @@ public enum Scenario {
   }
 
   /**
-   * Plays the scenario once, if the cluster is whole.
+   * Plays the scenario once, if the cluster is fully redundant.
    *
-   * @return after which time it is to be tried again
+   * @return the delay until the next attempt
    */
   public long strike(ScenarioCluster cluster) {
     Optional<Roles> roles = Roles.of(cluster);

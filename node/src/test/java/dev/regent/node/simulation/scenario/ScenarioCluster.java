@@ -18,14 +18,14 @@ import java.util.function.Predicate;
 /** The cluster as a scenario sees it, and the faults that it can cause. */
 public interface ScenarioCluster {
 
-  /** A decision, before any of its orders is obeyed. */
+  /** A decision, before any of its effects is executed. */
   record Decided(Member by, List<Effect> effects, Phase next) {
-    /** Whether that kind of order is among them. */
+    /** Whether the decision has an effect of this type. */
     public boolean orders(Class<? extends Effect> kind) {
       return effects.stream().anyMatch(kind::isInstance);
     }
 
-    /** Whether such a request goes to other members, too. */
+    /** Whether the decision sends a request of this type to other members. */
     public boolean asksOthers(Class<? extends Request> what) {
       return effects.stream()
           .anyMatch(
@@ -42,7 +42,7 @@ public interface ScenarioCluster {
 
   List<Member> members();
 
-  /** What a majority has on its disks. */
+  /** Returns the cluster state that a majority has stored. */
   Optional<ClusterState> inForce();
 
   /** The whole container is frozen for a while. */
@@ -54,66 +54,66 @@ public interface ScenarioCluster {
   /** The member's disk is full for a while. PostgreSQL keeps running with its existing files. */
   void fillDisk(Member victim, long duration);
 
-  /** The whole container ends and stays down. */
+  /** Kills the whole container, which stays down. */
   void down(Member victim);
 
-  /** The machine loses its power: what was only written is gone. */
+  /** Cuts the machine's power, which discards unflushed WAL. */
   void powerOff(Member victim);
 
-  /** The node alone ends. */
+  /** Kills only the node. */
   void downNode(Member victim);
 
   void boot(Member member);
 
-  /** As {@code docker stop} does it. */
+  /** Stops the member like {@code docker stop}. */
   void stop(Member victim);
 
-  /** Its configuration is changed, and it reads that again; one that is down reads nothing. */
+  /** Changes the member's commit settings, and reloads them if it is running. */
   void reload(Member member, Level level, int acks, boolean strict);
 
-  /** An operator has its PostgreSQL restarted. */
+  /** Restarts the standby's PostgreSQL, as an operator would. */
   void restart(Member standby);
 
-  /** An operator has it promoted without a majority, all others being off. */
+  /** Forces the standby's promotion while all other members are off. */
   void force(Member standby);
 
-  /** An operator has the primary hand over to it. */
+  /** Requests a switchover to this member. */
   void switchOver(Member to);
 
-  /** Its witness's record is gone and the container has ended, if that is within the claim. */
+  /** Kills the container and deletes its witness record, if Regent claims to survive that now. */
   boolean loseRecord(Member victim);
 
-  /** Its data as it is now. */
+  /** Returns a snapshot of the member's data. */
   DataDirectory backUp(Member member);
 
-  /** Its data is as it was then and its container has ended, if that is within the claim. */
+  /** Kills the container and restores its data, if Regent claims to survive that now. */
   boolean restore(Member victim, DataDirectory backup);
 
   /** Sends a request of another cluster. */
   void stray(MemberId from, Member to, Request request);
 
-  /** The next decision like that, and only that one. */
+  /** Runs the action once, at the next matching decision. */
   void once(Predicate<Decided> like, Runnable then);
 
-  /** The next server that takes writes. */
+  /** Runs the action once, when the next server is promoted. */
   void oncePromoted(java.util.function.Consumer<Member> then);
 
-  /** Down for a while, and started again. */
+  /** Kills the container, and restarts it after the duration. */
   default void down(Member victim, long duration) {
     down(victim);
     after(duration, () -> boot(victim));
   }
 
-  /** The node alone is down for a while. */
+  /** Kills only the node, and restarts it after the duration. */
   default void downNode(Member victim, long duration) {
     downNode(victim);
     after(duration, () -> boot(victim));
   }
 
-  /** Unless the faults are over by then. */
+  /** Runs the action after the delay, unless the faults have ended by then. */
   void after(long delay, Runnable action);
 
-  /** So many milliseconds, drawn from the seed. */
+  /** Returns a random duration between these numbers of milliseconds. */
   default long millis(long least, long most) {
     return scheduler().between(least * Scheduler.MILLI, most * Scheduler.MILLI);
   }
@@ -122,7 +122,7 @@ public interface ScenarioCluster {
     links().cut(from.me(), to.me(), scheduler().now() + duration);
   }
 
-  /** Both ways. */
+  /** Cuts the link in both directions. */
   default void cutLink(Member a, Member b, long duration) {
     cut(a, b, duration);
     cut(b, a, duration);
@@ -133,7 +133,7 @@ public interface ScenarioCluster {
     links().heal(b.me(), a.me());
   }
 
-  /** From all others. */
+  /** Cuts the member's links to all other members. */
   default void isolate(Member member, long duration) {
     others(member).forEach(other -> cutLink(member, other, duration));
   }
@@ -146,12 +146,12 @@ public interface ScenarioCluster {
     return members().stream().filter(each -> each != than).toList();
   }
 
-  /** Looks every few milliseconds, for a while, whether it has come to that. */
+  /** Polls the condition for a limited time, and runs the action when it holds. */
   default void when(BooleanSupplier so, long within, Runnable then) {
     when(so, within, then, () -> {});
   }
 
-  /** The same; something else is done when it does not come to that. */
+  /** Polls the condition for a limited time, and runs the second action if it never holds. */
   default void when(BooleanSupplier so, long within, Runnable then, Runnable otherwise) {
     long look = 5 * Scheduler.MILLI;
     if (so.getAsBoolean()) {

@@ -8,11 +8,11 @@ import java.util.List;
 /**
  * The clusters in which a scenario is played.
  *
- * @param acks how many standbys are to confirm
- * @param levels one of them
- * @param leaseMillis the shortest lease that leaves time for what is to happen within one
- * @param witnessGone how long a witness is silent before it loses its vote
- * @param leasesDiffer whether each member has a lease of its own, and another one with each start
+ * @param acks how many standbys must confirm a commit
+ * @param levels the commit levels to choose from
+ * @param leaseMillis the shortest lease that leaves enough time for the scenario
+ * @param witnessGone how long a witness is unreachable before it loses its vote
+ * @param leasesDiffer whether the lease differs between members and between starts
  */
 public record ScenarioSettings(
     int data,
@@ -24,7 +24,7 @@ public record ScenarioSettings(
     Duration witnessGone,
     boolean leasesDiffer,
     Pace pace) {
-  /** Longer than any run. */
+  /** This is longer than any run. */
   public static final Duration NEVER = Duration.ofHours(1);
 
   private static final List<Level> WAITING =
@@ -34,12 +34,12 @@ public record ScenarioSettings(
     levels = List.copyOf(levels);
   }
 
-  /** As deployed: two data members and an arbiter. */
+  /** Returns the usual deployment: two data members and an arbiter. */
   static ScenarioSettings small() {
     return of(2, 1, 1);
   }
 
-  /** Where two members may be missing. */
+  /** Returns a cluster that survives the loss of two members. */
   static ScenarioSettings large() {
     return of(3, 2, 1);
   }

@@ -1,6 +1,6 @@
 package dev.regent.node.simulation.scenario;
 
-/** Faults that belong together; each time they come at other moments. */
+/** A sequence of related faults, with different timing on each run. */
 @FunctionalInterface
 interface ScenarioStep {
   void run(ScenarioCluster cluster, Roles roles);

@@ -20,8 +20,8 @@ final class SiteScenarios {
   }
 
   /**
-   * The first site is gone just when the other one has everything, which is promoted by force. The
-   * first one comes back, and takes over again.
+   * The first site is lost when the other site has all WAL, and the other site is promoted by
+   * force. The first site returns and takes over again.
    */
   static void lost(ScenarioCluster cluster, Roles roles) {
     Member remote = remote(roles);
@@ -48,7 +48,7 @@ final class SiteScenarios {
         });
   }
 
-  /** No member that comes back is promoted before an operator orders it. */
+  /** A returning member is not promoted until an operator requests it. */
   private static void comeBack(ScenarioCluster cluster, Member remote, Member former) {
     cluster.others(remote).forEach(cluster::boot);
     cluster.after(

@@ -7,7 +7,7 @@ import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.model.DataDirectory;
 import dev.regent.protocol.messages.Request;
 
-/** The primary dies, and something happens to who comes after it. */
+/** The primary dies, and then its successor has a fault. */
 final class SuccessionScenarios {
   private SuccessionScenarios() {}
 
@@ -16,7 +16,7 @@ final class SuccessionScenarios {
     dies(cluster, roles, 0);
   }
 
-  /** The same, but that it may have told the others. */
+  /** The successor accepts writes and dies soon, but may have informed the other members. */
   static void shortTerm(ScenarioCluster cluster, Roles roles) {
     dies(cluster, roles, cluster.millis(1, 8));
   }
@@ -27,7 +27,7 @@ final class SuccessionScenarios {
         promoted -> cluster.after(term, () -> cluster.down(promoted, cluster.millis(3000, 5000))));
   }
 
-  /** The same, but it returns immediately and is isolated for a while. */
+  /** The successor dies, returns immediately, and is isolated for a while. */
   static void candidateAgain(ScenarioCluster cluster, Roles roles) {
     cluster.down(roles.primary(), cluster.millis(7000, 9000));
     cluster.oncePromoted(
@@ -45,14 +45,14 @@ final class SuccessionScenarios {
     cluster.freeze(roles.primary(), roles.lease() + cluster.millis(0, 200));
   }
 
-  /** Its standby has replayed the lock of a system catalog, and will never hear of its end. */
+  /** The standby has replayed a lock on a system catalog, and never receives its release. */
   static void catalogsLocked(ScenarioCluster cluster, Roles roles) {
     roles.primary().server().lock(cluster.millis(1000, 5000));
     cluster.after(
         cluster.millis(1, 900), () -> cluster.down(roles.primary(), cluster.millis(2000, 9000)));
   }
 
-  /** One standby lags a little, and the successor dies as soon as it is one. */
+  /** One standby lags slightly, and the successor dies immediately after its promotion. */
   static void laggard(ScenarioCluster cluster, Roles roles) {
     cluster.cut(roles.primary(), roles.standby(), cluster.millis(150, 400));
     cluster.after(
@@ -68,8 +68,8 @@ final class SuccessionScenarios {
   }
 
   /**
-   * A standby detaches for another member's election, reports that, and restarts. It then hears
-   * only the old primary, and for a while the elected member hears no member at all.
+   * A standby detaches for another member's election, reports that, and restarts. It then reaches
+   * only the old primary, and the elected member is isolated for a while.
    */
   static void detachedStartsAnew(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
@@ -127,7 +127,7 @@ final class SuccessionScenarios {
     cluster.rejoin(roles.standby());
   }
 
-  /** All machines lose their power; the primary's is the last to be back. */
+  /** All machines lose power, and the primary's is the last to return. */
   static void blackout(ScenarioCluster cluster, Roles roles) {
     cluster.powerOff(roles.primary());
     cluster.powerOff(roles.standby());
@@ -154,7 +154,9 @@ final class SuccessionScenarios {
         });
   }
 
-  /** An operator brings an older state of the primary's data back; it starts before the others. */
+  /**
+   * An operator restores an older version of the primary's data, and starts it before the others.
+   */
   static void restored(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
     DataDirectory backup = cluster.backUp(primary);

@@ -8,13 +8,13 @@ import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
 
-/** A witness forgets, restarts, or has been told what others have not. */
+/** A witness loses its record, restarts, or knows more than the others. */
 final class WitnessScenarios {
   private WitnessScenarios() {}
 
   /**
-   * A witness restarts within the lease that it gave to a primary that is cut off; the standby has
-   * not heard that primary for longer.
+   * A witness restarts within the lease that it granted to an isolated primary. The standby has not
+   * heard from that primary for longer.
    */
   static void restartedWithinALease(ScenarioCluster cluster, Roles roles) {
     Member primary = roles.primary();
@@ -63,7 +63,7 @@ final class WitnessScenarios {
         });
   }
 
-  /** A standby that left the in-sync set becomes a candidate by its older record. */
+  /** A standby that has left the in-sync set becomes a candidate because its record is outdated. */
   static void olderRecord(ScenarioCluster cluster, Roles roles) {
     Member standby = roles.standby();
     cluster.isolate(standby, 20 * Scheduler.SECOND);

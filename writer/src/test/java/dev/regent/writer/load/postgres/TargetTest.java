@@ -66,7 +66,7 @@ class TargetTest {
         "jdbc:postgresql://a/app?user=x&password=y"
       })
   void aUrlThatDoesNotFitIsRefused(String url) {
-    DRIVER.setLevel(Level.OFF); // It warns of what is wrong here.
+    DRIVER.setLevel(Level.OFF); // The driver would warn about the invalid URLs in this test.
     assertThatIllegalArgumentException().isThrownBy(() -> DEFAULTS.withUrl(url));
   }
 }

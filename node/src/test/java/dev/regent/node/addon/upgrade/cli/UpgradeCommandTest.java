@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code regent upgrade} in a cluster of p, the primary here, its standby s, and a. */
+/** Tests {@code regent upgrade} with the local primary p, the standby s and the arbiter a. */
 class UpgradeCommandTest {
   private static final Finding OBSTACLE =
       Finding.of(

@@ -139,7 +139,7 @@ class FirstWriteIT {
     return one.ask("look for writes", one.postgres.isUnwritten());
   }
 
-  /** As if the upgrade had ended now. */
+  /** Resets the check as if the upgrade had just finished. */
   private static void beginAnew(TestMember one) throws Exception {
     try (Session session = one.superuser()) {
       Files.writeString(
@@ -148,7 +148,7 @@ class FirstWriteIT {
     }
   }
 
-  /** Each statement by itself, as the superuser. */
+  /** Runs each statement separately as the superuser. */
   private static void run(TestMember one, String sql) throws Exception {
     try (Connection connection = one.session("app", "postgres", "superuser:it's \\secret");
         Statement statement = connection.createStatement()) {

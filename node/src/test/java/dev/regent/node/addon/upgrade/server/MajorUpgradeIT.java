@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** S15, on real servers of two major versions. */
+/** Tests S15 on real servers of two major versions. */
 @NeedsPostgres
 class MajorUpgradeIT {
   private static final int OLD = 17;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a database of one major version, beside the programs of the next. */
+/** Runs the upgrade check on a real database, with the next major version installed. */
 @NeedsPostgres
 class UpgradeCheckIT {
   private static final int OLD = 17;
@@ -116,7 +116,10 @@ class UpgradeCheckIT {
     return ServerVersion.of(new Commands(Binaries.of(major)));
   }
 
-  /** All but WAL, which goes on, and what PostgreSQL writes at the first login to a database. */
+  /**
+   * Lists all files except WAL and the files that PostgreSQL writes at the first login to a
+   * database.
+   */
   private static List<Path> files(Path data) throws Exception {
     try (Stream<Path> all = Files.walk(data)) {
       return all.filter(file -> !file.toString().matches(".*(pg_wal|pg_internal.init).*"))

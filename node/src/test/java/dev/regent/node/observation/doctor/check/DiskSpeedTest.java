@@ -29,7 +29,7 @@ class DiskSpeedTest {
     assertThat(folder).isDirectoryNotContaining("glob:**.speed");
   }
 
-  /** This machine's own, where what was written takes long until it is safe. */
+  /** The local disk, with slow syncs. */
   private static final class SlowDisk implements Disk {
     private static final Duration DELAY = Duration.ofMillis(60);
     private final Disk disk = new LocalDisk();

@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Of the cluster state's primary P, the standby S and the arbiter. */
+/** The cluster has the primary P, the standby S and an arbiter. */
 class PortsTest {
   private static final int NOBODYS = 1;
 
@@ -39,7 +39,9 @@ class PortsTest {
     }
   }
 
-  /** After a switchover the new primary's fence refuses the way to the old one's PostgreSQL. */
+  /**
+   * After a switchover, the new primary's fence blocks connections to the old primary's PostgreSQL.
+   */
   @Test
   void aStandbysPostgresMayRefuse() throws IOException {
     try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -47,7 +49,7 @@ class PortsTest {
     }
   }
 
-  /** Just after that member's start. */
+  /** The gossip port is closed for a moment after a member's start. */
   @Test
   void theGossipPortMayRefuse() throws IOException {
     try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real server tells the doctor. */
+/** Runs the doctor's checks against a real server. */
 @NeedsPostgres
 class ServerChecksIT {
   @TempDir Path folder;
@@ -119,13 +119,13 @@ class ServerChecksIT {
     }
   }
 
-  /** PostgreSQL knows since when from version 17 on. */
+  /** PostgreSQL 17 and later record since when a slot has been inactive. */
   private static Function<String, CompletionStage<List<List<String>>>> anHourLater(
       TestMember member) {
     return query -> member.postgres.ask(query.replace("'1 hour'", "'0 s'"));
   }
 
-  /** An update of packages may have taken it away while PostgreSQL runs. */
+  /** A package update may remove the library while PostgreSQL is running. */
   @Test
   void aPreloadedLibraryThatIsGoneIsNoticedBeforeTheNextStart() throws Exception {
     // The test deletes a copy, because other tests share the installation.

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What a server answers about its WAL. */
+/** Sample reports of a server's WAL usage. */
 final class Wal {
   private static final long MEBI = 1 << 20;
 

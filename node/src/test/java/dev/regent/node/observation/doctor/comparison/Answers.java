@@ -4,9 +4,9 @@ import dev.regent.node.observation.doctor.Report;
 import java.util.List;
 import java.util.Map;
 
-/** What members have answered. */
+/** Sample doctor reports of members. */
 final class Answers {
-  /** When all of them were asked; they answered a second later. */
+  /** The time of the requests. The members answered a second later. */
   static final long ASKED = 1_000_000;
 
   private Answers() {}
@@ -15,7 +15,7 @@ final class Answers {
     return at(new Report(member, ASKED, postgres, settings, Map.of(), List.of()));
   }
 
-  /** A data member with these versions of what databases need. */
+  /** Returns the report of a data member with these software versions. */
   static Answer having(String member, Map<String, String> installed) {
     return at(new Report(member, ASKED, "17.9", Map.of(), installed, List.of()));
   }

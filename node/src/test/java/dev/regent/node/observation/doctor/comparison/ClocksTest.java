@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClocksTest {
-  /** The second between question and answer is no difference. */
+  /** The second between the request and the response does not count as clock skew. */
   @ParameterizedTest
   @CsvSource({"-1001, 1", "-1000, 0", "500, 0", "2000, 0", "2001, 1"})
   void aClockThatWasNotBetweenQuestionAndAnswer(long afterQuestion, int findings) {

@@ -28,7 +28,7 @@ class DifferentSoftwareTest {
                 + " shared_preload_libraries (pg_cron on pg-1, none on pg-2)");
   }
 
-  /** What a member lacks it says itself, and an earlier version of Regent says nothing. */
+  /** A member reports its own missing software, and earlier versions of Regent report none. */
   @Test
   void onlyWhatBothHaveIsCompared() {
     Answer silent = Answers.having("pg-2", Map.of());
