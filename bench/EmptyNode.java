@@ -2,7 +2,7 @@ import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A Pekko cluster's node without any actor of its own, at Pekko's default settings. */
+/** A Pekko cluster node without any actors of its own, with Pekko's default settings. */
 class EmptyNode {
   public static void main(String[] port) {
     ActorSystem.create(

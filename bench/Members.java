@@ -15,10 +15,10 @@ import dev.regent.node.network.messaging.PendingReplies;
 import dev.regent.node.network.messaging.RequestRouter;
 import dev.regent.node.network.messaging.RetryingRequest;
 import dev.regent.node.network.messaging.ScatterGather;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.MemberTls;
 import dev.regent.node.observation.status.FindingsWatch;
-import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.WithoutManifests;
 import dev.regent.protocol.messages.Answer;
@@ -71,36 +71,56 @@ import org.apache.pekko.cluster.typed.Cluster;
  * candidate.
  *
  * <p>Arguments: the arbiter's folder, the number of clusters, in how many of them the members
- * gossip, and the transport of those, {@code pekko} or {@code shared}: see bench/fleet. Prints {@code ready} when all clusters have a primary
- * and a whole ring. Each line that it reads has all primaries fall silent; then it prints {@code
- * elected} and for each cluster the milliseconds from the last heartbeat until the arbiter has
- * recorded the successor.
+ * gossip, and the transport of those, {@code pekko} or {@code shared}: see bench/fleet. Prints
+ * {@code ready} when all clusters have a primary and a whole ring. Each line that it reads has all
+ * primaries fall silent; then it prints {@code elected} and for each cluster the milliseconds from
+ * the last heartbeat until the arbiter has recorded the successor.
  */
 class Members {
   static final int FIRST_PORT = 20_000;
   static final int PORTS = 9;
-  /** So many clusters start at the same time. */
+
+  /** This many clusters start at the same time. */
   static final int STARTING = 150;
+
   static final Duration HEARTBEAT = Duration.ofMillis(250);
   static final Duration LEASE = Duration.ofMillis(900);
-  /** Between two questions to a witness that has refused: the second look at the deadlines. */
+
+  /** The delay before a refused request is repeated, which matches a real candidate's. */
   static final Duration AGAIN = Duration.ofMillis(40);
+
   static final MemberId ARBITER = new MemberId("arbiter");
   static final ExecutorService CANDIDATES = Executors.newVirtualThreadPerTaskExecutor();
   static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
 
   static Member member(String name, Member.Role role, int port) {
-    return new Member(new MemberId(name), role, "127.0.0.1", port, port + 1, 5432, port + 2, 0, role == Member.Role.DATA, false);
+    return new Member(
+        new MemberId(name),
+        role,
+        "127.0.0.1",
+        port,
+        port + 1,
+        5432,
+        port + 2,
+        0,
+        role == Member.Role.DATA,
+        false);
   }
 
   static String line(Member member) {
     return "{name = %s, role = %s, host = \"127.0.0.1\", port = %d, ring-port = %d, management-port = %d%s}"
         .formatted(
-            member.name(), member.role().name().toLowerCase(), member.port(), member.ringPort(), member.managementPort(),
-            member.role() == Member.Role.DATA ? ", postgres-port = " + (member.port() + 10_000) : "");
+            member.name(),
+            member.role().name().toLowerCase(),
+            member.port(),
+            member.ringPort(),
+            member.managementPort(),
+            member.role() == Member.Role.DATA
+                ? ", postgres-port = " + (member.port() + 10_000)
+                : "");
   }
 
-  /** A data member without data. */
+  /** A simulated data member without a database. */
   static final class Sham implements Witnesses, RingListener {
     final CurrentMembers members;
     final boolean gossip;
@@ -109,8 +129,10 @@ class Members {
     final CompletableFuture<ActorRef<Witness.Command>> witness = new CompletableFuture<>();
     final CompletableFuture<ActorRef<RetryingRequest.Command>> requests = new CompletableFuture<>();
     final BlockingQueue<Event.Answered> answers = new LinkedBlockingQueue<>();
-    /** The highest one that a member of its cluster has asked for. */
+
+    /** The highest epoch that a member of this cluster has requested. */
     final AtomicLong epochs;
+
     final ActorSystem<Void> system;
     volatile ActorSystem<?> ring;
     volatile Future<?> heartbeats;
@@ -119,33 +141,60 @@ class Members {
     long sequence;
     long round;
 
-    Sham(Path folder, String cluster, Member me, MemberList all, Config transport, boolean gossip, AtomicLong epochs)
+    Sham(
+        Path folder,
+        String cluster,
+        Member me,
+        MemberList all,
+        Config transport,
+        boolean gossip,
+        AtomicLong epochs)
         throws Exception {
       this.gossip = gossip;
       this.epochs = epochs;
       members = new CurrentMembers(me, all);
-      var tls = new MemberTls(CredentialsFolder.open(folder.resolve("tls-" + me.name())), me.name(), members::memberList);
+      var tls =
+          new MemberTls(
+              CredentialsFolder.open(folder.resolve("tls-" + me.name())),
+              me.name(),
+              members::memberList);
       var systems = new ActorSystems(me, Optional.of(tls), EventLoop.context(), transport);
-      Config defaults = ConfigFactory.parseString("regent.listen = 127.0.0.1").withFallback(ConfigFactory.defaultReference());
+      Config defaults =
+          ConfigFactory.parseString("regent.listen = 127.0.0.1")
+              .withFallback(ConfigFactory.defaultReference());
       Behavior<Void> root =
           Behaviors.setup(
               context -> {
-                context.spawn(coordinator(folder.resolve("record-" + me.name()), cluster, me, all, systems), "coordinator");
+                context.spawn(
+                    coordinator(folder.resolve("record-" + me.name()), cluster, me, all, systems),
+                    "coordinator");
                 return Behaviors.empty();
               });
       system = systems.start(root, "regent", systems.config("control.conf", me.port(), defaults));
     }
 
-    Behavior<Event> coordinator(Path record, String cluster, Member me, MemberList all, ActorSystems systems) {
+    Behavior<Event> coordinator(
+        Path record, String cluster, Member me, MemberList all, ActorSystems systems) {
       return Behaviors.setup(
           context -> {
             Peers peers = new Peers(context.getSystem(), ClusterHash.of(cluster), members, false);
             var identity =
-                new WitnessIdentity(ClusterHash.of(cluster), me.name(), all.names(), false, Optional.empty(), LEASE, DurableRecord.in(record));
-            var voter = context.spawn(Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");
+                new WitnessIdentity(
+                    ClusterHash.of(cluster),
+                    me.name(),
+                    all.names(),
+                    false,
+                    Optional.empty(),
+                    LEASE,
+                    DurableRecord.in(record));
+            var voter =
+                context.spawn(
+                    Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");
             witness.complete(voter);
             asking.complete(context.spawn(ScatterGather.create(peers), "scatter-gather"));
-            requests.complete(context.spawn(RetryingRequest.create(peers, context.getSelf()), "retrying-request"));
+            requests.complete(
+                context.spawn(
+                    RetryingRequest.create(peers, context.getSelf()), "retrying-request"));
             this.peers.complete(peers);
             context.spawn(
                 RequestRouter.create(
@@ -165,7 +214,9 @@ class Members {
                 "request-router");
             if (gossip) {
               context.spawn(
-                  Membership.create(systems, Duration.ofSeconds(1), Duration.ofSeconds(60), members, this, this), "membership");
+                  Membership.create(
+                      systems, Duration.ofSeconds(1), Duration.ofSeconds(60), members, this, this),
+                  "membership");
             }
             return Behaviors.receiveMessage(
                 event -> {
@@ -179,9 +230,31 @@ class Members {
 
     static MemberStatus status(Member me) {
       return new MemberStatus(
-          me.name(), "standby", "simulated", Epoch.NONE, Optional.empty(), true, 1, Lsn.ZERO, "", 0,
-          new MemberStatus.Fence("", false, 0, ""), List.of(), Set.of(), "17", "remote_apply", 1, "", List.of(), "", "", 0, "",
-          PhaseCode.FOLLOWING, List.of(), Optional.empty());
+          me.name(),
+          "standby",
+          "simulated",
+          Epoch.NONE,
+          Optional.empty(),
+          true,
+          1,
+          Lsn.ZERO,
+          "",
+          0,
+          new MemberStatus.Fence("", false, 0, ""),
+          List.of(),
+          Set.of(),
+          "17",
+          "remote_apply",
+          1,
+          "",
+          List.of(),
+          "",
+          "",
+          0,
+          "",
+          PhaseCode.FOLLOWING,
+          List.of(),
+          Optional.empty());
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {
@@ -195,7 +268,9 @@ class Members {
               all ->
                   all.entrySet().stream()
                       .filter(each -> each.getValue() instanceof Answer.Known)
-                      .collect(Collectors.toMap(Map.Entry::getKey, each -> (Answer.Known) each.getValue())));
+                      .collect(
+                          Collectors.toMap(
+                              Map.Entry::getKey, each -> (Answer.Known) each.getValue())));
     }
 
     @Override
@@ -224,12 +299,14 @@ class Members {
         return false;
       }
       var state = Cluster.get(ring).state();
-      return state.unreachable().isEmpty() && state.members().count(it -> it.status() == org.apache.pekko.cluster.MemberStatus.up()) == 3;
+      return state.unreachable().isEmpty()
+          && state.members().count(it -> it.status() == org.apache.pekko.cluster.MemberStatus.up())
+              == 3;
     }
 
     /**
-     * Asks as a candidate does in {@code VoteRound}: after three quarters of the lease, for the vote only when its own witness
-     * would vote, and all over again if an answer takes too long.
+     * Requests votes like {@code VoteRound}: after three quarters of the lease, only if its own
+     * witness would vote, and again if an answer takes too long.
      */
     void takeOver(long silentSince) throws InterruptedException {
       Thread.sleep(Duration.ofNanos(silentSince + LEASE.toNanos() / 4 * 3 - System.nanoTime()));
@@ -237,26 +314,39 @@ class Members {
         Thread.sleep(AGAIN);
       }
       ClusterState state = state(new Epoch(epochs.get()));
-      if (!(ask(new Request.RecordClusterState(state), Duration.ofMinutes(1).toNanos()) instanceof Answer.ClusterStateRecorded)) {
+      if (!(ask(new Request.RecordClusterState(state), Duration.ofMinutes(1).toNanos())
+          instanceof Answer.ClusterStateRecorded)) {
         throw new IllegalStateException("the arbiter did not record " + state);
       }
     }
 
-    /** That of a cluster with a standby in sync and one failover behind it. */
+    /** Returns the state of a cluster that has an in-sync standby and has failed over once. */
     ClusterState state(Epoch epoch) {
       MemberId me = members.me();
       MemberId other = new MemberId(me.name().equals("pg-1") ? "pg-2" : "pg-1");
       return new ClusterState(
-          epoch, 1, me, Optional.of(new Copy(me, "00000000000000aa")), new InSyncSet(List.of(new Copy(other, "00000000000000bb")), 1),
-          Optional.of("7300000000000000001"), List.of(new PromotionRecord(epoch, other, 2, new Lsn(0x2000000))), false,
-          Voters.of(members.memberList().names()), Optional.empty(), Optional.empty());
+          epoch,
+          1,
+          me,
+          Optional.of(new Copy(me, "00000000000000aa")),
+          new InSyncSet(List.of(new Copy(other, "00000000000000bb")), 1),
+          Optional.of("7300000000000000001"),
+          List.of(new PromotionRecord(epoch, other, 2, new Lsn(0x2000000))),
+          false,
+          Voters.of(members.memberList().names()),
+          Optional.empty(),
+          Optional.empty());
     }
 
     boolean isElected(long held) throws InterruptedException {
       Epoch epoch = new Epoch(epochs.get() + 1);
-      Answer answer = System.nanoTime() < held ? ask(new Request.PreVote(epoch), held - System.nanoTime()) : null;
+      Answer answer =
+          System.nanoTime() < held
+              ? ask(new Request.PreVote(epoch), held - System.nanoTime())
+              : null;
       Thread.sleep(Duration.ofNanos(held - System.nanoTime()));
-      if (!(answer instanceof Answer.VoteGranted || ask(new Request.PreVote(epoch), patience(held)) instanceof Answer.VoteGranted)) {
+      if (!(answer instanceof Answer.VoteGranted
+          || ask(new Request.PreVote(epoch), patience(held)) instanceof Answer.VoteGranted)) {
         return false;
       }
       epochs.incrementAndGet();
@@ -267,10 +357,15 @@ class Members {
       return Math.clamp((System.nanoTime() - held) / 2, 3_000_000_000L, 10_000_000_000L);
     }
 
-    /** The arbiter's answer to a request that is repeated as real ones are; null if none comes in time. */
+    /**
+     * Repeats a request as real members do, and returns the arbiter's answer, or null after the
+     * timeout.
+     */
     Answer ask(Request request, long nanos) throws InterruptedException {
       long until = System.nanoTime() + nanos;
-      requests.join().tell(new RetryingRequest.Send(new Effect.Ask(++round, Set.of(ARBITER), request)));
+      requests
+          .join()
+          .tell(new RetryingRequest.Send(new Effect.Ask(++round, Set.of(ARBITER), request)));
       Event.Answered next;
       do {
         next = answers.poll(until - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -278,37 +373,50 @@ class Members {
       return next == null ? null : next.answer();
     }
 
-    /** Each member looks for findings in the status of all. */
+    /** Requests the status of all members periodically, as a real member does to find problems. */
     void watch() {
       long period = FindingsWatch.PERIOD.toNanos();
-      Runnable look = () -> peers.join().send(ARBITER, new Request.ReportStatus(), 0, system.ignoreRef());
-      TIMER.scheduleAtFixedRate(look, ThreadLocalRandom.current().nextLong(period), period, TimeUnit.NANOSECONDS);
+      Runnable look =
+          () -> peers.join().send(ARBITER, new Request.ReportStatus(), 0, system.ignoreRef());
+      TIMER.scheduleAtFixedRate(
+          look, ThreadLocalRandom.current().nextLong(period), period, TimeUnit.NANOSECONDS);
     }
 
-    /** Every second heartbeat is for the arbiter, too. */
+    /** Sends heartbeats. Every second one also goes to the arbiter. */
     void lead() {
       Epoch epoch = new Epoch(epochs.get());
       Runnable beat =
           () -> {
             lastHeartbeat = System.nanoTime();
             if (++sequence % 2 == 0) {
-              peers.join().send(ARBITER, new Request.Heartbeat(epoch, 1, sequence, LEASE.toNanos()), sequence, system.ignoreRef());
+              peers
+                  .join()
+                  .send(
+                      ARBITER,
+                      new Request.Heartbeat(epoch, 1, sequence, LEASE.toNanos()),
+                      sequence,
+                      system.ignoreRef());
             }
           };
       sequence = ThreadLocalRandom.current().nextInt(2);
       long period = HEARTBEAT.toNanos();
-      // At one of 50 moments of the period: this process has to wake less often.
-      long first = ThreadLocalRandom.current().nextInt(50) * period / 50 + period - Math.floorMod(System.nanoTime(), period);
+      // Use only 50 start times within the period, so that this process wakes less often.
+      long first =
+          ThreadLocalRandom.current().nextInt(50) * period / 50
+              + period
+              - Math.floorMod(System.nanoTime(), period);
       heartbeats = TIMER.scheduleAtFixedRate(beat, first, period, TimeUnit.NANOSECONDS);
     }
   }
 
-  static Sham[] cluster(Path folder, int number, Config transport, boolean gossip) throws Exception {
+  static Sham[] cluster(Path folder, int number, Config transport, boolean gossip)
+      throws Exception {
     int port = FIRST_PORT + number * PORTS;
     String name = "c-%04d".formatted(number);
     List<Member> members =
         List.of(
-            member("pg-1", Member.Role.DATA, port), member("pg-2", Member.Role.DATA, port + 3),
+            member("pg-1", Member.Role.DATA, port),
+            member("pg-2", Member.Role.DATA, port + 3),
             member("arbiter", Member.Role.ARBITER, port + 6));
     Path home = Files.createDirectories(folder.resolve(name));
     Authority authority = Authority.in(home.resolve("authority"), Instant.now());
@@ -318,7 +426,8 @@ class Members {
     Files.writeString(
         folder.resolve(name + ".conf"),
         "regent {\n  cluster = %s\n  listen = \"127.0.0.1\"\n  management.host = \"127.0.0.1\"\n  members = [\n    %s\n  ]\n}\n"
-            .formatted(name, members.stream().map(Members::line).collect(Collectors.joining("\n    "))));
+            .formatted(
+                name, members.stream().map(Members::line).collect(Collectors.joining("\n    "))));
     MemberList all = new MemberList(members);
     AtomicLong epochs = new AtomicLong();
     return new Sham[] {
@@ -329,7 +438,7 @@ class Members {
 
   public static void main(String... arguments) throws Exception {
     WithoutManifests.install();
-    // With the transport of an arbiter of many clusters they keep their own pace of gossip.
+    // The members use the shared arbiter's transport, but keep their own gossip interval.
     Config shared = ActorSystems.resource("shared.conf").withoutPath("pekko.cluster");
     List<Sham[]> clusters = new ArrayList<>();
     Semaphore starting = new Semaphore(STARTING);
@@ -365,7 +474,7 @@ class Members {
     cluster[0].lead();
     cluster[0].watch();
     cluster[1].watch();
-    // The arbiter would else form one ring after the other for members that answer, and never join.
+    // Otherwise the arbiter would keep forming rings for members that answer but never join.
     cluster[0].inquiries = cluster[1].inquiries = cluster[0].gossip;
     starting.release();
     return true;
@@ -383,6 +492,8 @@ class Members {
             return nanos / 1_000_000;
           });
     }
-    return CANDIDATES.invokeAll(elections).stream().map(each -> each.resultNow().toString()).collect(Collectors.joining(" "));
+    return CANDIDATES.invokeAll(elections).stream()
+        .map(each -> each.resultNow().toString())
+        .collect(Collectors.joining(" "));
   }
 }

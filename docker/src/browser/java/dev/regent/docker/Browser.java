@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Chromium in a container, on this host's network: it reaches members as an operator's does. */
+/**
+ * Chromium in a container on this host's network, so it reaches members like an operator's browser.
+ */
 final class Browser implements AutoCloseable {
   private static final Path RECIPE = Path.of("src/browser/browser.Dockerfile");
   private static final String ADDRESS = "http://127.0.0.1:9222";

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 final class PageIT {
   private static final Duration RIGHT_WITHIN = Duration.ofSeconds(1);
 
-  /** No sentence changes more often, and the election has changed it. */
+  /** The web UI changes a summary line at most this often, and the election has just changed it. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
-  /** What the browser shows, at each half second. */
+  /** A script that records the first summary line every half second. */
   private static final String REMEMBER =
       """
       () => {
@@ -77,17 +77,19 @@ final class PageIT {
     assertThat(errors).isEmpty();
   }
 
-  /** What the first line said between these moments, but for the second after the first one. */
+  /**
+   * Returns the texts of the first summary line between these times, except in the first second.
+   */
   private static List<String> said(Page page, Optional<Instant> from, Optional<Instant> until) {
     long begin = from.orElseThrow().plus(RIGHT_WITHIN).toEpochMilli();
     long end = until.orElseThrow().toEpochMilli();
     return Stream.of(page.evaluate("window.said"))
         .flatMap(all -> ((List<?>) all).stream())
-            .map(each -> (List<?>) each)
-            .filter(each -> ((Number) each.get(0)).longValue() > begin)
-            .filter(each -> ((Number) each.get(0)).longValue() < end)
-            .map(each -> String.valueOf(each.get(1)))
-            .toList();
+        .map(each -> (List<?>) each)
+        .filter(each -> ((Number) each.get(0)).longValue() > begin)
+        .filter(each -> ((Number) each.get(0)).longValue() < end)
+        .map(each -> String.valueOf(each.get(1)))
+        .toList();
   }
 
   private static void shows(Page page, String title, String text) {

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A host with Docker: the network of a container that does nothing, and a folder that is its {@code
- * /root}. A second cluster's member there has another folder.
+ * A simulated Docker host: the network of an idle container, and a directory that serves as its
+ * {@code /root}. A second cluster's member on that host has another directory.
  *
  * @param number the last part of its address
- * @param cluster empty for the first one
- * @param statusPort where that cluster's member answers
+ * @param cluster empty for the first cluster
+ * @param statusPort the management port of that cluster's member
  */
 record Host(String name, int number, String cluster, int statusPort) {
   private static final String NETWORK = Compose.PROJECT + "-hosts";
@@ -48,7 +48,7 @@ record Host(String name, int number, String cluster, int statusPort) {
     prepare();
   }
 
-  /** The same host's member of another cluster. */
+  /** Returns this host's member of another cluster. */
   Host in(String another, int itsStatusPort) {
     Host same = new Host(name, number, another, itsStatusPort);
     same.prepare();
@@ -74,7 +74,7 @@ record Host(String name, int number, String cluster, int statusPort) {
     }
   }
 
-  /** Removes them with all that they have. */
+  /** Removes these hosts with their containers and files. */
   static void removeAll(List<Host> all) {
     all.forEach(Host::leave);
     all.forEach(each -> Program.docker("rm", "--force", each.container()));
@@ -105,7 +105,7 @@ record Host(String name, int number, String cluster, int statusPort) {
     return Output.folder("hosts/" + cluster + name);
   }
 
-  /** Types that in its {@code /root}; fails when it does. */
+  /** Runs these lines in the host's {@code /root}, and throws if they fail. */
   String type(String lines) {
     return tryToType(lines).orFail().output();
   }
@@ -130,7 +130,7 @@ record Host(String name, int number, String cluster, int statusPort) {
         DEADLINE);
   }
 
-  /** Gives it the firewall rules that Docker makes on the host of this very test. */
+  /** Adds the firewall rules that Docker has created on the real host. */
   void addDockersFirewallRules() {
     String process = Program.docker("inspect", "--format", "{{.State.Pid}}", container());
     String script =

@@ -1,10 +1,10 @@
 package dev.regent.docker;
 
-import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.MemberClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Status;
+import dev.regent.protocol.MemberClient;
+import dev.regent.protocol.status.ClusterStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** One member in a container on each of three hosts, as {@code docs/install/docker.md} says. */
 @OnContainers
-@Order(Order.DEFAULT + 6) // No other cluster is needed any more.
+@Order(Order.DEFAULT + 6) // The shared cluster is no longer needed.
 final class HostsIT {
   private static final Host FIRST = new Host("pg-1", 1);
   private static final Host SECOND = new Host("pg-2", 2);
@@ -22,7 +22,7 @@ final class HostsIT {
   private static final List<Host> ALL = List.of(FIRST, SECOND, ARBITER);
   private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/install/docker.md"));
 
-  /** As the page has it for a second cluster. */
+  /** The options that the manual gives for a second cluster. */
   private static final String OTHER_PORTS = "setup --ports 8355,8356,8626,5433 --data";
 
   private final Await await = new Await();
@@ -46,7 +46,8 @@ final class HostsIT {
       await(second, "pg-2 is in sync", now -> now.serves("pg-1") && now.canTakeOver("pg-2"));
 
       assertThat(FIRST.letsClientsIn()).isTrue();
-      FIRST.type("docker compose exec member sh -c 'kill -STOP $(pidof java)'"); // PostgreSQL goes on.
+      // PostgreSQL keeps running.
+      FIRST.type("docker compose exec member sh -c 'kill -STOP $(pidof java)'");
       await(ALL, "pg-2 serves", now -> now.serves("pg-2"));
       assertThat(FIRST.letsClientsIn()).as("past the fence").isFalse();
       FIRST.type("docker compose kill");
@@ -72,7 +73,7 @@ final class HostsIT {
     return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
-  /** pg-2 runs already. */
+  /** pg-2 is already running. */
   private static void assertNobodyJoinsWhomOthersDoNotReach() {
     ARBITER.nft(
         "add table inet other; add chain inet other in { type filter hook input priority 0; };"

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Plain Debian in a container whose first process is systemd: as near to a machine as one host has.
+ * A simulated machine: plain Debian in a container whose first process is systemd.
  *
  * @param number the last part of its address
  */
@@ -16,16 +16,17 @@ record Machine(String name, int number) {
   private static final String SUBNET = "10.0.7.";
   private static final Path RECIPE = Path.of("src/machines/machine.Dockerfile");
 
-  /** To install a package with all that it needs, on a busy host. */
+  /** This is enough to install a package and its dependencies on a busy host. */
   private static final Duration DEADLINE = Duration.ofMinutes(10);
 
-  /** Makes what all of them are made of. */
+  /** Builds the image of all machines. */
   static void prepare() {
     Program.build(DEADLINE, RECIPE, NETWORK);
-    Program.docker("network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
+    Program.docker(
+        "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
   }
 
-  /** Removes all of them. */
+  /** Removes all machines. */
   static void removeAll() {
     String all = Program.docker("ps", "--all", "--quiet", "--filter=network=" + NETWORK);
     all.lines().forEach(each -> Program.docker("rm", "--force", "--volumes", each));
@@ -40,7 +41,7 @@ record Machine(String name, int number) {
     return Compose.PROJECT + "-" + name;
   }
 
-  /** Switches it on for the first time; it knows the others by name. */
+  /** Boots the machine for the first time. It can resolve the names of the others. */
   void make(Machine... others) {
     Program.docker(
         Stream.of(
@@ -70,7 +71,7 @@ record Machine(String name, int number) {
     Program.docker("cp", file.toString(), container() + ":" + target);
   }
 
-  /** Types that as root; fails when it does. */
+  /** Runs the script as root, and throws if it fails. */
   String type(String script) {
     return tryToType(script).orFail().output();
   }
@@ -80,7 +81,7 @@ record Machine(String name, int number) {
         DEADLINE, "", "exec", "--workdir=/root", container(), "bash", "-euc", script);
   }
 
-  /** Types that and does not wait for it. */
+  /** Starts the script without waiting for it. */
   Process start(String script) {
     Path log = Output.file("logs", container() + ".log");
     return Program.start(
@@ -90,7 +91,7 @@ record Machine(String name, int number) {
         log);
   }
 
-  /** In order: systemd stops every unit. */
+  /** Reboots gracefully: systemd stops every unit. */
   void reboot() {
     Program.docker("restart", "--time=90", container());
   }

@@ -12,28 +12,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The machines of {@code docs/install/debian.md}, and the cluster that is on them once it is typed. */
+/** The machines of {@code docs/install/debian.md}, and the cluster that its commands create. */
 final class MachineCluster {
   static final Machine FIRST = new Machine("pg-1", 1);
   static final Machine SECOND = new Machine("pg-2", 2);
   static final Machine ARBITER = new Machine("arbiter", 3);
   static final Machine THIRD = new Machine("pg-3", 4);
 
-  /** Of applications: no member. */
+  /** The application server, which is not a member. */
   static final Machine WEB = new Machine("web", 5);
 
   static final List<Machine> ALL = List.of(FIRST, SECOND, ARBITER, THIRD, WEB);
 
-  /** On the applications' machine. */
+  /** The pooler's address on the application server. */
   static final String POOLER = "localhost:6432";
 
-  /** Less than {@code timing.witness-gone-after}: nothing waits for a dead member. */
+  /**
+   * This is less than {@code timing.witness-gone-after}, so no step can rely on a dead member
+   * losing its vote.
+   */
   static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   final Await await = new Await().every(Duration.ofSeconds(1));
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
 
-  /** Plain machines with the package beside them, which is not installed yet. */
+  /** Starts plain machines that have the package file but have not installed it. */
   static MachineCluster begin() throws IOException {
     Machine.prepare();
     for (Machine each : ALL) {
@@ -61,7 +64,8 @@ final class MachineCluster {
           if (page.equals("upgrades/regent.md")) {
             awaitRedundant(FIRST, SECOND);
           }
-          boolean again = lines.contains("regent remove"); // Until the new one has its data.
+          // Repeat the command until the new member has its data.
+          boolean again = lines.contains("regent remove");
           named(machine)
               .type(again ? "until %s; do sleep 1; done".formatted(lines.strip()) : lines);
         });

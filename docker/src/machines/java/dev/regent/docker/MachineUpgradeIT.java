@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The next major version of PostgreSQL on machines with systemd, while applications write through
- * their pooler. Both versions are conda-forge's, because Debian has only one.
+ * Upgrades PostgreSQL on machines with systemd, while applications write through their pooler. Both
+ * versions are conda-forge's, because Debian has only one.
  */
 final class MachineUpgradeIT {
   private static final Path VERSIONS = Path.of("../target/postgresql").toAbsolutePath().normalize();
@@ -38,7 +38,7 @@ final class MachineUpgradeIT {
     }
   }
 
-  /** They find their files by the path at which they were made. */
+  /** These programs must be at the path for which they were installed. */
   private static void install(Machine machine, String version) {
     String folder = VERSIONS.resolve(version).toString();
     machine.type(
@@ -63,7 +63,8 @@ final class MachineUpgradeIT {
     RemoteWriter direct = RemoteWriter.start(WEB, FIRST, SECOND);
     RemoteWriter pooled = RemoteWriter.start(WEB, FIRST, POOLER, "--socket-timeout", "120");
 
-    assertThat(ARBITER.type("regent upgrade --to 18")).contains("serves clients with PostgreSQL 18");
+    assertThat(ARBITER.type("regent upgrade --to 18"))
+        .contains("serves clients with PostgreSQL 18");
     cluster.awaitRedundant(FIRST, SECOND);
 
     Report report = pooled.finish().assertNothingLost();

@@ -1,6 +1,5 @@
 package dev.regent.docker;
 
-import static dev.regent.docker.MachineCluster.ALL;
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.POOLER;
@@ -22,12 +21,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Machines with plain Debian, on which all is typed that {@code docs/install/debian.md} says. */
+/** Runs every command of {@code docs/install/debian.md} on machines with plain Debian. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MachinesIT {
   private static final String VIRTUAL_ADDRESS = "10.0.7.100";
 
-  /** Up to ten, of which a writer's report names each outage. */
+  /** At most ten, because the writer's report lists only ten outages. */
   private static final int KILLS = Integer.getInteger("kills", 1);
 
   private static final String KEPT = "select count(*) from kept";
@@ -64,7 +63,7 @@ final class MachinesIT {
     assertThat(ARBITER.type("regent doctor")).startsWith("No problems found");
   }
 
-  /** Here by a configuration that is larger than its memory. */
+  /** The test exhausts the heap with an oversized configuration file. */
   @Test
   @Order(2)
   void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt() {
@@ -77,15 +76,15 @@ final class MachinesIT {
     cluster.await.until(
         "systemd starts it again",
         TIMEOUT,
-        () ->
-            !ARBITER.type("systemctl show --property=NRestarts --value regent").equals("0\n"));
+        () -> !ARBITER.type("systemctl show --property=NRestarts --value regent").equals("0\n"));
     ARBITER.type("cp -p application.conf /etc/regent");
     String said =
         cluster.await.present(
             "its log says why",
             TIMEOUT,
             () ->
-                ARBITER.type("journalctl --unit=regent")
+                ARBITER
+                    .type("journalctl --unit=regent")
                     .lines()
                     .filter(line -> line.contains("crashed in its last run"))
                     .findFirst());
@@ -93,7 +92,7 @@ final class MachinesIT {
     cluster.awaitRedundant(FIRST, SECOND);
   }
 
-  /** As docs/reference/security.md has it. */
+  /** Checks the privileges that docs/reference/security.md describes. */
   @Test
   @Order(2)
   void superuserAndOtherUsersCanDoWhatTheyMayAndNoMore() {
@@ -112,7 +111,7 @@ final class MachinesIT {
         .contains("user.name = postgres");
   }
 
-  /** What a program says that the database's superuser starts. */
+  /** Runs a program as the database superuser, and returns its output. */
   private static String bySuperuser(String program) {
     return sql(
         FIRST,
@@ -149,7 +148,7 @@ final class MachinesIT {
     RemoteWriter.start(WEB, FIRST, POOLER).finish().assertNothingLost();
   }
 
-  /** A second arbiter of the cluster, in a process for many, which goes to another machine. */
+  /** Adds a second arbiter in a shared arbiter process, and moves it to another machine. */
   @Test
   @Order(2)
   void arbiterOfManyClustersIsAServiceAndMoves() {
@@ -191,7 +190,7 @@ final class MachinesIT {
         () -> machine.tryToType("regent status --all | grep 'regent  *pg-.*safe'").succeeded());
   }
 
-  /** Each node is restarted with it. Applications behind the pooler notice nothing. */
+  /** The package upgrade restarts each node. Applications behind the pooler see no error. */
   @Test
   @Order(3)
   void upgradeOfThePackageLosesNothing() {
@@ -242,7 +241,7 @@ final class MachinesIT {
         () -> cluster.status().members().containsKey(ARBITER.name()));
   }
 
-  /** By each way to the primary, for three clients side by side. */
+  /** Three clients write at the same time, each through a different way of finding the primary. */
   @Test
   @Order(4)
   void deathOfThePrimaryLosesNothing() {
@@ -258,7 +257,8 @@ final class MachinesIT {
     for (int i = 0; i < KILLS; i++) {
       Machine dead = cluster.primary();
       dead.kill();
-      cluster.await.until("another one is primary", Cluster.TIMEOUT, () -> !cluster.primary().equals(dead));
+      cluster.await.until(
+          "another one is primary", Cluster.TIMEOUT, () -> !cluster.primary().equals(dead));
       dead.start();
       cluster.awaitRedundant(FIRST, SECOND);
     }
@@ -268,7 +268,9 @@ final class MachinesIT {
                 .finish()
                 .assertNothingLost()
                 .longestOutages(KILLS)
-                .forEach(outage -> Output.measured("machine killed, %s: outage".formatted(way), outage)));
+                .forEach(
+                    outage ->
+                        Output.measured("machine killed, %s: outage".formatted(way), outage)));
   }
 
   @Test

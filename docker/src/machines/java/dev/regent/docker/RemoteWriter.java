@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The load writer of the package, on a machine without a database.
+ * Runs the package's load writer on a machine without a database.
  *
- * @param folder where its files are
+ * @param folder the directory of its files
  */
 record RemoteWriter(Machine machine, String folder, Process process) {
-  /** Writes to whichever of them is primary; returns when rows are acknowledged. */
+  /** Starts writing to whichever of these machines is the primary, and waits for the first rows. */
   static RemoteWriter start(Machine machine, Machine... data) {
     return start(
         machine,
@@ -21,7 +21,7 @@ record RemoteWriter(Machine machine, String folder, Process process) {
   }
 
   /**
-   * Writes to whatever is there; returns when rows are acknowledged.
+   * Starts writing to these hosts, and waits for the first rows.
    *
    * @param data a machine that has the password
    * @param options further options of the writer
@@ -45,7 +45,7 @@ record RemoteWriter(Machine machine, String folder, Process process) {
     return new RemoteWriter(machine, folder, process);
   }
 
-  /** Ends it, and has it count what the primary holds. */
+  /** Stops the writer, which then checks its rows on the primary. */
   Report finish() {
     machine.type("kill $(cat %s/writer.pid)".formatted(folder));
     try {
@@ -53,7 +53,8 @@ record RemoteWriter(Machine machine, String folder, Process process) {
         throw new AssertionError("the writer does not end");
       }
       return new Report(
-          process.exitValue(), new ObjectMapper().readTree(machine.type("cat " + folder + "/report")));
+          process.exitValue(),
+          new ObjectMapper().readTree(machine.type("cat " + folder + "/report")));
     } catch (IOException e) {
       throw new AssertionError("the writer left no report", e);
     } catch (InterruptedException e) {

@@ -15,17 +15,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * What administrators do in a month, while clients write. Each time the cluster is writable and
- * redundant again by itself, no acknowledged row is lost, and the log says what happened.
- *
- * <p>Elsewhere: a node that hangs beside its PostgreSQL is {@link FrozenNodeIT}'s, new packages
- * {@link UpgradeIT}'s, one planned stop after the other {@link RepeatedStopsIT}'s.
+ * Routine administration while clients write. After each action the cluster becomes writable and
+ * redundant without intervention, no acknowledged row is lost, and the log says what happened. See
+ * also {@link FrozenNodeIT}, {@link UpgradeIT} and {@link RepeatedStopsIT}.
  */
 @OnContainers
 final class AdministratorIT {
   private static final Duration ARCHIVING = Duration.ofSeconds(30);
 
-  /** By the superuser, in the writers' database. */
+  /** Maintenance statements that the superuser runs in the writers' database. */
   private static final List<String> UPKEEP =
       List.of(
           "reindex database app",
@@ -49,7 +47,7 @@ final class AdministratorIT {
           "alter role replicator nologin",
           "select pg_terminate_backend(pid) from pg_stat_replication");
 
-  /** As PL/pgSQL's exception blocks and a driver's automatic savepoints make them. */
+  /** PL/pgSQL exception blocks and a driver's automatic savepoints create such subtransactions. */
   private static final String MANY_SUBTRANSACTIONS =
       """
       do $$ begin
@@ -61,11 +59,11 @@ final class AdministratorIT {
   private static final String END_SLEEPERS =
       "select pg_terminate_backend(pid) from pg_stat_activity where query like 'select pg_sleep%'";
 
-  /** As PostgreSQL demands of a session with a standby. */
+  /** A session on a standby needs this isolation level. */
   private static final String READ_COMMITTED =
       "set default_transaction_isolation = 'read committed'";
 
-  /** With it PostgreSQL does not start under another wal_level. */
+  /** With this slot, PostgreSQL would not start under a lower wal_level. */
   private static final String DROP_SLOT = "select pg_drop_replication_slot('old')";
 
   /** An action of an administrator. */
@@ -73,7 +71,7 @@ final class AdministratorIT {
     void on(Member primary, Member standby);
   }
 
-  /** Does it while clients write, and waits until the cluster is whole again. */
+  /** Runs the action while clients write, and waits until the cluster is redundant again. */
   private static Report underLoad(Cluster cluster, Act act) {
     cluster.redundant(REMOTE_APPLY);
     Member primary = cluster.primary();
@@ -115,7 +113,7 @@ final class AdministratorIT {
         });
   }
 
-  /** Such a standby takes no sessions; it streams and can be promoted all the same. */
+  /** Such a standby accepts no sessions, but it streams and can be promoted. */
   @Test
   @Slow
   void seventySubtransactionsKeepNoStandbyFromStarting(Cluster cluster) {
@@ -128,7 +126,8 @@ final class AdministratorIT {
               cluster,
               "all are open",
               "select count(*) = 1 from pg_stat_activity where query like 'select pg_sleep%'");
-          cluster.ask(primary, "checkpoint"); // All start after that transaction began.
+          // All servers restart from a checkpoint after that transaction began.
+          cluster.ask(primary, "checkpoint");
           String end = cluster.ask(primary, "select pg_current_wal_insert_lsn()");
           until(
               cluster,
@@ -158,7 +157,7 @@ final class AdministratorIT {
           cluster.said(standby, begin, "now primary");
           cluster.network().heal(primary);
           cluster.awaitRedundant();
-          cluster.network().isolate(standby); // The longer lease is the primary's now.
+          cluster.network().isolate(standby); // The primary now has the longer lease.
           cluster.said(primary, begin, "now primary");
           cluster.network().heal(standby);
           cluster.renew(standby);
@@ -203,7 +202,8 @@ final class AdministratorIT {
             cluster.renew(
                 each,
                 Map.of(
-                    own("listen_addresses"), each.address(), // Not on this machine itself.
+                    // The server no longer listens on the loopback address.
+                    own("listen_addresses"), each.address(),
                     own("default_transaction_isolation"), "serializable",
                     own("wal_level"), "logical",
                     own("max_prepared_transactions"), "5"));
@@ -224,7 +224,7 @@ final class AdministratorIT {
           assertThat(cluster.primary()).isEqualTo(primary);
           cluster.ask(primary, "rollback prepared 'old'");
           assertThat(cluster.ask(primary, "select n from kept")).isEqualTo("1");
-          cluster.ask(primary, END_SLEEPERS); // The reader has outlived the promotion.
+          cluster.ask(primary, END_SLEEPERS); // The reader's session has survived the promotion.
           cluster.ask(primary, "drop table kept");
           cluster.exec(standby, Cluster.psql(READ_COMMITTED, DROP_SLOT));
           cluster.renew(standby);
@@ -297,7 +297,7 @@ final class AdministratorIT {
     String[] everybody = Cluster.psql("alter system set synchronous_standby_names = ''");
     assertThat(cluster.tryExec(primary, everybody).errors()).contains("ERROR");
 
-    // Names of tables are read from the disk, where they are with the next checkpoint.
+    // Table names are read from the files, which the next checkpoint updates.
     List.of(primary, standby).forEach(each -> cluster.ask(each, "checkpoint"));
     cluster.stop(primary);
     cluster.start(primary);
@@ -316,7 +316,7 @@ final class AdministratorIT {
     return "postgres.settings." + setting;
   }
 
-  /** Waits for an answer of the primary. */
+  /** Waits until the query returns true on the primary. */
   private static void until(Cluster cluster, String what, String question) {
     cluster
         .waiting()

@@ -27,7 +27,7 @@ final class AdoptIT {
 
   private static final String VOLUME = "old-data";
 
-  /** As the official image makes it; its superuser has the name in {@code $0}. */
+  /** Creates a database as the official image does, with the superuser name in {@code $0}. */
   private static final String OFFICIAL =
       """
       export PGDATA=/var/lib/postgresql/data
@@ -40,7 +40,7 @@ final class AdoptIT {
         exec postgres -c "listen_addresses=*"' $0
       """;
 
-  /** What was written after the backup is in the archive. */
+  /** Takes a backup. Later writes are only in the archive. */
   private static final String BACKUP =
       """
       export PGDATA=/tmp/old PGHOST=/tmp PGUSER=postgres PGBACKREST_STANZA=old PGBACKREST_BACKUP_STANDBY=n
@@ -55,7 +55,7 @@ final class AdoptIT {
       pg_ctl stop --wait --silent --mode=fast
       """;
 
-  /** This file is in no clone. */
+  /** Restores the backup, and adds a file that no clone would have. */
   private static final String RESTORE =
       """
       cd /var/lib/regent
@@ -82,7 +82,7 @@ final class AdoptIT {
         .strip();
   }
 
-  /** Starts it, and waits until it takes sessions. */
+  /** Starts the original server, and waits until it accepts sessions. */
   private static void startFormer(Cluster cluster, String superuser, String network) {
     Program.docker(
         "run",
@@ -158,7 +158,7 @@ final class AdoptIT {
   @Order(4)
   void baseBackupTakesThePlaceOfAClone(Cluster cluster) {
     cluster.redundant(
-        REMOTE_APPLY); // Its standby is not the first member, which accepts no backup.
+        REMOTE_APPLY); // The standby must not be the first member, which does not adopt a backup.
     Member primary = cluster.primary();
     Member standby = primary.partner();
     RunningWriter run = cluster.write().start();

@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Waits for conditions; no other class here waits.
+ * Waits for conditions. No other class in this package sleeps.
  *
- * @param period between two checks
+ * @param period the time between two checks
  */
 record Await(Duration period) {
 
@@ -18,17 +18,17 @@ record Await(Duration period) {
     this(Duration.ofMillis(100));
   }
 
-  /** The same, checking less often: each check costs the members some work. */
+  /** Returns a copy that checks less often, because each check costs the members some work. */
   Await every(Duration longer) {
     return new Await(longer);
   }
 
-  /** Waits until it holds. */
+  /** Waits until the condition holds. */
   void until(String what, Duration deadline, BooleanSupplier condition) {
     present(what, deadline, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
   }
 
-  /** Waits until there is one. */
+  /** Waits until the supplier returns a value. */
   <T> T present(String what, Duration deadline, Supplier<Optional<T>> question) {
     long end = System.nanoTime() + deadline.toNanos();
     do {
@@ -41,7 +41,7 @@ record Await(Duration period) {
     throw new AssertionError("not within " + deadline + ": " + what);
   }
 
-  /** Checks again and again for that long, and fails if the condition ever holds. */
+  /** Checks repeatedly for this long, and fails if the condition ever holds. */
   void never(String what, Duration during, BooleanSupplier condition) {
     long end = System.nanoTime() + during.toNanos();
     do {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the manual's point-in-time recovery procedures on a cluster that has failed over. */
 @OnContainers
-@Order(Order.DEFAULT + 2) // It begins with the shared cluster, and leaves none.
+@Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
 @Slow
 final class BackupIT {
   private static final String SERVICE = "backup";

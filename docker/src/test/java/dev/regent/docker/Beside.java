@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A PostgreSQL by itself, in the members' network, which no node looks after.
+ * A plain PostgreSQL server in the members' network that no node manages.
  *
- * @param container its name, and that of its host
+ * @param container the name of its container and host
  */
 record Beside(String container) implements AutoCloseable {
   private static final String START =
@@ -16,7 +16,7 @@ record Beside(String container) implements AutoCloseable {
       echo 'host all all all trust' >>/tmp/data/pg_hba.conf
       exec postgres -D /tmp/data -c listen_addresses=* -c unix_socket_directories=/tmp -c wal_level=logical""";
 
-  /** Starts one of the members' image, and returns when it answers. */
+  /** Starts a server from the members' image, and waits until it answers. */
   static Beside start(Cluster cluster, String name) {
     Beside beside = new Beside(Compose.PROJECT + "-" + name);
     beside.close();
@@ -38,7 +38,7 @@ record Beside(String container) implements AutoCloseable {
     return beside;
   }
 
-  /** The answer to the last of these statements. */
+  /** Runs these statements, and returns the result of the last one. */
   String ask(String... statements) {
     return tried(statements).orFail().output().strip();
   }
@@ -53,7 +53,7 @@ record Beside(String container) implements AutoCloseable {
     return Program.docker(Duration.ofMinutes(1), "", command.toArray(String[]::new));
   }
 
-  /** Starts a program there, which goes on. */
+  /** Starts a script in the background. */
   void begin(String script) {
     Program.docker("exec", "--detach", container, "sh", "-c", script);
   }

@@ -28,7 +28,7 @@ final class Client implements AutoCloseable {
     return answer("select 1").isPresent() || (had && answer("select 1").isPresent());
   }
 
-  /** The single value of the answer; empty without an answer. */
+  /** Returns the single value of the result; empty if the member does not answer. */
   Optional<String> answer(String question) {
     try {
       Connection open =
@@ -51,7 +51,7 @@ final class Client implements AutoCloseable {
           try {
             open.close();
           } catch (SQLException e) {
-            // It was lost already.
+            // The connection was already lost.
           }
         });
     session = Optional.empty();

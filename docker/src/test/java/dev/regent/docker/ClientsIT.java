@@ -16,13 +16,15 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
-/** How soon others' clients find the new primary, with the URLs that {@code regent url} prints. */
+/**
+ * Measures how soon third-party clients find the new primary with the URLs of {@code regent url}.
+ */
 @OnContainers
 final class ClientsIT {
   private static final List<String> CLIENTS = List.of("pgjdbc", "HikariCP", "libpq");
   private static final Duration PAUSE = Duration.ofMillis(5);
 
-  /** Less than a tenth of it where there is nothing else to do for the processor. */
+  /** On an idle machine it takes less than a tenth of this. */
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
   private static final String TABLE =
@@ -84,7 +86,7 @@ final class ClientsIT {
     cluster.awaitRedundant();
   }
 
-  /** A row every few milliseconds, and a new session whenever one is lost. */
+  /** Writes a row every few milliseconds, and reconnects whenever the session is lost. */
   private static Thread write(String client, DataSource source) {
     return Thread.startVirtualThread(
         () -> {
@@ -98,7 +100,7 @@ final class ClientsIT {
                 Thread.sleep(PAUSE);
               }
             } catch (SQLException e) {
-              // The next session is with the new primary.
+              // The next session goes to the new primary.
             } catch (InterruptedException e) {
               return;
             }
@@ -106,7 +108,7 @@ final class ClientsIT {
         });
   }
 
-  /** The same by psql, in a container on this host's network. */
+  /** Writes with psql, in a container on this host's network. */
   private static String psql(String image, String url, String password) {
     return Program.docker(
         "run",

@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster of docker-compose.yml, and all faults that the tests cause. One at a time on a
+ * The cluster of docker-compose.yml, and the faults that the tests inject. Only one can run on a
  * machine.
  */
 final class Cluster {
-  /** For what a busy machine may delay, but what must happen. */
+  /** The timeout for events that must happen, but that a busy machine may delay. */
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  /** Longer than any test. */
+  /** This is longer than any test. */
   private static final Duration NEVER = Duration.ofHours(1);
 
-  /** The socket of a member's own node, which the image's user may use, too. */
+  /** The node's private socket directory, which the image's user may use too. */
   static final String SOCKET = "/var/lib/regent/data.socket";
 
   /** Status requests take processor time from the members that are starting or cloning. */
@@ -43,12 +43,12 @@ final class Cluster {
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
   private Optional<CommitLevel> level = Optional.empty();
 
-  /** Starts a new one, without any earlier data. Returns when it is redundant. */
+  /** Starts a new cluster without any earlier data, and waits until it is redundant. */
   Startup fresh(CommitLevel commits) {
     return fresh(Profile.NONE, commits);
   }
 
-  /** The same with the members of that profile. */
+  /** Starts a new cluster with the members of this profile. */
   Startup fresh(Profile members, CommitLevel commits) {
     return fresh(members, commits, NEVER);
   }
@@ -57,14 +57,14 @@ final class Cluster {
     return empty(members, commits, gone).begin();
   }
 
-  /** The same with members of another image. */
+  /** Starts a new cluster from another image. */
   Startup fresh(CommitLevel commits, String image) {
     Cluster empty = empty(commits);
     compose = compose.of(image);
     return empty.begin();
   }
 
-  /** No member, and empty volumes: the test prepares what the members will find. */
+  /** Removes all members and data, so that the test can prepare the volumes. */
   Cluster empty(CommitLevel commits) {
     return empty(Profile.NONE, commits, NEVER);
   }
@@ -79,14 +79,14 @@ final class Cluster {
     return this;
   }
 
-  /** Starts the members of an empty one; the next test may use it. */
+  /** Starts the members of an empty cluster, which later tests may reuse. */
   Startup begin() {
     Startup startup = Startup.measure(compose, await, () -> status().redundant(profile));
     level = Optional.of(wanted);
     return startup;
   }
 
-  /** Types the lines of a page that start one; the next test may use it. */
+  /** Starts a cluster with commands from the manual. Later tests may reuse it. */
   Cluster begin(Path folder, String lines) {
     type(folder, lines, "");
     awaitRedundant();
@@ -94,22 +94,22 @@ final class Cluster {
     return this;
   }
 
-  /** Types lines of a page, and an answer to what they ask; returns what they print. */
+  /** Runs commands from the manual, answers their prompt, and returns their output. */
   String type(Path folder, String lines, String answer) {
     return compose.type(folder, lines, answer).orFail().output();
   }
 
-  /** Makes the network of an empty one, and starts no member. */
+  /** Creates the network of an empty cluster without starting a member. */
   void makeNetwork() {
     compose.run("up", "--no-start", "--no-deps", Member.PG_SLAVE.service()).orFail();
   }
 
-  /** A redundant cluster: the current one, or a new one if that is spoilt. */
+  /** Returns a redundant cluster: the current one if it is reusable, or else a new one. */
   Cluster redundant(CommitLevel commits) {
     return redundant(commits, NEVER);
   }
 
-  /** The same, where a witness that is silent for so long loses its vote. */
+  /** Returns a redundant cluster in which a witness loses its vote after this time. */
   Cluster redundant(CommitLevel commits, Duration gone) {
     if (profile != Profile.NONE || level.isEmpty() || !gone.equals(witnessGone)) {
       fresh(Profile.NONE, commits, gone);
@@ -135,9 +135,9 @@ final class Cluster {
   }
 
   /**
-   * Changes the commit level in the file, and has the members read it.
+   * Changes the commit level in the file, and reloads it.
    *
-   * @return what the command prints
+   * @return the output of {@code regent reload}
    */
   String reload(CommitLevel commits) {
     ConfigurationFile.write(commits);
@@ -150,18 +150,23 @@ final class Cluster {
     compose.run(up("--wait", member.service())).orFail();
   }
 
-  /** The same with settings of its own; returns when the cluster is redundant. */
+  /**
+   * Replaces a member's container with these settings, and waits until the cluster is redundant.
+   */
   void renew(Member member, Map<String, String> settings) {
     with(settings).run(up("--wait", member.service())).orFail();
     awaitRedundant();
   }
 
-  /** The same with another image; returns when the member is ready. */
+  /** Replaces a member's container with another image, and waits until the member is ready. */
   void renew(Member member, String image) {
     compose.of(image).run(up("--wait", member.service())).orFail();
   }
 
-  /** The same with settings that may keep it from ever being ready. */
+  /**
+   * Replaces a member's container without waiting, because these settings may keep it from
+   * starting.
+   */
   void replace(Member member, Map<String, String> settings) {
     with(settings).run(up(member.service())).orFail();
   }
@@ -178,7 +183,7 @@ final class Cluster {
     Compose.members("stop", members);
   }
 
-  /** Starts the further members of a larger profile; the others are not touched. */
+  /** Starts the additional members of a larger profile, and leaves the others running. */
   void grow(Profile larger) {
     level = Optional.empty();
     String[] newcomers =
@@ -201,7 +206,7 @@ final class Cluster {
         () -> compose.run("exec", "-T", "line", "nft", "list", "table", "ip", "line").succeeded());
   }
 
-  /** Takes that line away, with the container and the data of the member behind it. */
+  /** Removes the link to the other site, with that site's member and its data. */
   void removeSite() {
     compose.run("rm", "--force", "--stop", Member.PG_SLAVE_NEW.service(), "line").orFail();
     Program.docker("volume", "rm", Compose.PROJECT + "_" + Member.PG_SLAVE_NEW);
@@ -218,7 +223,7 @@ final class Cluster {
         .toArray(String[]::new);
   }
 
-  /** SIGKILL to all processes in the container. */
+  /** Sends SIGKILL to all processes in the containers. */
   void kill(Member... members) {
     Compose.members("kill", members);
   }
@@ -254,19 +259,19 @@ final class Cluster {
     return tryExec(member, program).orFail();
   }
 
-  /** The same, but does not fail when the program does. */
+  /** Runs a program in the member's container, and returns its result even if it fails. */
   Program.Result tryExec(Member member, String... program) {
     return Compose.exec(member, program);
   }
 
-  /** Starts a program there and does not wait for it; it writes to that file. */
+  /** Starts a program in the member's container, with its output in the given file. */
   Process start(Member member, Path output, String... program) {
     List<String> all = new ArrayList<>(List.of("exec", "-T", member.service()));
     all.addAll(List.of(program));
     return compose.start(output, output, all.toArray(String[]::new));
   }
 
-  /** Runs a script as root, who may change all files there, as on a machine without containers. */
+  /** Runs a script as root, who may change all of the member's files. */
   void asRoot(Member member, String script) {
     String process =
         Program.docker("inspect", "--format", "{{.State.Pid}}", Compose.container(member));
@@ -282,7 +287,7 @@ final class Cluster {
     return exec(member, psql(question)).output().strip();
   }
 
-  /** Begins a session that stays open for as long as the last of these statements takes. */
+  /** Opens a session that lasts as long as the last of these statements. */
   void open(Member member, String... statements) {
     start(member, Output.file("logs", "psql.log"), psql(statements));
   }
@@ -295,7 +300,7 @@ final class Cluster {
         .toArray(String[]::new);
   }
 
-  /** When that member first logged such a line, by the clock that all containers share. */
+  /** Returns when the member first logged a matching line. All containers share one clock. */
   Instant said(Member member, Instant since, String pattern) {
     return await.present(
         member + " says " + pattern, TIMEOUT, () -> logs().first(member, since, pattern));
@@ -311,14 +316,14 @@ final class Cluster {
         compose, await, profile.data().stream().map(Member::writerAddress).toList(), 0);
   }
 
-  /** Starts what is no member, in the profile of that name. */
+  /** Starts a service that is not a member, in the given profile. */
   void startBeside(String profileName, String service) {
     compose
         .run("--profile", profileName, "up", "--build", "--detach", "--no-deps", service)
         .orFail();
   }
 
-  /** Runs a program in such a container. */
+  /** Runs a program in the container of a service that is not a member. */
   Program.Result execBeside(String profileName, String service, String input, String... program) {
     List<String> all = new ArrayList<>(List.of("--profile", profileName, "exec", "-T", service));
     all.addAll(List.of(program));
@@ -330,7 +335,7 @@ final class Cluster {
     return new OneOffContainer(compose);
   }
 
-  /** A client of that very member. */
+  /** Returns a client that connects only to this member. */
   Client clientOf(Member member) {
     return new Client(member, exec(member, "cat", "/run/regent/secrets/app").output().strip());
   }
@@ -390,7 +395,7 @@ final class Cluster {
     }
   }
 
-  /** The last lines of the members' logs, and their status. */
+  /** Returns the last lines of the members' logs and their status, for a failure report. */
   String story() {
     return logs().last(LAST_LINES, profile.members()) + "\n" + status();
   }

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * {@code docker compose} on this repository's file. The project has a name of its own, so that no
- * test deletes anybody's data; ports and addresses are the usual ones.
+ * Runs {@code docker compose} on this repository's file, with the usual ports and addresses. The
+ * project has its own name, so that no test deletes a user's data.
  */
 final class Compose {
   static final String PROJECT = "regent-test";
 
-  /** The members', once any of them has been made. */
+  /** The members' network, which exists once any member has been created. */
   static final String NETWORK = PROJECT + "_regent";
 
-  /** Beyond the {@code stop_grace_period} of the compose file. */
+  /** This is longer than the {@code stop_grace_period} of the Compose file. */
   private static final Duration DEADLINE = Duration.ofMinutes(4);
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -28,9 +28,9 @@ final class Compose {
   private final Map<String, String> environment;
 
   /**
-   * For the members of that profile.
+   * Creates a project with the members of this profile.
    *
-   * @param witnessGone how long a witness is silent before it loses its vote
+   * @param witnessGone how long a witness is unreachable before it loses its vote
    */
   Compose(Profile profile, Duration witnessGone) {
     this(
@@ -47,21 +47,21 @@ final class Compose {
     this.environment = environment;
   }
 
-  /** The same for containers whose nodes have these options of the JVM, too. */
+  /** Returns a copy whose nodes get these additional JVM options. */
   Compose with(String javaOptions) {
     Map<String, String> more = new HashMap<>(environment);
     more.put("REGENT_JAVA_OPTIONS", javaOptions);
     return new Compose(profile, more);
   }
 
-  /** The same for containers of another image. */
+  /** Returns a copy whose containers use another image. */
   Compose of(String image) {
     Map<String, String> more = new HashMap<>(environment);
     more.put("REGENT_IMAGE", image);
     return new Compose(profile, more);
   }
 
-  /** Runs it and waits for it, within the deadline of a stop. */
+  /** Runs a Compose command, with a timeout that is long enough for a graceful stop. */
   Program.Result run(String... arguments) {
     return run("", DEADLINE, arguments);
   }
@@ -71,9 +71,9 @@ final class Compose {
   }
 
   /**
-   * Types lines that call {@code docker compose} themselves, in that folder.
+   * Runs shell lines that call {@code docker compose} in the given directory.
    *
-   * @param answer to what they ask
+   * @param answer the input for their prompt
    */
   Program.Result type(Path folder, String lines, String answer) {
     Map<String, String> more = new HashMap<>(environment);
@@ -84,8 +84,8 @@ final class Compose {
   }
 
   /**
-   * Has Docker itself do something to these members' containers. Compose would first start again
-   * whatever they depend on.
+   * Runs a Docker command on these members' containers. Compose would first restart their
+   * dependencies.
    */
   static void members(String verb, Member... members) {
     Program.docker(
@@ -96,23 +96,23 @@ final class Compose {
     return "%s-%s-1".formatted(PROJECT, member.service());
   }
 
-  /** Starts it and does not wait for it. */
+  /** Starts a Compose command without waiting for it. */
   Process start(Path out, Path err, String... arguments) {
     return Program.start(command(arguments), environment, out, err);
   }
 
   /**
-   * Runs a program in a member's container as its own user. By Docker itself: Compose would read
-   * its files each time, which takes twice as long.
+   * Runs a program in a member's container. This uses Docker directly, because Compose takes twice
+   * as long.
    */
   static Program.Result exec(Member member, String... program) {
     return Program.docker(DEADLINE, "", join(List.of("exec", container(member)), program));
   }
 
   /**
-   * Applies nftables rules in the network of a data member: the image's own user may do that.
+   * Applies nftables rules in a data member's network.
    *
-   * @return when it began, by the clock that all containers share
+   * @return when the command began; all containers share one clock
    */
   static Instant nft(Member member, String rules) {
     String script = "date +%s%3N; exec nft -f -";

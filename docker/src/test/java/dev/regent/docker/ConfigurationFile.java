@@ -9,16 +9,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/**
- * The members' application.conf: a copy with other settings, which leaves the repository's alone.
- */
+/** A modifiable copy of application.conf for the members. The repository's file stays unchanged. */
 final class ConfigurationFile {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String NAME = "application.conf";
 
   private ConfigurationFile() {}
 
-  /** What is mounted in the containers. */
+  /** Returns the directory that is mounted in the containers. */
   static Path folder() {
     return Output.folder("configuration");
   }
@@ -41,7 +39,7 @@ final class ConfigurationFile {
     }
   }
 
-  /** Adds a comment that is longer than a node's memory. */
+  /** Adds a comment that is larger than a node's heap. */
   static void addTooMuch() {
     add("#");
     try (RandomAccessFile file = new RandomAccessFile(folder().resolve(NAME).toFile(), "rw")) {
@@ -51,7 +49,7 @@ final class ConfigurationFile {
     }
   }
 
-  /** Adds settings to what {@link #write} wrote last. */
+  /** Appends settings to the file that {@link #write} created. */
   static void add(String settings) {
     try {
       Files.writeString(folder().resolve(NAME), settings, StandardOpenOption.APPEND);

@@ -9,14 +9,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Members that are gone for a long time, or for good. */
+/** Members that are down for a long time, or permanently. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
 final class DepartureIT {
   private static final Duration GONE = Duration.ofSeconds(4);
   private static final int NOT_CONFIRMED = 2;
 
-  /** {primary, standby} | {arbiter}, then {primary} alone, which crashes and goes on. */
+  /** The arbiter and then the standby are lost. The lone primary then crashes and recovers. */
   @Test
   void oneAfterAnotherTheLastOneServesAndAllComeBack(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
@@ -39,8 +39,8 @@ final class DepartureIT {
   }
 
   /**
-   * {standby} | {primary, arbiter gone for good} => forced promotion, once an operator confirms
-   * that the others are off.
+   * The primary and the arbiter are lost. The standby is promoted by force once an operator
+   * confirms that they are off.
    */
   @Test
   void majorityIsGoneStandbyIsPromotedByForceAndTheOthersMayComeBack(Cluster cluster) {

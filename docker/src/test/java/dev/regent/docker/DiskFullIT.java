@@ -13,11 +13,11 @@ import java.time.Instant;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** A disk fills up, with the data and the witness's record of its member: a standby's first. */
+/** Fills the disk that holds a member's data and witness record, first on a standby. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
 final class DiskFullIT {
-  /** Megabytes: several segments of WAL, the last of which does not fit any more. */
+  /** In megabytes. This is several WAL segments, and the last one does not fit. */
   private static final int MORE = 100;
 
   @Test

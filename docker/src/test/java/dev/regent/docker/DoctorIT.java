@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** {@code regent doctor} finds nothing on a healthy cluster, and every fault that is planted. */
 @OnContainers
-@Order(Order.DEFAULT + 2) // It begins with the shared cluster, and leaves none.
+@Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
 final class DoctorIT {
   private static final Path BAD_MACHINE = Path.of("src/test/resources/bad-machine.Dockerfile");
   private static final Duration BUILD = Duration.ofMinutes(5);
 
-  /** PostgreSQL's programs, one of which says that it is older than it is. */
+  /** Makes one of PostgreSQL's programs report an older version. */
   private static final String OLDER_POSTGRES =
       """
       mkdir older
@@ -70,10 +70,10 @@ final class DoctorIT {
   private static final String WAL =
       "select pg_logical_emit_message(false, 'x', repeat('x', 16 << 20))";
 
-  /** More than a slot may keep unnoticed. */
+  /** This writes enough WAL for the doctor to report the slot. */
   private static final int TIMES = 8;
 
-  /** What is planted, and what the doctor says of it. */
+  /** The planted faults, with the doctor's message for each. */
   private static final Map<String, String> PLANTED =
       Map.ofEntries(
           Map.entry("a wrong clock", "from the clock of the member that runs this command"),
@@ -96,14 +96,14 @@ final class DoctorIT {
           Map.entry("an archive without a backup", "there is no backup"),
           Map.entry("a standby far behind", "is not in sync"));
 
-  /** How the doctor says that one member, several, or a member's examination is late. */
+  /** The doctor's messages for members or checks that answer late. */
   private static final List<String> SILENCES =
       List.of("does not answer", "voters, including itself", "does not answer the doctor");
 
   @Test
   void findsEachFaultAndNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
     cluster.redundant(REMOTE_APPLY);
-    cluster.exec(Member.ARBITER, "regent", "switchover"); // What it leaves behind is no fault.
+    cluster.exec(Member.ARBITER, "regent", "switchover"); // A switchover must leave no findings.
     cluster.awaitRedundant();
     assertThat(findings(whenAllAnswer(cluster), 0)).isEmpty();
 
@@ -121,11 +121,12 @@ final class DoctorIT {
                         .as(fault)
                         .anyMatch(each -> each.path("problem").asText().contains(words))));
     assertThat(findings)
-        .hasSize(PLANTED.size() + 2) // The ports from both sides, and the settings in two ways.
+        // The ports are reported from both sides, and the settings in two ways.
+        .hasSize(PLANTED.size() + 2)
         .noneMatch(each -> each.path("remedy").asText().isBlank());
   }
 
-  /** A busy machine may hold a member up for a second, which the doctor rightly tells. */
+  /** Repeats the doctor while it reports late answers, which a busy machine can cause. */
   private static Program.Result whenAllAnswer(Cluster cluster) {
     return cluster
         .waiting()

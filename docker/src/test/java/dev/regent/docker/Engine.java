@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the tests their cluster, or skips them if no Docker engine answers. All share one cluster,
- * since each test leaves it redundant; after a failed test the next gets a new one. The property
- * {@code regent.containers} decides: {@code auto}; {@code true}: no engine is a failure; {@code
- * false}: never run them.
+ * Provides the tests' cluster, or skips the tests if no Docker engine answers. The tests share one
+ * cluster, and a failed test causes a new one. The property {@code regent.containers} is {@code
+ * auto} by default; {@code true} makes a missing engine a failure, and {@code false} skips the
+ * tests.
  */
 final class Engine
     implements ExecutionCondition,
@@ -107,7 +107,7 @@ final class Engine
     throw explained(context, failure);
   }
 
-  /** The failure's report must be enough where no logs are kept, or only its end. */
+  /** Adds the members' logs to a failure, because CI may keep only the end of its output. */
   private static AssertionError explained(ExtensionContext context, Throwable failure) {
     String name = context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName();
     Path file = Output.file("logs", name.replaceAll("[^A-Za-z0-9.]+", "-") + ".log");
@@ -131,7 +131,7 @@ final class Engine
   /** The one cluster; it is stopped after the last test. */
   private record Lent(Cluster cluster) implements AutoCloseable {
     static Lent prepare() {
-      // Tests this very source: a build without changes takes seconds.
+      // Rebuild the image, so that it has the current source. Without changes this takes seconds.
       new Compose(Profile.NONE, Duration.ZERO).run("", BUILD, "build").orFail();
       return new Lent(new Cluster());
     }

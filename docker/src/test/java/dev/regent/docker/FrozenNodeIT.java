@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class FrozenNodeIT {
   private static final String SIGNAL_NODE = "kill -%s $(pidof java)";
 
-  /** As nftables.service does it when it starts; older kernels do not keep the fence then. */
+  /** nftables.service runs this when it starts. On older kernels it removes the fence. */
   private static final String FLUSH =
       "! nft list table inet regent_5432 | grep -q owner || nft flush ruleset inet";
 

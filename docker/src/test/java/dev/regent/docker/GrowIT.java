@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * is restarted.
  */
 @OnContainers
-@Order(Order.DEFAULT + 4) // Others cannot use the cluster that it leaves.
+@Order(Order.DEFAULT + 4) // Other tests cannot reuse the cluster that it leaves.
 final class GrowIT {
   @Test
   void twoDatabasesBecomeThreeAndMembersGoUnderLoad(Cluster cluster) {

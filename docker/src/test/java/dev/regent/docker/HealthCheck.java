@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A load balancer's check of a member, again and again until it is closed. */
+/** Repeats a load balancer's health check of a member until it is closed. */
 final class HealthCheck implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final HttpClient HTTP =
@@ -19,16 +19,17 @@ final class HealthCheck implements AutoCloseable {
           .connectTimeout(Duration.ofSeconds(1))
           .build();
 
-  /** No answer. */
+  /** The code for a request that got no response. */
   private static final int NONE = 0;
 
   private final Member member;
   private final String path;
-  private final List<Answer> answers = new ArrayList<>(); // The thread's, until it has ended.
+  // Only the polling thread uses this list until it has ended.
+  private final List<Answer> answers = new ArrayList<>();
   private final Thread thread = new Thread(this::repeat, "health-check");
   private volatile boolean over;
 
-  /** With the times, in monotonic nanoseconds, of the question and of the answer. */
+  /** A response, with the monotonic times of the request and the response in nanoseconds. */
   private record Answer(int code, long asked, long answered) {
     boolean passes() {
       return code == 200;
@@ -46,7 +47,7 @@ final class HealthCheck implements AutoCloseable {
     return check;
   }
 
-  /** The status of one answer. */
+  /** Sends one request and returns its status code. */
   static int code(String method, Member member, String path) throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(
@@ -65,7 +66,7 @@ final class HealthCheck implements AutoCloseable {
     new Await(PAUSE).until("it is closed", Duration.ofHours(1), this::ask);
   }
 
-  /** Returns whether that was the last time. */
+  /** Sends one request, and returns whether it was the last one. */
   private boolean ask() {
     long asked = System.nanoTime();
     int code = answer();
@@ -81,13 +82,13 @@ final class HealthCheck implements AutoCloseable {
     }
   }
 
-  /** All answers; none comes after. */
+  /** Stops the checks and returns all status codes. */
   List<Integer> codes() {
     close();
     return answers.stream().map(Answer::code).toList();
   }
 
-  /** Half of the answers came within that time. */
+  /** Returns the median response time. */
   Duration median() {
     close();
     return answers.stream()
@@ -98,7 +99,7 @@ final class HealthCheck implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Whether it never passed again once that other one had. */
+  /** Whether this check never passed again after the other one had passed. */
   boolean endedBefore(HealthCheck other) {
     close();
     other.close();

@@ -13,7 +13,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 import org.testcontainers.utility.DockerImageName;
 
-/** The image by itself: containers that run one command and exit. */
+/** Tests the image alone, with containers that run one command and exit. */
 @OnContainers
 final class ImageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -69,7 +69,7 @@ final class ImageIT {
                     .contains(jar.replaceFirst("^(.+?)-(\\d[^-]*).*\\.jar$", "$1@$2")));
   }
 
-  /** By the lines of the manual: an extension to be preloaded, one with a library, a locale. */
+  /** Follows the manual to add a preloaded extension, an extension with a library, and a locale. */
   @Test
   void anImageOfOnesOwnHasExtensionsAndLocales(Cluster cluster) throws IOException {
     Matcher recipe =

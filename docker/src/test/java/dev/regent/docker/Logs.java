@@ -17,7 +17,7 @@ record Logs(Compose compose) {
   /** Matches the node's lines. PostgreSQL's lines have a space between date and time. */
   private static final Pattern NODE_LINE = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT");
 
-  /** When a member first logged such a line, if it has. */
+  /** Returns when a member first logged a matching line, if it has. */
   Optional<Instant> first(Member member, Instant since, String pattern) {
     Pattern line = Pattern.compile("(\\S+) .*(?:" + pattern + ").*");
     return lines("--since", since.toString(), member)
@@ -27,7 +27,7 @@ record Logs(Compose compose) {
         .map(found -> Instant.parse(found.group(1)));
   }
 
-  /** The last lines of each of these members, all in the order of time. */
+  /** Returns the last lines of these members' logs, merged by time. */
   String last(int lines, List<Member> members) {
     return members.stream()
         .flatMap(member -> lines("--tail", String.valueOf(lines), member))
@@ -35,7 +35,7 @@ record Logs(Compose compose) {
         .collect(Collectors.joining("\n"));
   }
 
-  /** As the members wrote them: each begins with its time. */
+  /** Returns the raw lines, each of which begins with its time. */
   private static Stream<String> lines(String option, String value, Member member) {
     Program.Result logs =
         Program.docker(DEADLINE, "", "logs", option, value, Compose.container(member));
@@ -43,7 +43,7 @@ record Logs(Compose compose) {
         .filter(NODE_LINE.asPredicate());
   }
 
-  /** All of it, of every container. */
+  /** Returns the complete logs of all containers. */
   String all() {
     return compose.run("logs", "--no-color", "--timestamps").output();
   }

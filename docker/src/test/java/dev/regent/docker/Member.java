@@ -29,7 +29,7 @@ enum Member {
     return address;
   }
 
-  /** Published on this host. */
+  /** The management port that is published on this host. */
   int managementPort() {
     return managementPort;
   }
@@ -38,7 +38,7 @@ enum Member {
     return postgresPort != 0;
   }
 
-  /** Published on this host; 0 for an arbiter. */
+  /** The PostgreSQL port that is published on this host; 0 for an arbiter. */
   int postgresPort() {
     return postgresPort;
   }

@@ -5,10 +5,9 @@ import java.time.Instant;
 /** The links between members, cut by a separate firewall table in a member's container. */
 record Network(Profile profile) {
   /**
-   * Drops all packets between them, both ways; clients, which have other addresses, still reach
-   * them.
+   * Drops all packets between these members. Clients have other addresses and still reach them.
    *
-   * @return when
+   * @return the time of the cut
    */
   Instant cut(Member one, Member... others) {
     StringBuilder rules =
@@ -26,9 +25,9 @@ record Network(Profile profile) {
   }
 
   /**
-   * Cuts a member from all others.
+   * Cuts a member off from all others.
    *
-   * @return when
+   * @return the time of the cut
    */
   Instant isolate(Member member) {
     return cut(

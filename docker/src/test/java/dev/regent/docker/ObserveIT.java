@@ -22,14 +22,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What load balancers, monitoring and the morning after learn of a cluster and its failover. */
+/** Tests what load balancers, monitoring and the history show of a cluster and its failover. */
 @OnContainers
 final class ObserveIT {
-  /** For three seconds: PostgreSQL looks as if it hung. */
+  /** Prevents all logins for three seconds, so that PostgreSQL appears to hang. */
   private static final String NOBODY_CAN_CONNECT =
       "begin; lock table pg_database, pg_authid in access exclusive mode; select pg_sleep(3); commit";
 
-  /** The second is refused there, which is an entry in the history. */
+  /** The second hook is refused, which adds an entry to the history. */
   private static final Map<String, String> HOOKS =
       Map.of(
           "hooks.failover",
@@ -129,7 +129,7 @@ final class ObserveIT {
             });
   }
 
-  /** Whether that member's events have a failover; completed when it comes. */
+  /** Returns a future that completes when this member's events include a failover. */
   private static CompletableFuture<Boolean> failoverIn(Member member) {
     URI uri = URI.create("http://127.0.0.1:%d/regent/events".formatted(member.managementPort()));
     return HTTP.sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofLines())
@@ -182,7 +182,7 @@ final class ObserveIT {
     }
   }
 
-  /** Who answers behind HAProxy's port for readers. */
+  /** Whether HAProxy's read-only port leads to a standby. */
   private static boolean isRecovering(Cluster cluster, Member from) {
     String script =
         "PGPASSWORD=$(cat /run/regent/secrets/app) psql -h haproxy -p 5001 -U app -d app -XAtc"
@@ -194,7 +194,7 @@ final class ObserveIT {
     return !metric("regent_client_access{member=\"%s\"} == 1".formatted(member)).isEmpty();
   }
 
-  /** What Prometheus answers; empty while it does not. */
+  /** Queries Prometheus; the result is empty while it does not answer. */
   private static JsonNode metric(String query) {
     HttpRequest request =
         HttpRequest.newBuilder(

@@ -7,14 +7,14 @@ import java.util.List;
  * Containers that run one command and exit, in the place of members and services that are stopped.
  */
 record OneOffContainer(Compose compose) {
-  /** A node with one more line in its configuration, for a minute at most. */
+  /** Runs a node for at most a minute, with an additional configuration line. */
   private static final String NODE =
       """
       { cat /etc/regent/application.conf; echo '%s'; } >/tmp/other.conf
       export REGENT_CONFIG=/tmp/other.conf
       exec timeout -s KILL 60 regent node""";
 
-  /** A member's node, with one more line in its configuration. */
+  /** Runs a member's node with an additional configuration line. */
   Program.Result nodeWith(Member member, String line) {
     return run(member.service(), "sh", "-ec", NODE.formatted(line));
   }
@@ -31,7 +31,7 @@ record OneOffContainer(Compose compose) {
         run("--detach", member.service(), "sh", "-ec", script).orFail().output().strip());
   }
 
-  /** That container, until it is closed. */
+  /** The foreign member's container, which runs until it is closed. */
   record Namesake(String container) implements AutoCloseable {
     boolean runs() {
       return Program.docker("inspect", "--format", "{{.State.Running}}", container).equals("true");
@@ -43,7 +43,7 @@ record OneOffContainer(Compose compose) {
     }
   }
 
-  /** A script on a member's volume. */
+  /** Runs a script on a member's volume. */
   Program.Result onVolumeOf(Member member, String script) {
     return run(member.service(), "sh", "-ec", script).orFail();
   }

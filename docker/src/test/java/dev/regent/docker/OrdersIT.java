@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** An operator's commands in a container, under load. */
 @OnContainers
 final class OrdersIT {
-  /** Longer than an election would take. */
+  /** This is longer than an election would take. */
   private static final Duration LONG = Duration.ofSeconds(5);
 
   @Test
@@ -146,7 +146,7 @@ final class OrdersIT {
 
     cluster.oneOff().run("secrets", "secrets", "renew").orFail();
     assertThat(cluster.exec(primary, "regent", "passwords").output())
-        .contains("postgres", "app"); // The node may have renewed the members' own by itself.
+        .contains("postgres", "app"); // The node may already have renewed the members' passwords.
     run.goesOn();
     assertThat(cluster.ask(primary, stream)).isEqualTo(streams);
     assertThat(cluster.status().epoch()).isEqualTo(before.epoch());

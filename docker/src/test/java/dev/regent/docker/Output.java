@@ -35,7 +35,7 @@ final class Output {
     }
   }
 
-  /** The same, for something that has to be done within that limit. */
+  /** Records a measured time, and asserts that it is within the limit. */
   static void measured(String what, Duration time, Duration limit) {
     measured(what, time);
     assertThat(time).as(what).isLessThan(limit);

@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Looks for the primary until there is one, as docs/applications/retries.md describes. A pool by
- * itself would look after 10, 20, 40 … ms: after a long failover, late.
+ * Retries until there is a primary, as docs/applications/retries.md describes. A pool's own
+ * exponential backoff would notice the end of a long failover late.
  */
 final class PatientDataSource extends PGSimpleDataSource {
   private static final long serialVersionUID = 1;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code docker stop} of either data member under load, with commits that wait and without. */
+/** Stops either data member under load, with synchronous and asynchronous commits. */
 @OnContainers
 @ParameterizedClass
 @EnumSource(names = {"REMOTE_APPLY", "OFF"})

@@ -7,24 +7,22 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Applications behind {@code regent pooler}: what they notice of planned changes, and of others.
- */
+/** Tests what applications behind {@code regent pooler} notice of switchovers and failovers. */
 @OnContainers
 final class PoolerIT {
   private static final String SERVICE = "pooler";
   private static final String ADDRESS = "pooler:6432";
 
-  /** A hundred in a row with {@code -Dswitchovers=100}. */
+  /** {@code -Dswitchovers=100} runs a hundred in a row. */
   private static final int SWITCHOVERS = Integer.getInteger("switchovers", 3);
 
-  /** Up to ten, of which a writer's report names each outage. */
+  /** At most ten, because the writer's report lists only ten outages. */
   private static final int KILLS = Integer.getInteger("kills", 1);
 
-  /** On a machine that does nothing else less than a second. */
+  /** On an idle machine the wait is less than a second. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
 
-  /** Its container is replaced all the same, as for a new image. */
+  /** A setting with its default value. The container is still replaced, as for a new image. */
   private static final Map<String, String> NOTHING_NEW = Map.of("timing.handover", "20s");
 
   @Test
@@ -54,7 +52,7 @@ final class PoolerIT {
     assertThat(report.outage()).isLessThan(LONGEST_WAIT);
   }
 
-  /** Beside a client whose driver knows both databases. */
+  /** A client whose driver knows both databases runs at the same time, for comparison. */
   @Test
   void primaryKilledClientsGoOnWithTheNextOne(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
@@ -95,7 +93,7 @@ final class PoolerIT {
         .forEach(outage -> Output.measured("primary killed, " + way + ": outage", outage));
   }
 
-  /** Its follower dies while clients wait: the next one lets them go on. */
+  /** Regent's pooler process dies while clients are paused, and its successor resumes them. */
   @Test
   void whoDiesLeavesNoPauseBehind(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);

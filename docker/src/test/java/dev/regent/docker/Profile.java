@@ -18,7 +18,7 @@ enum Profile {
   /** The volume of {@code pg-slave} is small, and does not outlive its container. */
   SMALL_DISK,
 
-  /** {@code pg-slave-new} is in another site, behind a long line. */
+  /** {@code pg-slave-new} is in another site, behind a slow network link. */
   TWO_SITES;
 
   List<Member> members() {
@@ -38,13 +38,13 @@ enum Profile {
     return data().stream().filter(member -> member != one).toList();
   }
 
-  /** The options of {@code docker compose} for it. */
+  /** Returns the options of {@code docker compose} for this profile. */
   List<String> options(Path root) {
     Stream<String> files = files(root).stream().flatMap(file -> Stream.of("--file", file));
     return this == QUORUM ? List.of("--profile", "quorum") : files.toList();
   }
 
-  /** The files of {@code docker compose} for it. */
+  /** Returns the Compose files of this profile. */
   List<String> files(Path root) {
     String usual = root.resolve("docker-compose.yml").toString();
     return switch (this) {

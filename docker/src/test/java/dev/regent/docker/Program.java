@@ -34,7 +34,9 @@ final class Program {
     }
   }
 
-  /** Runs it and waits for it; one that has not exited in time is killed and counts as failed. */
+  /**
+   * Runs a program and waits for it. After the deadline it is killed, which counts as a failure.
+   */
   static Result run(
       List<String> command, Map<String, String> environment, String input, Duration deadline) {
     try {
@@ -69,12 +71,12 @@ final class Program {
     return run(command, Map.of(), input, deadline);
   }
 
-  /** The same for what has to succeed within minutes; returns what it prints. */
+  /** Runs a Docker command that must succeed within minutes, and returns its output. */
   static String docker(String... arguments) {
     return docker(Duration.ofMinutes(5), "", arguments).orFail().output().strip();
   }
 
-  /** Builds an image that needs no files but its recipe. */
+  /** Builds an image that needs no files other than its Dockerfile. */
   static void build(Duration deadline, Path recipe, String tag, String... options) {
     try {
       docker(
@@ -92,7 +94,7 @@ final class Program {
     }
   }
 
-  /** Starts it and does not wait for it. */
+  /** Starts a program without waiting for it. */
   static Process start(List<String> command, Map<String, String> environment, Path out, Path err) {
     try {
       return builder(command, environment, NOTHING, out, err).start();

@@ -57,12 +57,12 @@ enum Release {
     return folder;
   }
 
-  /** Runs {@code docker compose} as that release had it, on the volumes of the tests' cluster. */
+  /** Runs {@code docker compose} with that release's file, on the volumes of the tests' cluster. */
   Program.Result compose(Path folder, String... arguments) {
     return compose(image(), folder, arguments);
   }
 
-  /** The same with containers of another image. */
+  /** Runs that release's Compose file with another image. */
   Program.Result compose(String image, Path folder, String... arguments) {
     return Program.run(
             Stream.concat(

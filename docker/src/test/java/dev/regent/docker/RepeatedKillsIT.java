@@ -6,8 +6,8 @@ import dev.regent.testing.Slow;
 import org.junit.jupiter.api.Test;
 
 /**
- * SIGKILL to the primary again and again: the cluster is redundant again each time, by itself.
- * {@code -Psoak} kills twenty in a row.
+ * Kills the primary repeatedly, and the cluster becomes redundant again each time. {@code -Psoak}
+ * kills it twenty times.
  */
 @OnContainers
 final class RepeatedKillsIT {

@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/**
- * {@code docker stop} of the current primary, again and again, on a machine that does nothing else.
- */
+/** Stops the current primary repeatedly with {@code docker stop}. It needs an idle machine. */
 @OnContainers
 @Slow
 final class RepeatedStopsIT {

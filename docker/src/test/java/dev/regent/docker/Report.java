@@ -26,7 +26,7 @@ record Report(int exitStatus, JsonNode json) {
     return json.path("acknowledged").asLong();
   }
 
-  /** Rows that are there: those that were acknowledged, and others whose answer was cut off. */
+  /** Returns the number of rows that exist, including those whose acknowledgement was lost. */
   long present() {
     return acknowledged() + json.path("unknownPresent").asLong();
   }
@@ -41,7 +41,7 @@ record Report(int exitStatus, JsonNode json) {
     return Duration.ofNanos((long) (json.path("longestGapMillis").asDouble() * 1e6));
   }
 
-  /** So many of the longest, ten at most, in the order in which they happened. */
+  /** Returns the longest outages, at most ten, in the order in which they happened. */
   List<Duration> longestOutages(int most) {
     return StreamSupport.stream(json.path("gaps").spliterator(), false)
         .limit(most)
@@ -59,12 +59,12 @@ record Report(int exitStatus, JsonNode json) {
     return served;
   }
 
-  /** Empty where that member acknowledged nothing. */
+  /** Returns the time of the member's first acknowledgement, if any. */
   Optional<Instant> firstAcknowledgedBy(Member member) {
     return host(member).map(host -> at(host, "firstAcknowledgedAt"));
   }
 
-  /** Empty where that member acknowledged nothing. */
+  /** Returns the time of the member's last acknowledgement, if any. */
   Optional<Instant> lastAcknowledgedBy(Member member) {
     return host(member).map(host -> at(host, "lastAcknowledgedAt"));
   }

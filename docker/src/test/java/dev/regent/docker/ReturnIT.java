@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** A standby that has missed much WAL comes back. */
 @OnContainers
 final class ReturnIT {
-  /** Megabytes: more than one gigabyte. */
+  /** In megabytes. */
   private static final int MISSED = 1100;
 
   @Test

@@ -22,7 +22,7 @@ final class RunningWriter {
   /** Normally {@link #finish} ends it earlier. */
   private static final int LONGEST_SECONDS = 3600;
 
-  /** So many more rows prove that writes go on. */
+  /** This many additional rows prove that writes continue. */
   private static final int PROOF = RATE / 4;
 
   private static final Pattern ACKNOWLEDGED = Pattern.compile("acknowledged (\\d+)");
@@ -42,7 +42,7 @@ final class RunningWriter {
       return new Plan(compose, await, Stream.of(only).map(Member::writerAddress).toList(), readers);
     }
 
-    /** Knows that address only, of something that leads to the primary. */
+    /** Writes only to this address of a proxy or pooler. */
     Plan through(String address) {
       return new Plan(compose, await, List.of(address), readers);
     }
@@ -52,7 +52,7 @@ final class RunningWriter {
       return new Plan(compose, await, hosts, some);
     }
 
-    /** Returns when rows are acknowledged. */
+    /** Starts the writer, and waits until rows are acknowledged. */
     RunningWriter start() {
       RunningWriter writing = new RunningWriter(this);
       await.until(
@@ -150,7 +150,7 @@ final class RunningWriter {
     return !process.isAlive();
   }
 
-  /** By its last line of progress. */
+  /** Reads the number of acknowledged rows from the last progress line. */
   private long acknowledged() {
     Matcher matcher = ACKNOWLEDGED.matcher(read(errors));
     return matcher.results().mapToLong(found -> Long.parseLong(found.group(1))).max().orElse(0);

@@ -72,7 +72,10 @@ final class StartIT {
     assertThat(cluster.awaitRedundant().epoch()).isEqualTo(before.epoch());
   }
 
-  /** Here the cause is its configuration, which it reads again for a command. */
+  /**
+   * The test exhausts the heap with an oversized configuration file, which a command makes the node
+   * read.
+   */
   @Test
   void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);

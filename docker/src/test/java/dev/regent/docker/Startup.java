@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 record Startup(Duration redundant, Duration returned) {
   private static final Duration DEADLINE = Duration.ofMinutes(5);
 
-  /** Checks less often: starting members are busy. */
+  /** Polls less often, because starting members are busy. */
   private static final Duration LOOK = Duration.ofMillis(500);
 
   /** Starts all members and waits for both conditions. */

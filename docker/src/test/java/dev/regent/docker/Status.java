@@ -11,12 +11,12 @@ record Status(dev.regent.playground.cluster.Status all) {
     return all.epoch();
   }
 
-  /** As recorded in the cluster state. */
+  /** Returns the primary that the cluster state names. */
   Optional<Member> primary() {
     return all.primary().map(Member::named);
   }
 
-  /** As recorded in the cluster state. */
+  /** Returns the in-sync standbys that the cluster state names. */
   Set<Member> inSync() {
     return members(all.inSync());
   }

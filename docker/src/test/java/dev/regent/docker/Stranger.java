@@ -26,16 +26,16 @@ record Stranger(Member member) {
   static final int MANAGEMENT = 7626;
   static final int POSTGRES = 5432;
 
-  /** Those that members use among themselves. */
+  /** The ports that members use among themselves. */
   static final List<Integer> OF_MEMBERS = List.of(7355, 7356);
 
   private static final int LONGEST = 20_000;
   private static final Duration OPEN = Duration.ofSeconds(30);
 
-  /** Faster than people, slower than a flood, which only a firewall holds off. */
+  /** This rate is high, but below a flood, which only a firewall could stop. */
   private static final Await PACE = new Await(Duration.ofMillis(20));
 
-  /** Orders something with whatever token, and returns the status of the answer. */
+  /** Sends a command with the given token, and returns the HTTP status. */
   int order(String token, String order) throws IOException, InterruptedException {
     URI uri = URI.create("http://127.0.0.1:%d/regent/orders".formatted(member.managementPort()));
     try (HttpClient client = HttpClient.newHttpClient()) {
@@ -50,7 +50,7 @@ record Stranger(Member member) {
     }
   }
 
-  /** Keeps so many connections to that port open meanwhile, and sends nonsense by others. */
+  /** Keeps this many idle connections open, and sends garbage on other connections. */
   void trouble(int port, int idle, Duration during) throws IOException {
     List<Socket> open = new ArrayList<>();
     try {
@@ -82,7 +82,7 @@ record Stranger(Member member) {
     }
   }
 
-  /** The true beginning of a connection with TLS. */
+  /** Returns a valid TLS ClientHello. */
   private static byte[] hello() throws SSLException {
     try {
       SSLEngine engine = SSLContext.getDefault().createSSLEngine();
@@ -95,7 +95,7 @@ record Stranger(Member member) {
     }
   }
 
-  /** Random bytes, or that beginning cut off, in the wrong order, or once more. */
+  /** Returns random bytes, or a truncated, reordered or repeated ClientHello. */
   private static byte[] nonsense(Random random, byte[] hello) {
     int cut = random.nextInt(hello.length);
     ByteBuffer both = ByteBuffer.allocate(2 * hello.length);
@@ -130,7 +130,7 @@ record Stranger(Member member) {
     return made.getFirst();
   }
 
-  /** Not by the port on this host: Docker's proxy before it would break down first. */
+  /** Connects to the member's own address, because Docker's port proxy would fail first. */
   private Socket connect(int port) throws IOException {
     return new Socket(InetAddress.getAllByName(member.address())[0], port);
   }

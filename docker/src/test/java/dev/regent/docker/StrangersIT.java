@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class StrangersIT {
   private static final Duration FOR = Duration.ofSeconds(Integer.getInteger("regent.noise", 5));
 
-  /** The kernel takes in connections to the members' own ports slowly: more would wait for it. */
+  /** The kernel accepts connections to these ports slowly, so more would only wait. */
   private static final int MANY = 100;
 
   private static final int MEBI = 1 << 20;
@@ -67,7 +67,7 @@ final class StrangersIT {
         Thread::startVirtualThread);
   }
 
-  /** Of each node's own process. */
+  /** Returns a metric of each node's process. */
   private static List<Double> metrics(Cluster cluster, List<Member> members, String name) {
     String script = "curl -fs http://127.0.0.1:7626/metrics | sed -n 's/^%s //p'".formatted(name);
     return members.stream()

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 /** Logical replication out of the cluster, and into it: nothing is missing. */
 @OnContainers
 final class SubscriberIT {
-  /** Each by a switchover and a kill in turn; {@code -Psoak} has twenty. */
+  /** The rounds alternate between a switchover and a kill. {@code -Psoak} runs twenty. */
   private static final int ROUNDS = Boolean.getBoolean("regent.soak") ? 20 : 2;
 
-  /** As the writer makes it: without a key, so that a row that comes twice is seen. */
+  /** The writer's table has no key, so that a duplicate row is noticed. */
   private static final String WRITES =
       """
       create table regent_writes (run uuid not null, id bigint not null, writer int not null,
@@ -24,7 +24,7 @@ final class SubscriberIT {
               .formatted(Member.PG_MASTER.address(), Member.PG_SLAVE.address())
           + "keepalives_idle=2 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=3000";
 
-  /** A subscription, and a program that captures changes by the replication protocol. */
+  /** The consumers are a subscription and a CDC client that uses the replication protocol. */
   @Test
   void readersOfChangesThroughSwitchoversAndKillsMissNothing(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
@@ -95,7 +95,7 @@ final class SubscriberIT {
             .formatted(READER));
   }
 
-  /** A kill before that would leave them behind. */
+  /** Waits until the standby has synchronized the slots, which a failover would otherwise lose. */
   private static void awaitCopies(Cluster cluster) {
     Member standby = cluster.primary().partner();
     cluster
@@ -111,7 +111,9 @@ final class SubscriberIT {
                     .equals("2"));
   }
 
-  /** The cluster subscribes: what it has confirmed to the publisher is there for good. */
+  /**
+   * The cluster is the subscriber, and must keep everything that it has confirmed to the publisher.
+   */
   @Test
   void theClusterAsASubscriberIsolatedAndKilledMissesNothing(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The commands of a page of the documentation, typed as they stand. */
+/** Runs the commands of a page of the manual exactly as they are written. */
 record TypedPage(String text) {
   private static final Pattern SECTION = Pattern.compile("(?ms)^## (.+?)$(.*?)(?=^## |\\z)");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
@@ -23,14 +23,14 @@ record TypedPage(String text) {
     }
   }
 
-  /** Hands over what a section has typed: the machine's name, and the lines. */
+  /** Passes each block of a section to the callback, with the name of its machine. */
   void type(String section, BiConsumer<String, String> typed) {
     for (Matcher machine = MACHINE.matcher(lines(section)); machine.find(); ) {
       typed.accept(machine.group(1), machine.group(2));
     }
   }
 
-  /** All that a section has typed. */
+  /** Returns all commands of a section. */
   String lines(String section) {
     return String.join("", blocks(section));
   }

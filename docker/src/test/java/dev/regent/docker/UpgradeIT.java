@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The package manager replaces PostgreSQL's files under running servers. */
 @OnContainers
 final class UpgradeIT {
-  /** As a package manager does: new files, while running processes keep the old ones open. */
+  /** Replaces the files like a package manager, while running processes keep the old ones open. */
   private static final String REPLACE =
       "used=$(readlink /usr/local/lib/postgresql) && cp -a $used /new && rm -r $used && mv /new $used";
 

@@ -57,7 +57,7 @@ final class WrongConfigurationIT {
     assertThat(fingerprint(cluster, ".")).isEqualTo(before);
   }
 
-  /** S13: never started, rewound or wiped. */
+  /** S13: the directory is never started, rewound or deleted. */
   @Test
   void foreignDataDirectoryOneLineAndNothingTouched(Cluster cluster) {
     cluster
@@ -80,8 +80,8 @@ final class WrongConfigurationIT {
   }
 
   /**
-   * The list of members is in every witness's record: another list is rejected before any member
-   * reads it.
+   * Every witness record has the member list, so a different list is rejected before a member uses
+   * it.
    */
   @Test
   void profileAfterAStartWithoutItOneLine(Cluster cluster) {

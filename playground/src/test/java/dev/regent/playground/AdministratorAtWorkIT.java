@@ -15,9 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An administrator works on the databases while servers fail: random ordinary statements, then a
- * random fault in their midst. The same ones each time, unless {@code -Dadministrator.seed=…} says
- * otherwise; {@code -Psoak} draws others, for hours.
+ * Runs random administrative statements, and injects a random fault while they run. The sequence is
+ * fixed unless {@code -Dadministrator.seed=…} is set. {@code -Psoak} tries other seeds for hours.
  */
 @OnPlayground
 final class AdministratorAtWorkIT {
@@ -28,7 +27,7 @@ final class AdministratorAtWorkIT {
   private static final Duration WORK =
       Duration.ofMinutes(Long.getLong("administrator.minutes", SOAK ? 120 : 1));
 
-  /** Begins with a prepared transaction and locked catalogs. */
+  /** This seed begins with a prepared transaction and locked catalogs. */
   private static final long SEED = 193517;
 
   private static final String PREPARE =
@@ -67,7 +66,7 @@ final class AdministratorAtWorkIT {
           "create event trigger work on ddl_command_start execute function refuse()",
           "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'regent'");
 
-  /** Each may have nothing to do. */
+  /** Each statement may have nothing to repair. */
   private static final List<String> REPAIRS =
       List.of(
           "rollback prepared 'work'",
@@ -80,7 +79,7 @@ final class AdministratorAtWorkIT {
           "grant connect on database postgres to public",
           "grant execute on function pg_reload_conf() to public");
 
-  /** Strikes the primary, and returns how to end it. */
+  /** Each function injects a fault into the primary, and returns an action that undoes it. */
   private static final List<Function<Member, Runnable>> FAULTS =
       List.of(
           primary -> {
@@ -169,7 +168,7 @@ final class AdministratorAtWorkIT {
     try (Client administrator = administrator(trial)) {
       return administrator.text("select count(*) from pg_prepared_xacts").equals("1");
     } catch (SQLException e) {
-      return false; // Cut in its midst.
+      return false; // The connection was lost during the statement.
     }
   }
 

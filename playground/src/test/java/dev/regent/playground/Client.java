@@ -23,19 +23,19 @@ final class Client implements AutoCloseable {
     return of(member, "app", "app", read(passwordFile));
   }
 
-  /** One that finds the primary by itself. */
+  /** Creates a client that finds the primary through the URL. */
   static Client by(String url, Path passwordFile) throws SQLException {
     return new Client(DriverManager.getConnection(url, "app", read(passwordFile)));
   }
 
-  /** The superuser, whose password lies beside that of the clients. */
+  /** Creates a superuser client. Its password file is next to the application's. */
   static Client superuser(Member member, String database, Path passwordFile) throws SQLException {
     return of(member, database, "postgres", read(passwordFile.resolveSibling("superuser")));
   }
 
   static Client of(Member member, String database, String user, String password)
       throws SQLException {
-    // A question that is never answered fails the test; it does not hold it up for ever.
+    // With a timeout, an unanswered query fails the test instead of hanging it.
     String url =
         "jdbc:postgresql://%s/%s?socketTimeout=180".formatted(member.postgresAddress(), database);
     return new Client(DriverManager.getConnection(url, user, password));

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives a class's tests one cluster after the other: the same, since each test leaves it redundant;
- * a new one after a failed test. Classes that share get the one that the last such class left.
- * {@code -Dregent.playground=false} skips them all.
+ * Provides the cluster for a class's tests. They reuse it, because each test leaves it redundant,
+ * and a failed test causes a new one. Classes marked as shared also reuse each other's cluster.
+ * {@code -Dregent.playground=false} skips all of these tests.
  */
 final class ClusterPool
     implements ExecutionCondition, ParameterResolver, AfterTestExecutionCallback, AfterAllCallback {
@@ -91,7 +91,7 @@ final class ClusterPool
     return context.getRoot().getStore(Namespace.create(ClusterPool.class));
   }
 
-  /** The running cluster, and the annotation by which it was made. */
+  /** The running cluster, and the annotation that configured it. */
   private record Lent(OnPlayground wanted, TestCluster trial) implements AutoCloseable {
     static Lent fresh(OnPlayground wanted) {
       return new Lent(wanted, TestCluster.open(wanted));

@@ -57,7 +57,7 @@ final class DemoIT {
     assertThat(processes()).as(logs()).containsExactlyInAnyOrderElementsOf(clusters);
   }
 
-  /** Of the members of both: a process that is missing has its reason there. */
+  /** Returns the logs of both demos' members, which show why a process is missing. */
   private String logs() throws IOException {
     StringBuilder all = new StringBuilder();
     try (Stream<Path> files = Files.walk(temporary, 3)) {

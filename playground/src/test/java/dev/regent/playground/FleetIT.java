@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Arbiter processes for several real clusters, whose primaries are all killed at once: each standby
- * takes over, and nothing is lost. {@code -Dregent.clusters=20} has so many, with one arbiter.
+ * Kills the primaries of several clusters that share arbiter processes. Each standby takes over,
+ * and nothing is lost. {@code -Dregent.clusters=20} runs that many clusters with one arbiter.
  */
 @DisabledIfSystemProperty(named = "regent.playground", matches = "false")
 @NeedsPostgres
@@ -49,13 +49,13 @@ final class FleetIT {
   private static final int CLUSTERS = Integer.getInteger("regent.clusters", 2);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** More than a machine's processors can run at the usual pace are given time. */
+  /** With more clusters than this, the timeouts are extended. */
   private static final int MANY = 4;
 
-  /** A second arbiter's clusters have to go on without it for so long before it is not counted. */
+  /** Makes an unreachable arbiter lose its vote after two seconds. */
   private static final String IMPATIENT = "%nregent.timing.witness-gone-after = 2s%n".formatted();
 
-  /** Another address of this machine, as another machine has one. */
+  /** A second local address, which simulates another machine. */
   private static final String ELSEWHERE = "127.0.0.9";
 
   private static final String PATIENT =
@@ -68,9 +68,9 @@ final class FleetIT {
   private final List<Process> processes = new ArrayList<>();
 
   /**
-   * A process that runs the arbiters of a folder.
+   * A shared arbiter process.
    *
-   * @param page where it shows all clusters
+   * @param page the address of its web UI
    */
   private record Arbiter(Path folder, String page, ProcessBuilder program) {}
 
@@ -109,7 +109,7 @@ final class FleetIT {
     return arbiter.folder().resolve("customer-%d.conf".formatted(cluster));
   }
 
-  /** The very configuration of the cluster's other members, under a name of its own. */
+  /** Copies the cluster's configuration into the arbiter's directory. */
   private static void give(Arbiter arbiter, String member, int number, Cluster cluster)
       throws IOException {
     Files.writeString(
@@ -233,7 +233,7 @@ final class FleetIT {
   private void allStart() {
     for (Cluster cluster : clusters) {
       cluster.dataMembers().forEach(Member::start);
-      if (CLUSTERS > MANY) { // All at once would be in one another's way.
+      if (CLUSTERS > MANY) { // Starting all clusters at once would overload the machine.
         cluster.awaitRedundant(TIMEOUT);
       }
     }
@@ -257,7 +257,7 @@ final class FleetIT {
     return text(status.getInputStream());
   }
 
-  /** A primary that answers late is shown as silent for a moment. */
+  /** Waits for the text, because a primary that answers late is briefly shown as unreachable. */
   private void awaitText(Callable<String> source, String... parts) throws Exception {
     await(String.join(", ", parts), source, text -> Stream.of(parts).allMatch(text::contains));
   }
@@ -279,7 +279,7 @@ final class FleetIT {
                 voters + " voters", TIMEOUT, status -> status.witnesses().size() == voters));
   }
 
-  /** All clusters go on, and soon do not count on it. */
+  /** All clusters keep serving, and soon remove the arbiter from their voters. */
   private void anArbiterIsLost(Process process) {
     awaitVoters(4);
     Signals.kill(process.toHandle());
@@ -328,7 +328,7 @@ final class FleetIT {
     awaitVoters(4);
   }
 
-  /** A cluster that goes, and a file that is wrong, concern no other cluster. */
+  /** Removing one cluster, or adding an invalid file, does not affect the others. */
   private void comesAndGoes(Arbiter arbiter) throws Exception {
     Path first = file(arbiter, 0);
     Files.copy(first, arbiter.folder().resolve("twice.conf"));
@@ -352,7 +352,7 @@ final class FleetIT {
     awaitFleet(arbiter, "it is back", fleet -> isWell(fleet, CLUSTERS));
   }
 
-  /** To an arbiter at another address, as on another machine. */
+  /** Moves all clusters to an arbiter at another address. */
   private void allMove(Arbiter from) throws Exception {
     Arbiter to = arbiter("arbiters-3");
     start(to);

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A database at a member's place, as its owner ran it before Regent. */
+/** A database in a member's data directory that was run without Regent, for adoption tests. */
 final class FormerServer {
   private static final String OWNER = "owner";
   private static final long TIMEOUT_SECONDS = 180;
@@ -41,7 +41,7 @@ final class FormerServer {
     run("sh", "-c", "echo \"work_mem = '7MB'\" >>" + data.resolve("postgresql.conf"));
   }
 
-  /** Turns it into a standby: a copy of that one, which does not run. */
+  /** Makes this server a standby by copying the stopped primary. */
   void becomeStandbyOf(FormerServer primary) throws Exception {
     copyFrom(primary);
     touch("standby.signal");
@@ -111,7 +111,7 @@ final class FormerServer {
     return Objects.requireNonNull(process);
   }
 
-  /** A session of the owner's, who needs no password on this machine. */
+  /** Opens a session as the owner, who needs no password on this machine. */
   Client session() throws SQLException {
     return Client.of(member, "postgres", OWNER, "");
   }

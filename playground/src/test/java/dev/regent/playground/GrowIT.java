@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Members are added and removed under load, and no other member is restarted. */
 @OnPlayground(shared = true)
-@Order(2) // Others cannot use the cluster that it leaves.
+@Order(2) // Other tests cannot reuse the cluster that it leaves.
 @Slow
 final class GrowIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -49,7 +49,7 @@ final class GrowIT {
     }
   }
 
-  /** Before it is added it waits, and its status says for what. */
+  /** The new member waits until it is added, and its status says so. */
   private static Status adds(TestCluster trial, Member third) throws Exception {
     third.start();
     trial.await(

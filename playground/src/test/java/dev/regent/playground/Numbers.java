@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes numbers to a cluster from this very process, and knows which were acknowledged. */
+/** Writes consecutive numbers to a cluster, and remembers which were acknowledged. */
 final class Numbers {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -50,7 +50,8 @@ final class Numbers {
       try (Client client = Client.by(url, cluster.passwordFile())) {
         client.run("create table if not exists numbers (number text)");
         while (!over) {
-          number++; // One whose answer was lost may be there or not, and is never written again.
+          // A write whose answer was lost may have committed, so its number is not reused.
+          number++;
           client.run("insert into numbers values ('%d')".formatted(number));
           acknowledge(Integer.toString(number));
           Pause.of(PAUSE);
@@ -78,7 +79,9 @@ final class Numbers {
     }
   }
 
-  /** Ends, and returns for how many milliseconds at most no write was acknowledged. */
+  /**
+   * Stops writing, checks that nothing was lost, and returns the longest outage in milliseconds.
+   */
   long nothingLost() throws InterruptedException, SQLException {
     over = true;
     thread.join();

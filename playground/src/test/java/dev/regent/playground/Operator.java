@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The members' own user, who types {@code regent …} on a member's machine. */
+/** Runs {@code regent} commands on a member, as the members' user. */
 final class Operator {
   private final Cluster cluster;
   private final String member;

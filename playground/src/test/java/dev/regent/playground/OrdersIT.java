@@ -69,7 +69,7 @@ final class OrdersIT {
     }
   }
 
-  /** A higher limit has to be the standby's before it is the primary's. */
+  /** A limit must be raised on the standby before it is raised on the primary. */
   @Test
   void settingsChangeWhileClientsWriteTheRestByARestartNothingLost(TestCluster trial)
       throws Exception {
@@ -117,7 +117,7 @@ final class OrdersIT {
     trial.redundant();
   }
 
-  /** S4: a standby has to note first that it confirms from memory. */
+  /** S4: a standby must first record that it confirms from memory. */
   @Test
   void commitsRelyOnTheStandbysMemoryOnceItIsBackNothingLost(TestCluster trial) throws Exception {
     Operator operator = new Operator(trial.cluster(), "arbiter");
@@ -149,7 +149,8 @@ final class OrdersIT {
 
   private static String level(TestCluster trial, Member member) {
     Path passwordFile = trial.cluster().passwordFile();
-    try (Client client = Client.superuser(member, "postgres", passwordFile)) { // Never blocked.
+    // The superuser is never blocked.
+    try (Client client = Client.superuser(member, "postgres", passwordFile)) {
       return client.text("show synchronous_commit");
     } catch (SQLException e) {
       throw new IllegalStateException(e);

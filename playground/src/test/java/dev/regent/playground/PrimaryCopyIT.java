@@ -20,8 +20,8 @@ final class PrimaryCopyIT {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
 
   /**
-   * {standby away, primary stopped, another copy in its place} => no member serves clients until
-   * the right copy is back.
+   * The standby is down and the primary's data is replaced. No member serves clients until the
+   * right copy is back.
    */
   @Test
   void anothersDataInItsPlaceIsNotServedAndItsOwnIs(TestCluster trial) throws Exception {

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Which servers served the readers, and when, by the writer's report: by role and address. */
+/** The servers that served the readers, by role and address, from the writer's report. */
 record Readers(Map<String, JsonNode> served) {
   static Readers of(WriterResult verdict) {
     Map<String, JsonNode> served = new HashMap<>();

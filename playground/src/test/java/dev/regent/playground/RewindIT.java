@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Without waiting commits: an old primary comes back with rows that no other member has. */
+/** With asynchronous commits, an old primary returns with rows that no other member has. */
 @OnPlayground(shared = true)
 @Order(1)
 final class RewindIT {

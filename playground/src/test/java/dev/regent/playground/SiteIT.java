@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A member in another site, which takes over as planned, and when the first site is gone. */
 @OnPlayground(shared = true)
-@Order(3) // Others cannot use the cluster that it leaves.
+@Order(3) // Other tests cannot reuse the cluster that it leaves.
 final class SiteIT {
   private static final String THERE = "pg-3";
 

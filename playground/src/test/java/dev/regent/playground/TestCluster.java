@@ -23,10 +23,10 @@ final class TestCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int RATE = 100;
 
-  /** So many more rows prove that writes go on. */
+  /** This many additional rows prove that writes continue. */
   private static final int PROOF = RATE / 4;
 
-  /** A PostgreSQL beside which the next major version is installed, if {@code .ci/run} ran. */
+  /** An older PostgreSQL version to upgrade from, which {@code .ci/run} installs. */
   static final Path OLDER = Path.of("../target/postgresql/17/bin").toAbsolutePath().normalize();
 
   private final Cluster cluster;
@@ -40,7 +40,7 @@ final class TestCluster implements AutoCloseable {
     this.claim = claim;
   }
 
-  /** Creates one, and starts its members if that is wanted. */
+  /** Creates a cluster, and starts its members if the annotation asks for that. */
   static TestCluster open(OnPlayground wanted) {
     StateFolder state = StateFolder.open(Path.of(System.getProperty("java.io.tmpdir")));
     PostgresBinaries postgres =
@@ -81,7 +81,7 @@ final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
-  /** One more member, which the cluster does not know yet; other tests do not expect it. */
+  /** Creates a member that has not been added to the cluster. Other tests do not expect it. */
   Member grow(String name) {
     grown = true;
     return cluster.grow(name);

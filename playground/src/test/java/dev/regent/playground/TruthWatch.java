@@ -19,13 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Compares what each member says of the primary, at each half second, with what the writer can
- * really do around then.
+ * Compares, every half second, what each member reports about the primary with whether the writer
+ * can write.
  */
 final class TruthWatch {
   private static final long PERIOD_MILLIS = 500;
 
-  /** So many looks before and after: a sentence may be half a second old, and progress, too. */
+  /**
+   * The tolerance in samples, because the status and the writer's progress may each be half a
+   * second old.
+   */
   private static final int AROUND = 3;
 
   private record Look(long acknowledged, Map<String, String> said) {}
@@ -62,7 +65,7 @@ final class TruthWatch {
     looks.add(new Look(load.acknowledged(), said));
   }
 
-  /** Ends it. Fails where a member called clients served that were not, or the other way round. */
+  /** Stops watching, and fails if a member reported the primary's availability wrongly. */
   void toldAllAlong() throws InterruptedException {
     thread.shutdown();
     assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three data members: the standby that is not promoted follows the new primary. On the PostgreSQL
- * that comes with the build, which has no pg_basebackup to clone with.
+ * With three data members, the standby that is not promoted follows the new primary. This uses the
+ * embedded PostgreSQL, which has no pg_basebackup.
  */
 @OnPlayground(standbys = 2, embedded = true)
 @Slow

@@ -48,7 +48,10 @@ final class UnresponsiveIT {
     assertThat(operator.types("resume").status()).isZero();
   }
 
-  /** Clients find no free connection, then no catalog, and then the processor was taken away. */
+  /**
+   * First all connections are in use, then the catalogs are locked, and then all processes are
+   * paused.
+   */
   @Test
   void connectionsFullCatalogsLockedEverythingStandsStillForAMomentGoesOnAsBefore(TestCluster trial)
       throws Exception {

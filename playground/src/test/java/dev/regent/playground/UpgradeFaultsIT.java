@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * S15: kills each data member, and the PostgreSQL of each, at each step of an upgrade and of the
- * way back. Whatever becomes of that one command, the cluster is whole in one version, and the same
- * command, given again, does the rest.
+ * S15: kills each data member, and each one's PostgreSQL, at every step of an upgrade and of a
+ * rollback. The cluster must recover in one version, and repeating the command must complete the
+ * rest.
  */
 @OnPlayground(older = true)
 @Slow
@@ -36,10 +36,10 @@ final class UpgradeFaultsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration LOOK = Duration.ofMillis(2);
 
-  /** The steps to be tried, by their names. */
+  /** A pattern for the names of the steps to test. */
   private static final String ONLY = System.getProperty("regent.step", ".*");
 
-  /** By what a member writes into its log when the step begins. */
+  /** Each step is identified by the log line with which it begins. */
   private enum Step {
     PREPARING(true, "preparing it"),
     STOPPING(true, "blocking client connections: stopping PostgreSQL"),
@@ -103,7 +103,7 @@ final class UpgradeFaultsIT {
     finish(trial);
   }
 
-  /** Both data members die when the data from before is to be deleted: nothing of it stays. */
+  /** Both data members die while the old data is being deleted. None of it may remain. */
   private static void finish(TestCluster trial) throws Exception {
     complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
     Status before = trial.redundant();
@@ -127,7 +127,7 @@ final class UpgradeFaultsIT {
     return Arrays.stream(Step.values()).filter(step -> step.name().matches(ONLY)).toList();
   }
 
-  /** Gives the command, and kills when the step begins. */
+  /** Runs the command, and kills the victim when the step begins. */
   private static void strike(TestCluster trial, Step step, Victim victim, List<String> command)
       throws Exception {
     Member primary = trial.primary();
@@ -146,7 +146,7 @@ final class UpgradeFaultsIT {
     LOG.info("{}, {}: {}", step, victim, outcome.join());
   }
 
-  /** False if its PostgreSQL is just being replaced: the next one is meant then. */
+  /** Crashes the member's PostgreSQL. Returns false if the server is just being replaced. */
   private static boolean crashes(Member struck) {
     try {
       struck.crashPostgres();
@@ -156,7 +156,7 @@ final class UpgradeFaultsIT {
     }
   }
 
-  /** Until the log has this line behind that place. */
+  /** Waits until the log has this line after the given offset. */
   private static void await(Path log, long begin, String line, CompletableFuture<Outcome> outcome)
       throws IOException {
     long end = System.nanoTime() + LIMIT.toNanos();

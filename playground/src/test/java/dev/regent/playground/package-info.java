@@ -1,4 +1,4 @@
-/** A real cluster of processes, struck and watched: what runs where no container can. */
+/** Tests that inject faults into a real cluster of processes. They need no containers. */
 @NullMarked
 package dev.regent.playground;
 

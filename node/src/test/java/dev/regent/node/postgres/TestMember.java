@@ -82,7 +82,7 @@ public final class TestMember implements AutoCloseable {
             home.resolve("promote_me"),
             synchronousCommit,
             Duration.ofSeconds(1),
-            Duration.ofSeconds(60), // A busy machine stops in its own time.
+            Duration.ofSeconds(60), // A busy machine may need this long to stop a server.
             Duration.ofDays(8),
             500,
             startsOpen,
@@ -93,7 +93,7 @@ public final class TestMember implements AutoCloseable {
     postgres = reborn();
   }
 
-  /** Skips the test, and says why, where no server can be run. */
+  /** Creates a member, or skips the test with a reason if no server can be run. */
   public static TestMember member(String name, Path folder) throws Exception {
     return member(name, folder, true);
   }
@@ -104,33 +104,36 @@ public final class TestMember implements AutoCloseable {
     return new TestMember(name, folder, Binaries.installed(), startsOpen, own);
   }
 
-  /** One with these settings of the operator's. */
+  /** Creates a member with these PostgreSQL settings. */
   public static TestMember member(String name, Path folder, Map<String, String> own)
       throws Exception {
     assumeNotRoot();
     return new TestMember(name, folder, Binaries.installed(), true, own);
   }
 
-  /** One whose commits wait for what a standby has in its memory only. */
+  /** Creates a member with the commit level {@code remote_write}. */
   public static TestMember remoteWriting(String name, Path folder) throws Exception {
     assumeNotRoot();
     return new TestMember(name, folder, Binaries.installed(), true, Map.of(), "remote_write");
   }
 
-  /** One whose commits wait until a standby shows them to its readers. */
+  /** Creates a member with the commit level {@code remote_apply}. */
   static TestMember remoteApplying(String name, Path folder) throws Exception {
     assumeNotRoot();
     return new TestMember(name, folder, Binaries.installed(), true, Map.of(), "remote_apply");
   }
 
-  /** One with a process that never has a session, nor a row in PostgreSQL's views. */
+  /**
+   * Starts a primary with blocked clients and a background worker that PostgreSQL's views do not
+   * show.
+   */
   public static TestMember shutPrimaryWithAWorker(String name, Path folder) throws Exception {
     assumeNotRoot();
     Map<String, String> own = Map.of("shared_preload_libraries", "pg_prewarm");
     return new TestMember(name, folder, Binaries.installed(), false, own).asFirstPrimary();
   }
 
-  /** One with the fewest binaries, and on the loopback only, as one of several on a machine. */
+  /** Creates a member with minimal binaries that listens only on the loopback address. */
   public static TestMember bareMember(String name, Path folder) throws Exception {
     assumeNotRoot();
     return new TestMember(
@@ -141,19 +144,19 @@ public final class TestMember implements AutoCloseable {
         Map.of("listen_addresses", "127.0.0.1", "unix_socket_directories", ""));
   }
 
-  /** One of that major version. */
+  /** Creates a member of this major version. */
   public static TestMember ofVersion(int major, String name, Path folder) throws Exception {
     assumeNotRoot();
     return new TestMember(name, folder, binaries(major, folder), true, Map.of());
   }
 
-  /** The same with a library that PostgreSQL loads when it starts. */
+  /** Creates a member of this major version that preloads a library. */
   public static TestMember ofVersion(int major, String name, Path folder, String library)
       throws Exception {
     return ofVersion(major, name, folder, Map.of("shared_preload_libraries", library));
   }
 
-  /** The same with these settings of the operator's. */
+  /** Creates a member of this major version with these PostgreSQL settings. */
   public static TestMember ofVersion(int major, String name, Path folder, Map<String, String> own)
       throws Exception {
     assumeNotRoot();
@@ -170,17 +173,17 @@ public final class TestMember implements AutoCloseable {
         "SKIPPED: PostgreSQL refuses to run as root; run this as another user");
   }
 
-  /** The first primary of a new system. */
+  /** Starts the first primary of a new database system. */
   public static TestMember primary(String name, Path folder) throws Exception {
     return member(name, folder).asFirstPrimary();
   }
 
-  /** The same, with clients blocked until it is told otherwise. */
+  /** Starts the first primary of a new database system, with clients blocked. */
   public static TestMember shutPrimary(String name, Path folder) throws Exception {
     return member(name, folder, false).asFirstPrimary();
   }
 
-  /** Makes a new system of it. */
+  /** Initializes a new database system and promotes it. */
   public TestMember asFirstPrimary() {
     DataTemplates.fill(me, settings, () -> ask("initialize", postgres.initialize()));
     ask("start", postgres.start());
@@ -189,7 +192,7 @@ public final class TestMember implements AutoCloseable {
     return this;
   }
 
-  /** Makes a standby of it that streams. */
+  /** Clones the primary, and waits until this member streams from it. */
   public TestMember asStandbyOf(TestMember primary) throws Exception {
     ask("clone", postgres.cloneFrom(primary.upstream()));
     ask("start", postgres.start());
@@ -203,7 +206,7 @@ public final class TestMember implements AutoCloseable {
     return ((DataDirectory.Present) there).copy().orElseThrow();
   }
 
-  /** Until that standby streams from here. */
+  /** Waits until the standby streams from this member. */
   public void awaitStreaming(TestMember standby) throws Exception {
     String name = standby.copy().applicationName();
     assertThat(Polling.until(TIMEOUT, LOOK, () -> standby(name).equals("streaming")))
@@ -221,12 +224,12 @@ public final class TestMember implements AutoCloseable {
         .orElse("");
   }
 
-  /** Another node process would know nothing of the server that this one has started. */
+  /** Simulates a restarted node, which knows nothing of the server that this one has started. */
   public JdbcPostgres reborn() {
     return with(settings.binaries());
   }
 
-  /** The same after its configuration file was changed. */
+  /** Simulates a restarted node with other settings. */
   public JdbcPostgres reborn(PostgresSettings others) {
     return create(others, List.of());
   }
@@ -237,7 +240,7 @@ public final class TestMember implements AutoCloseable {
     return created;
   }
 
-  /** The same with other binaries. */
+  /** Simulates a restarted node with other binaries. */
   public JdbcPostgres with(Path binaries) {
     PostgresSettings others =
         new PostgresSettings(
@@ -268,7 +271,7 @@ public final class TestMember implements AutoCloseable {
     return new Upstream(me, "127.0.0.1", settings.port());
   }
 
-  /** A client that decodes WAL, as those do that capture changes. */
+  /** Opens a logical replication connection, like a CDC client. */
   public Connection decoder() throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("user", "decoder");
@@ -284,13 +287,15 @@ public final class TestMember implements AutoCloseable {
     return session("app", "app", "app:it's \\secret");
   }
 
-  /** A client's; as a fence does, which lets clients in, this has those inside go on. */
+  /**
+   * Opens a client session. Like a fence that admits clients, it first resumes suspended processes.
+   */
   public Connection session(String database, String user, String password) throws SQLException {
     postgres.admitInside(true);
     return reader(database, user, password);
   }
 
-  /** A client's of a standby, which needs no fence. It hangs no longer than a moment. */
+  /** Opens a client session on a standby, with a short timeout. */
   public Connection reader(String database, String user, String password) throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://127.0.0.1:%d/%s%sloginTimeout=20"
@@ -299,7 +304,7 @@ public final class TestMember implements AutoCloseable {
         password);
   }
 
-  /** Unlike that of {@link #postgres}, no preparation of a stop. */
+  /** Runs a plain checkpoint, unlike {@link #postgres}, whose checkpoint prepares a stop. */
   public void checkpoint() throws SQLException, IOException {
     try (Session session = superuser()) {
       session.timeout(Duration.ZERO);
@@ -326,7 +331,7 @@ public final class TestMember implements AutoCloseable {
     }
   }
 
-  /** Its answer, and in the log how long it took. */
+  /** Waits for the result, and logs how long it took. */
   public <T> T ask(String what, CompletionStage<T> stage) {
     long start = System.nanoTime();
     try {
