@@ -20,7 +20,7 @@ import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.MemberTls;
 import dev.regent.node.observation.status.FindingsWatch;
 import dev.regent.node.runtime.EventLoop;
-import dev.regent.node.runtime.WithoutManifests;
+import dev.regent.node.addon.fleet.process.WithoutManifests;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;

@@ -17,6 +17,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.regent.node.network.pekko.ControlProvider;
+import dev.regent.node.network.pekko.RingProvider;
+import dev.regent.node.network.pekko.SharedCbor;
+import dev.regent.node.network.pekko.SharedTransport;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.catalog.Extensions;
@@ -78,6 +82,9 @@ class ArchitectureTest {
 
   private static final DescribedPredicate<JavaClass> ADD_ONS =
       JavaClass.Predicates.resideInAPackage("..node.addon..");
+
+  private static final DescribedPredicate<JavaClass> ADD_ON_API =
+      JavaClass.Predicates.resideInAPackage("..node.addon.api");
 
   private static final DescribedPredicate<JavaClass> PURE =
       OF_THE_VOTER.or(
@@ -321,6 +328,36 @@ class ArchitectureTest {
               "..node.observation.doctor..")
           .because(
               "history, hooks, metrics and the doctor may fail, and nothing may depend on them");
+
+  @ArchTest
+  static final ArchRule onlyMainKnowsTheAddOns =
+      noClasses()
+          .that(are(not(ADD_ONS.and(not(ADD_ON_API)))))
+          .and()
+          .doNotBelongToAnyOf(Main.class)
+          .should()
+          .dependOnClassesThat(ADD_ONS.and(not(ADD_ON_API)))
+          .because("a member can then be read and changed without knowing any optional feature");
+
+  @ArchTest
+  static final ArchRule addOnsDoNotKnowOneAnother =
+      slices()
+          .matching("dev.regent.node.addon.(*)..")
+          .should()
+          .notDependOnEachOther()
+          .ignoreDependency(DescribedPredicate.alwaysTrue(), ADD_ON_API)
+          .because("each can then be changed or removed without the others");
+
+  @ArchTest
+  static final ArchRule onlyConfigurationSelectsTheSharedTransport =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..node.network.pekko")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(
+              SharedTransport.class, ControlProvider.class, RingProvider.class, SharedCbor.class)
+          .because("an ordinary member uses Pekko's own transport");
 
   @ArchTest
   static final ArchRule nodeAndWriterAreStrangers =

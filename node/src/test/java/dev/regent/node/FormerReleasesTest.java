@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.core.witness.LocalRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.observation.history.History;
@@ -60,7 +60,7 @@ class FormerReleasesTest {
                         true,
                         Optional.empty(),
                         Duration.ofSeconds(1),
-                        DurableRecord.in(release))))
+                        new LocalRecord(release))))
         .doesNotThrowAnyException();
     History history = new History(me, release);
     assertThat(history.awaitSaved(Duration.ofSeconds(20))).isTrue();

@@ -2,10 +2,8 @@ package dev.regent.node.cli;
 
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.WrittenSettings;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 
-/** Starts the server that a command asks for, after the configuration has been validated. */
+/** Starts the node, after the configuration has been validated. */
 @FunctionalInterface
 public interface NodeEntry {
 
@@ -19,15 +17,4 @@ public interface NodeEntry {
    *     host. The exception is reported like any other configuration error
    */
   int run(NodeSettings settings, WrittenSettings written) throws Exception;
-
-  /**
-   * Runs a shared arbiter until it stops.
-   *
-   * @param clusters the directory with a configuration file for each cluster
-   * @param page the listen address of the web UI
-   * @return the exit status
-   */
-  default int runArbiter(Path clusters, InetSocketAddress page) throws Exception {
-    throw new UnsupportedOperationException("not in this process");
-  }
 }

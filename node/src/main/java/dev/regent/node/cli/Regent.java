@@ -58,7 +58,7 @@ public final class Regent {
       NodeEntry node, List<AddOn> addOns, Supplier<Config> configuration) {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     commands.put("node", () -> new NodeCommand(node, AddOn.configured(addOns, configuration)));
-    commands.put("arbiter", () -> new ArbiterCommand(node));
+
     commands.put("status", () -> new StatusCommand(configuration));
     commands.put("watch", () -> new WatchCommand(configuration));
     commands.put("history", () -> new HistoryCommand(configuration));

@@ -98,7 +98,7 @@ public final class EventLoop {
     var unused = REPEATED.schedule(delay.toNanos(), task);
   }
 
-  static ScheduledThreadPoolExecutor timers() {
+  public static ScheduledThreadPoolExecutor timers() {
     return POOL;
   }
 
@@ -123,7 +123,7 @@ public final class EventLoop {
   }
 
   /** Registers an action that runs if the current task declares that it is about to block. */
-  static void beforeBlocking(Runnable action) {
+  public static void beforeBlocking(Runnable action) {
     if (Thread.currentThread() instanceof LoopThread thread) {
       thread.beforeBlocking = action;
     }

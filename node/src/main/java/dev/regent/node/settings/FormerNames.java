@@ -38,7 +38,7 @@ public final class FormerNames {
   }
 
   /** Whether the value comes from reference.conf rather than from the operator. */
-  static boolean isDefault(ConfigValue value) {
+  public static boolean isDefault(ConfigValue value) {
     return value.origin().description().contains("reference.conf");
   }
 }

@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
-import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
@@ -24,17 +23,6 @@ import java.util.function.Supplier;
 public final class SettingsReader {
   private static final String TLS = "regent.tls.enabled";
   private static final String CERTIFICATES = "regent.tls.folder";
-  private static final String MEMBER_KEY = "regent.member";
-  private static final String CLUSTER = "regent.cluster";
-
-  /** Prefixes of the cluster-wide settings that an arbiter uses. */
-  private static final List<String> ARBITER_SETTINGS =
-      List.of(
-          MEMBER_KEY, // As a prefix, this also matches regent.members.
-          "regent.timing.",
-          TLS,
-          "regent.management.reading",
-          "regent.management.former-operators");
 
   private static final ConfigParseOptions MUST_EXIST =
       ConfigParseOptions.defaults().setAllowMissing(false);
@@ -78,66 +66,18 @@ public final class SettingsReader {
   }
 
   /**
-   * Loads the configuration of one cluster for an arbiter process that serves many clusters. The
-   * file may be a copy of the one that the other members use: if {@code regent.member} is not set,
-   * it defaults to the only arbiter in the member list. System properties are ignored, because they
-   * would apply to every cluster.
+   * Loads a file that is not this process's own configuration, and therefore ignores system
+   * properties.
    *
-   * @param home the directory for the certificates and the witness record, unless the file sets
-   *     other directories
-   * @throws SettingsException if the file cannot be read
+   * @param extraDefaults defaults that take precedence over reference.conf
    */
-  public static Config loadArbiter(Path file, Path home) {
-    Path folder = home.toAbsolutePath();
-    Config directories =
-        ConfigFactory.parseMap(
-            Map.of(
-                "regent.member", "",
-                "regent.tls.folder", folder.resolve("tls").toString(),
-                "regent.witness.directory", folder.resolve("witness").toString()),
-            "the folder " + folder);
-    Config config = loadOwn(Optional.of(file), ConfigFactory.empty(), directories);
-    return onlyArbiter(config)
-        .map(
-            arbiter ->
-                loadOwn(
-                    Optional.of(file),
-                    ConfigFactory.empty(),
-                    directories.withValue(MEMBER_KEY, ConfigValueFactory.fromAnyRef(arbiter))))
-        .orElse(config);
+  public static Config loadOther(Path file, Config extraDefaults) {
+    return loadOwn(Optional.of(file), ConfigFactory.empty(), extraDefaults);
   }
 
-  /**
-   * Extracts the settings that an arbiter on another machine needs.
-   *
-   * @throws ConfigException if the configuration cannot be resolved
-   */
-  public static Config ofArbiter(Config written) {
-    Config whole = written.withFallback(Defaults.FILE).resolve(ConfigResolveOptions.noSystem());
-    Config part = ConfigFactory.empty().withValue(CLUSTER, whole.getValue(CLUSTER));
-    for (Map.Entry<String, ConfigValue> setting : whole.getConfig("regent").entrySet()) {
-      String path = "regent." + setting.getKey();
-      if (ARBITER_SETTINGS.stream().anyMatch(path::startsWith)
-          && !FormerNames.isDefault(setting.getValue())) {
-        part = part.withValue(path, setting.getValue());
-      }
-    }
-    return part;
-  }
-
-  /**
-   * Returns the name of the only arbiter, or empty if {@code regent.member} is set or the cluster
-   * does not have exactly one arbiter.
-   */
-  private static Optional<String> onlyArbiter(Config config) {
-    if (!config.getString(MEMBER_KEY).isBlank()) {
-      return Optional.empty();
-    }
-    List<Member> arbiters =
-        readLeniently(() -> config).settings().members().stream()
-            .filter(member -> member.role() == Member.Role.ARBITER)
-            .toList();
-    return arbiters.size() == 1 ? Optional.of(arbiters.getFirst().name().name()) : Optional.empty();
+  /** Adds the defaults and resolves substitutions, without reading the environment. */
+  public static Config withDefaults(Config written) {
+    return written.withFallback(Defaults.FILE).resolve(ConfigResolveOptions.noSystem());
   }
 
   /**

@@ -7,7 +7,6 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.observation.history.History;
-import dev.regent.node.observation.history.SerialExecutor;
 import dev.regent.node.observation.hooks.Hooks;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.observation.metrics.Tally;
@@ -51,16 +50,12 @@ final class DecisionObservers implements Coordinator.Observer {
   private final AsyncObserver others;
 
   DecisionObservers(NodeSettings settings, Rules rules, ProcessServices services) {
-    // A shared arbiter uses the cluster's own executor. Waking a separate thread for each cluster
-    // would cost more than the work itself.
-    this.thread = services.shared() ? services.lane().get() : new SerialExecutor(10, () -> {});
+    this.thread = services.observerThread();
     Executor late = task -> EventLoop.later(ROUTINE_DELAY, () -> thread.execute(task));
-    // A shared arbiter always uses the long delay, because other clusters may still be holding
-    // elections.
     Executor soon =
-        services.shared()
-            ? late
-            : CompletableFuture.delayedExecutor(CHANGE_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread);
+        services.observesPromptly()
+            ? CompletableFuture.delayedExecutor(CHANGE_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
+            : late;
     this.others = new AsyncObserver(this::tell, soon, late);
     this.systemd = services.systemd();
     this.state = new CurrentState(rules);

@@ -201,9 +201,7 @@ final class Guardian {
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
                 status,
-                // A shared arbiter does not pass heartbeats to its failure detectors. Otherwise one
-                // brief stall of its process would make it suspect all primaries at once.
-                node.services().shared() ? (from, request) -> {} : ring::heard,
+                node.services().monitorsHeartbeats() ? ring::heard : (from, request) -> {},
                 observers.tally()::countRejected)),
         "request-router",
         MailboxSelector.bounded(MAX_QUEUED_REQUESTS));

@@ -25,7 +25,6 @@ import dev.regent.node.http.WebUiRoutes;
 import dev.regent.node.http.health.HealthRoutes;
 import dev.regent.node.http.health.PatroniRoutes;
 import dev.regent.node.http.port.HttpPort;
-import dev.regent.node.http.port.SharedSockets;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.HttpTls;
@@ -98,23 +97,17 @@ final class HttpWiring {
   void open(ActorSystem<?> system, RingWiring ring, RingRoutes pages) {
     Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
         () -> routes(ring, pages).handler(system);
-    boolean shared = node.services().shared();
+    ProcessServices services = node.services();
     NodeSettings.Management at = settings.management();
     var unused =
         ManagementServer.open(
             system,
             at.port(),
             () ->
-                new HttpPort(
-                        system,
-                        // A shared arbiter creates the routes on demand, because they take memory
-                        // and may never be used.
-                        shared ? new LazyHandler(answers) : answers.get(),
-                        encryption(),
-                        DEADLINE)
-                    .bind(shared ? SharedSockets.system() : system, at.host(), at.port()),
+                new HttpPort(system, services.httpHandler(answers), encryption(), DEADLINE)
+                    .bind(services.sockets(system), at.host(), at.port()),
             OPENING_DELAY);
-    if (!shared) { // In a shared arbiter, FleetOverview polls the clusters instead.
+    if (services.pollsStatus()) {
       system
           .scheduler()
           .scheduleWithFixedDelay(

@@ -48,7 +48,7 @@ final class MemberAddOns {
             () -> started.thenCompose(handles -> handles.status().get()),
             event -> started.thenAccept(handles -> handles.coordinator().tell(event)),
             observers::record,
-            node.services().shared());
+            node.services().isShared());
     List<MemberExtension> all =
         node.services().addOns().stream().map(addOn -> addOn.extend(member)).toList();
     data.ifPresent(it -> all.forEach(each -> it.postgres().extend(each.server())));

@@ -93,7 +93,7 @@ public final class Node {
    * A member failed to start. The exception carries the exit status for a process that runs only
    * this member.
    */
-  static final class StartException extends Exception {
+  public static final class StartException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final int status;
@@ -123,7 +123,7 @@ public final class Node {
     Thread.ofPlatform().daemon().start(LastCrash::report);
     Node node;
     try {
-      node = start(settings, written, ProcessServices.ofProcess(settings, addOns));
+      node = start(settings, written, new OwnProcess(settings, addOns));
     } catch (StartException e) {
       LOG.error("{}", e.getMessage());
       return e.status();
@@ -140,7 +140,7 @@ public final class Node {
   }
 
   /** Starts a member. Blocks for up to a few seconds. */
-  static Node start(NodeSettings settings, WrittenSettings written, ProcessServices services)
+  public static Node start(NodeSettings settings, WrittenSettings written, ProcessServices services)
       throws StartException {
     LOG.info(
         "starting member {} of cluster {}: regent {}, Java {}",
@@ -213,21 +213,21 @@ public final class Node {
   }
 
   /** Completes when the member has to exit. The caller must then call {@link #close}. */
-  CompletionStage<Effect.Exit> ended() {
+  public CompletionStage<Effect.Exit> ended() {
     return exit.copy();
   }
 
   /** Asks the member to stop. A primary hands over to a standby first (S14). */
-  void stop() {
+  public void stop() {
     handles.coordinator().tell(new Event.StopRequested());
   }
 
-  ActorSystem<?> control() {
+  public ActorSystem<?> control() {
     return control;
   }
 
   /** The cluster's status, as this member sees it. */
-  CompletionStage<ClusterStatus> status() {
+  public CompletionStage<ClusterStatus> status() {
     return handles.status().get();
   }
 
@@ -235,7 +235,7 @@ public final class Node {
    * Waits until the member has to exit, then shuts it down gracefully, so that the other members do
    * not treat it as failed.
    */
-  void close() {
+  public void close() {
     Effect.Exit last = exit.join();
     addOns.stopJobs();
     if (last.status() == 0) {
@@ -255,7 +255,7 @@ public final class Node {
    * Waits until the ports are free after {@link #close}, so that the member can restart in this
    * process.
    */
-  void awaitPorts() {
+  public void awaitPorts() {
     ActorSystems.terminate(control).toCompletableFuture().join();
   }
 

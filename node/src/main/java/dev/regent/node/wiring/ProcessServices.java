@@ -1,78 +1,60 @@
 package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.api.AddOn;
-import dev.regent.node.addon.fleet.ClusterFile;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.hooks.Systemd;
-import dev.regent.node.runtime.Lane;
-import dev.regent.node.settings.NodeSettings;
-import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.values.Member;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
-import scala.concurrent.ExecutionContext;
 
-/**
- * The services that a member gets from the process that it runs in.
- *
- * @param configuration reloads the member's configuration
- * @param libraries the base configuration of the member's actor systems, which Regent's own
- *     settings override
- * @param lane the executor for the member's actors in a shared arbiter; empty if the process runs
- *     only this member
- * @param systemd reports the member's state changes to systemd
- * @param record the storage of the member's witness record
- */
-record ProcessServices(
-    Supplier<Config> configuration,
-    Config libraries,
-    Optional<Lane> lane,
-    Systemd systemd,
-    DurableRecord record,
-    List<AddOn> addOns) {
+/** The services that a member gets from the process that it runs in. */
+public interface ProcessServices {
+  /** Returns a supplier that loads the member's configuration again. */
+  Supplier<Config> configuration();
 
-  /** Returns the services for a member that has the process to itself. */
-  static ProcessServices ofProcess(NodeSettings settings, List<AddOn> addOns) {
-    return new ProcessServices(
-        AddOn.configured(addOns, SettingsReader::loadOwn),
-        ConfigFactory.load(),
-        Optional.empty(),
-        Systemd.ofProcess(),
-        DurableRecord.in(settings.witnessDirectory()),
-        addOns);
-  }
+  List<AddOn> addOns();
 
-  /**
-   * Returns the services for one cluster of a shared arbiter. The cluster's configuration cannot
-   * override library settings.
-   */
-  static ProcessServices shared(ClusterFile cluster, DurableRecord record, List<AddOn> addOns) {
-    return new ProcessServices(
-        cluster::load,
-        cluster.config().withOnlyPath("regent").withFallback(ConfigFactory.defaultReference()),
-        Optional.of(new Lane(cluster.name())),
-        Systemd.none(),
-        record,
-        addOns);
-  }
+  /** Whether the process runs other members too, so that add-ons should not start threads. */
+  boolean isShared();
 
-  boolean shared() {
-    return lane.isPresent();
-  }
+  /** Returns the base configuration of the actor systems, which Regent's own settings override. */
+  Config libraries();
 
-  ActorSystems systems(Member me, Optional<SSLEngineProvider> tls) {
-    return lane.map(
-            it ->
-                new ActorSystems(
-                    me,
-                    tls,
-                    ExecutionContext.fromExecutor(it),
-                    ActorSystems.resource("shared.conf")))
-        .orElseGet(() -> new ActorSystems(me, tls));
-  }
+  /** Returns the receiver of the member's state changes. */
+  Systemd systemd();
+
+  /** Returns the storage of the member's witness record. */
+  DurableRecord record();
+
+  ActorSystems systems(Member me, Optional<SSLEngineProvider> tls);
+
+  /** Returns the executor for the history, the hooks and the metrics. It runs tasks in order. */
+  Executor observerThread();
+
+  /** Whether the observers learn of a change quickly, instead of with the routine decisions. */
+  boolean observesPromptly();
+
+  /** Whether the primary's heartbeats are passed to the failure detector of the gossip ring. */
+  boolean monitorsHeartbeats();
+
+  /** Whether the member checks the cluster for problems periodically. */
+  boolean pollsStatus();
+
+  /** Returns the handler of the HTTP port, which it may create later. */
+  Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler(
+      Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> routes);
+
+  /** Returns the actor system that owns the sockets of the HTTP port. */
+  ClassicActorSystemProvider sockets(ActorSystem<?> control);
 }

@@ -2,8 +2,8 @@ package dev.regent.node.wiring;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.regent.node.addon.fleet.ClusterFile;
-import dev.regent.node.addon.fleet.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFile;
+import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.settings.WrittenSettings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -42,7 +42,7 @@ class NodeStartIT {
                   Node.start(
                       cluster.settings(),
                       WrittenSettings.of(cluster.config()),
-                      ProcessServices.ofProcess(cluster.settings(), List.of())))
+                      new OwnProcess(cluster.settings(), List.of())))
           .withMessageStartingWith(
               "arbiter cannot start: cannot listen on port " + taken.getLocalPort())
           .withMessageContaining("already in use")

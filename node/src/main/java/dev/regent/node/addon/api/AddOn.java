@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 public interface AddOn {
   /**
    * Returns the add-on's picocli subcommands by name, in the order of the help text. A supplier is
-   * called only if its command is needed.
+   * called only if its command is needed. To add an option to a built-in command, return a subclass
+   * under the same name.
    *
    * @param configuration loads the configuration file, without applying {@link #configure}
    */

@@ -1,6 +1,6 @@
 /**
- * The shared arbiter, one process that is the arbiter of many clusters: their configuration,
- * conflicts between them, their status, and moves to another host.
+ * The shared arbiter: one process that is the arbiter of many clusters. It runs an ordinary member
+ * for each cluster.
  */
 @NullMarked
 package dev.regent.node.addon.fleet;

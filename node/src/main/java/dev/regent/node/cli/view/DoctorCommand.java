@@ -1,21 +1,17 @@
 package dev.regent.node.cli.view;
 
 import com.typesafe.config.Config;
-import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.text.PlainJson;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,19 +24,9 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true,
     footer = {"", "Exit status: 0 no problems were found, 1 there are problems."})
-public final class DoctorCommand extends ConfiguredCommand {
+public class DoctorCommand extends ConfiguredCommand {
   @Option(names = "--json", description = "Print the findings as JSON.")
   private boolean json;
-
-  @Option(
-      names = "--all",
-      arity = "0..1",
-      paramLabel = "HOST:PORT",
-      fallbackValue = ArbiterPage.DEFAULT,
-      description =
-          "Check the shared arbiter whose web UI is at this address, and each of its clusters. "
-              + "Default: ${FALLBACK-VALUE}")
-  private @Nullable String all;
 
   public DoctorCommand(Supplier<Config> configuration) {
     super(configuration);
@@ -48,14 +34,6 @@ public final class DoctorCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() {
-    if (all != null) {
-      return switch (ArbiterPage.client().ask(all).join()) {
-        case Answer.Received<FleetStatus>(String text, FleetStatus told) ->
-            print(told.findings(), told.clusters().size() + " clusters");
-        case Answer.Missing<FleetStatus>(String why) ->
-            ExitStatus.notDone(spec, ArbiterPage.silent(all, why));
-      };
-    }
     NodeSettings settings = settingsIgnoringErrors();
     Map<String, String> members = MemberAddresses.ofMembers(settings);
     DoctorClient doctor = new DoctorClient(MemberHttp.of(settings));
@@ -66,7 +44,7 @@ public final class DoctorCommand extends ConfiguredCommand {
     return print(findings, String.join(", ", members.keySet()));
   }
 
-  private int print(List<Finding> findings, String examined) {
+  protected final int print(List<Finding> findings, String examined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(PlainJson.mapper().valueToTree(Map.of("findings", findings)).toPrettyString());

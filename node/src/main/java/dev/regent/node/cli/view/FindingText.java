@@ -46,7 +46,7 @@ public final class FindingText {
   }
 
   /** Formats a problem code for the end of a line. */
-  static String tag(Optional<ProblemCode> code) {
+  public static String tag(Optional<ProblemCode> code) {
     return code.map(" [%s]"::formatted).orElse("");
   }
 }

@@ -1,7 +1,6 @@
 package dev.regent.node.cli.view;
 
 import com.typesafe.config.Config;
-import dev.regent.node.cli.command.ArbiterPage;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.LocalNodeClient;
@@ -34,7 +33,7 @@ import picocli.CommandLine.ParameterException;
         "Shows the primary, whether commits are safe, the next primary, and every member.",
     mixinStandardHelpOptions = true,
     footer = {"", "Exit status: 0 a primary is ready, 1 none is, or no member answers."})
-public final class StatusCommand extends ConfiguredCommand {
+public class StatusCommand extends ConfiguredCommand {
   @Option(names = "--json", description = "Print the member's JSON response unchanged.")
   private boolean json;
 
@@ -47,16 +46,6 @@ public final class StatusCommand extends ConfiguredCommand {
       defaultValue = "auto",
       description = "auto: on a terminal; always; never. Default: ${DEFAULT-VALUE}")
   private Colours colours = Colours.auto;
-
-  @Option(
-      names = "--all",
-      arity = "0..1",
-      paramLabel = "HOST:PORT",
-      fallbackValue = ArbiterPage.DEFAULT,
-      description =
-          "List all clusters of the shared arbiter whose web UI is at this address, those with"
-              + " problems first. Default: ${FALLBACK-VALUE}")
-  private @Nullable String all;
 
   /** The former spelling of {@code regent watch}. */
   @Option(names = "--watch", arity = "0..1", fallbackValue = "2", hidden = true)
@@ -81,11 +70,16 @@ public final class StatusCommand extends ConfiguredCommand {
     super(configuration);
   }
 
+  protected final boolean printsJson() {
+    return json;
+  }
+
+  protected final boolean usesColours() {
+    return colours.wanted();
+  }
+
   @Override
   public Integer call() throws InterruptedException {
-    if (all != null) {
-      return new FleetTable(spec, json, colours.wanted()).show(all);
-    }
     if (watch != null) {
       Usage.checkSeconds(spec, "--watch", watch);
       if (!json && member == null) {

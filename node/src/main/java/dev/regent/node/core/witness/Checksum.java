@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /** A CRC-32C checksum on the last line of a file, which detects damage to the rest of the file. */
-final class Checksum {
+public final class Checksum {
   private static final int LENGTH = line(new byte[0]).length;
 
   private Checksum() {}
 
-  static byte[] add(byte[] body) {
+  public static byte[] add(byte[] body) {
     byte[] whole = Arrays.copyOf(body, body.length + LENGTH);
     System.arraycopy(line(body), 0, whole, body.length, LENGTH);
     return whole;
   }
 
   /** Verifies and removes the checksum line. Returns empty if it is wrong or missing. */
-  static Optional<byte[]> remove(byte[] whole) {
+  public static Optional<byte[]> remove(byte[] whole) {
     byte[] body = Arrays.copyOf(whole, Math.max(0, whole.length - LENGTH));
     return Arrays.equals(whole, body.length, whole.length, line(body), 0, LENGTH)
         ? Optional.of(body)

@@ -15,12 +15,12 @@ import java.util.Optional;
  * failure (S2). A crash leaves either the complete old record or the complete new one. All methods
  * block.
  */
-final class RecordFile {
+public final class RecordFile {
   private final Disk disk;
   private final Path folder;
   private final Path file;
 
-  RecordFile(Disk disk, Path folder) {
+  public RecordFile(Disk disk, Path folder) {
     this.disk = disk;
     this.folder = folder;
     this.file = folder.resolve("record.json");
@@ -33,7 +33,7 @@ final class RecordFile {
    *     accessible. The member then does not start. Such a record is never replaced automatically,
    *     because it may contain a promise. Only an operator may decide to discard it
    */
-  Optional<RecordFormat.Content> read() {
+  public Optional<RecordFormat.Content> read() {
     try {
       Durable.createFolder(disk, folder);
       byte[] content = disk.read(file);
@@ -50,54 +50,15 @@ final class RecordFile {
     }
   }
 
-  /** Like {@link #read}, but prefers a newer record from the journal. */
-  Optional<WitnessRecord> readNewest(Optional<JournalFolder> journals) {
-    return read().map(found -> newest(found, journals));
-  }
-
-  /**
-   * Returns the newer record from the journal if there is one, and otherwise the record from the
-   * file.
-   *
-   * @throws IllegalStateException if the file refers to a journal that is missing or damaged
-   */
-  WitnessRecord newest(RecordFormat.Content found, Optional<JournalFolder> journals) {
-    if (found.bookmark().isEmpty()) {
-      return found.record();
-    }
-    Bookmark bookmark = found.bookmark().get();
-    try {
-      Optional<byte[]> newer =
-          journals
-              .orElseThrow(() -> new NoSuchFileException(bookmark.journal().toString()))
-              .find(bookmark);
-      return newer.isEmpty() ? found.record() : RecordFormat.parseJson(newer.get()).record();
-    } catch (NoSuchFileException e) {
-      throw withoutJournal(bookmark, "which is missing", e);
-    } catch (IOException e) {
-      throw withoutJournal(bookmark, "which cannot be read (%s)".formatted(reason(e)), e);
-    } catch (RecordFormat.UnusableException e) {
-      throw unusable(e);
-    }
-  }
-
-  /**
-   * Merges the journal entry into the file, so that the file no longer needs the journal.
-   *
-   * @throws IllegalStateException as {@link #read} and {@link #newest} do
-   * @throws UncheckedIOException as {@link #write} does
-   */
-  void complete(JournalFolder journals) {
-    read()
-        .filter(found -> found.bookmark().isPresent())
-        .ifPresent(found -> write(newest(found, Optional.of(journals))));
-  }
-
-  private IllegalStateException unusable(RecordFormat.UnusableException e) {
+  /** Returns the error for a record that this version cannot use. */
+  public IllegalStateException unusable(RecordFormat.UnusableException e) {
     return new IllegalStateException("the witness's record " + file + " " + e.getMessage(), e);
   }
 
-  private IllegalStateException withoutJournal(Bookmark bookmark, String how, IOException e) {
+  /**
+   * Returns the error for a record whose newest version may be in a journal that is not available.
+   */
+  public IllegalStateException incomplete(Bookmark bookmark, String how, IOException cause) {
     return new IllegalStateException(
         ("the witness's record %s is incomplete: a shared arbiter may have stored"
                 + " its last promise in .journal/%s, %s. Run the arbiter in the directory"
@@ -105,11 +66,11 @@ final class RecordFile {
                 + " from a backup. Move the record away instead: this member votes again once"
                 + " it has rebuilt the record from all other members")
             .formatted(file, bookmark.journal(), how),
-        e);
+        cause);
   }
 
   /** Writes a record that needs no journal. */
-  void write(WitnessRecord record) {
+  public void write(WitnessRecord record) {
     write(new RecordFormat.Content(record, Optional.empty()));
   }
 
@@ -119,7 +80,7 @@ final class RecordFile {
    * @throws UncheckedIOException if that fails, in which case the witness must not send an answer
    *     based on this record
    */
-  void write(RecordFormat.Content content) {
+  public void write(RecordFormat.Content content) {
     try {
       Durable.write(disk, file, RecordFormat.render(content));
     } catch (IOException e) {
@@ -128,7 +89,8 @@ final class RecordFile {
     }
   }
 
-  private static String reason(IOException failure) {
+  /** Describes a failure for the operator. */
+  public static String reason(IOException failure) {
     return failure instanceof AccessDeniedException denied
         ? PermissionHint.explain(denied)
         : Failures.describe(failure);

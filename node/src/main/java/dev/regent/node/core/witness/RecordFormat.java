@@ -20,7 +20,7 @@ import java.util.Optional;
  * that a record from another version is not mistaken for a damaged record. An optional {@code
  * version} field names the first version of Regent that can read the record.
  */
-final class RecordFormat {
+public final class RecordFormat {
   private static final String FORMAT = "format";
   private static final String VERSION = "version";
 
@@ -51,10 +51,10 @@ final class RecordFormat {
   private RecordFormat() {}
 
   /** The contents of a record file. */
-  record Content(WitnessRecord record, Optional<Bookmark> bookmark) {}
+  public record Content(WitnessRecord record, Optional<Bookmark> bookmark) {}
 
   /** The bytes are not a record that this version can use. */
-  static final class UnusableException extends Exception {
+  public static final class UnusableException extends Exception {
     private static final long serialVersionUID = 1L;
 
     UnusableException(String message) {
@@ -62,14 +62,14 @@ final class RecordFormat {
     }
   }
 
-  static byte[] render(Content content) {
+  public static byte[] render(Content content) {
     ObjectNode json = fields(content.record());
     content.bookmark().ifPresent(it -> json.put(FORMAT, BOOKMARK_FORMAT).putPOJO(BOOKMARK, it));
     return Checksum.add(bytes(JSON.writerWithDefaultPrettyPrinter(), json));
   }
 
   /** Renders the record as one line of JSON without a checksum, for the journal. */
-  static byte[] line(WitnessRecord record) {
+  public static byte[] line(WitnessRecord record) {
     return bytes(JSON.writer(), fields(record));
   }
 
@@ -98,12 +98,12 @@ final class RecordFormat {
    *
    * @throws UnusableException if it is damaged or has a later format; the message says what to do
    */
-  static Content parse(byte[] content) throws UnusableException {
+  public static Content parse(byte[] content) throws UnusableException {
     return parseJson(
         Checksum.remove(content).orElseThrow(() -> damaged("its checksum is wrong or missing")));
   }
 
-  static Content parseJson(byte[] body) throws UnusableException {
+  public static Content parseJson(byte[] body) throws UnusableException {
     try {
       if (!(JSON.readTree(body) instanceof ObjectNode fields)) {
         throw damaged("it is not a JSON object");

@@ -14,7 +14,7 @@ import java.util.Optional;
  * in-memory state, the request and the time to the answer, the new record and the new in-memory
  * state. The answer may be sent only after the new record is on disk (S2).
  */
-final class Voter {
+public final class Voter {
   private Voter() {}
 
   /**
@@ -26,9 +26,9 @@ final class Voter {
    * @param heldUntil the time until which the witness votes for no other member (S10)
    * @param ring the number of the gossip ring that this member is in; 0 if it is in no ring
    */
-  record Memory(
+  public record Memory(
       long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, long heldUntil, long ring) {
-    static Memory begin(long now) {
+    public static Memory begin(long now) {
       return new Memory(now, Optional.empty(), Epoch.NONE, now, 0);
     }
 
@@ -42,7 +42,7 @@ final class Voter {
   }
 
   /** The result of a request. The record must be written before the answer is sent. */
-  record Result(WitnessRecord record, Memory memory, Answer answer) {}
+  public record Result(WitnessRecord record, Memory memory, Answer answer) {}
 
   /**
    * Answers a request.
@@ -50,7 +50,7 @@ final class Voter {
    * @param leaseNanos this member's configured lease. After a restart the witness refuses votes for
    *     one lease. It uses this value if its record does not contain the primary's lease
    */
-  static Result answer(
+  public static Result answer(
       WitnessRecord record,
       Memory memory,
       MemberId from,

@@ -21,7 +21,7 @@ import java.util.Optional;
  *     number
  */
 @RecordBuilder
-record WitnessRecord(
+public record WitnessRecord(
     ClusterHash cluster,
     MemberId member,
     Epoch promise,
@@ -34,7 +34,7 @@ record WitnessRecord(
     long ring,
     Optional<MemberId> ringFounder) {
 
-  static WitnessRecord empty(ClusterHash cluster, MemberId member) {
+  public static WitnessRecord empty(ClusterHash cluster, MemberId member) {
     return new WitnessRecord(
         cluster,
         member,
@@ -49,12 +49,12 @@ record WitnessRecord(
         Optional.empty());
   }
 
-  WitnessRecord promising(Epoch epoch, Optional<MemberId> candidate) {
+  public WitnessRecord promising(Epoch epoch, Optional<MemberId> candidate) {
     return WitnessRecordBuilder.from(this).promise(epoch).votedFor(candidate).build();
   }
 
   /** Records the first heartbeat of an epoch, which ends the leases of earlier epochs (S10). */
-  WitnessRecord acknowledging(Epoch epoch, MemberId primary, long lease) {
+  public WitnessRecord acknowledging(Epoch epoch, MemberId primary, long lease) {
     boolean raises = epoch.isAfter(promise);
     return WitnessRecordBuilder.from(this)
         .promise(Epoch.max(promise, epoch))
@@ -68,7 +68,7 @@ record WitnessRecord(
    * Records a cluster state. It also marks the epoch as acknowledged, so that the first heartbeat
    * needs no further disk write while clients are waiting.
    */
-  WitnessRecord recording(ClusterState next) {
+  public WitnessRecord recording(ClusterState next) {
     boolean raises = next.epoch().isAfter(promise);
     return WitnessRecordBuilder.from(this)
         .promise(Epoch.max(promise, next.epoch()))
@@ -78,20 +78,20 @@ record WitnessRecord(
         .build();
   }
 
-  WitnessRecord resigned(Resignation next) {
+  public WitnessRecord resigned(Resignation next) {
     return WitnessRecordBuilder.from(this).resignation(Optional.of(next)).build();
   }
 
-  WitnessRecord detached(Epoch epoch) {
+  public WitnessRecord detached(Epoch epoch) {
     return WitnessRecordBuilder.from(this).detached(Epoch.max(detached, epoch)).build();
   }
 
-  WitnessRecord ring(long number, Optional<MemberId> founder) {
+  public WitnessRecord ring(long number, Optional<MemberId> founder) {
     return WitnessRecordBuilder.from(this).ring(number).ringFounder(founder).build();
   }
 
   /** Whether the primary of that epoch, or of a later one, has resigned. */
-  boolean hasResigned(Epoch epoch) {
+  public boolean hasResigned(Epoch epoch) {
     return resignation.filter(r -> !epoch.isAfter(r.epoch())).isPresent();
   }
 }

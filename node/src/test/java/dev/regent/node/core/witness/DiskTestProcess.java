@@ -23,7 +23,7 @@ final class DiskTestProcess {
   private DiskTestProcess(Path folder) {
     this.folder = folder;
     this.store =
-        new RecordStore(DurableRecord.in(folder), Records.CLUSTER, Records.ARBITER, troubles::add);
+        new RecordStore(new LocalRecord(folder), Records.CLUSTER, Records.ARBITER, troubles::add);
   }
 
   private static WitnessIdentity identity(Path folder) {
@@ -34,7 +34,7 @@ final class DiskTestProcess {
         false,
         Optional.empty(),
         Duration.ofSeconds(1),
-        DurableRecord.in(folder));
+        new LocalRecord(folder));
   }
 
   /** Takes the name of a test case and its directories. Exits with status 1 if the case fails. */

@@ -1,6 +1,5 @@
 package dev.regent.node.core.witness;
 
-import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.ClusterState;
@@ -48,32 +47,12 @@ public final class Records {
     new RecordFile(new LocalDisk(), Files.createDirectories(folder)).write(full());
   }
 
-  /** Writes the {@link #full} record only to the journal, as a crash would leave it. */
-  public static void keepInJournal(Path folder, Path journal) throws IOException {
-    Disk disk = new LocalDisk();
-    DiskScheduler atOnce =
-        (delay, task) -> {
-          if (delay.toSeconds() == 0) {
-            task.run();
-          }
-        };
-    DurableRecord record =
-        new DurableRecord(
-            disk,
-            atOnce,
-            folder,
-            Optional.of(new Journal(new JournalFolder(disk, journal), atOnce).begin()));
-    Files.createDirectories(folder);
-    record.write(empty()).join();
-    record.write(full()).join();
-  }
-
-  static WitnessRecord empty() {
+  public static WitnessRecord empty() {
     return WitnessRecord.empty(CLUSTER, ARBITER);
   }
 
   /** Returns revision 2.3, after a failover: pg-slave is the primary, and pg-master is in sync. */
-  static ClusterState clusterState() {
+  public static ClusterState clusterState() {
     return new ClusterState(
         new Epoch(2),
         3,
@@ -90,7 +69,7 @@ public final class Records {
         Optional.empty());
   }
 
-  static MemberList memberList() {
+  public static MemberList memberList() {
     Member member =
         new Member(
             SLAVE, Member.Role.DATA, "172.28.76.12", 7355, 7356, 5432, 7626, 10, true, false);
@@ -103,7 +82,7 @@ public final class Records {
   }
 
   /** Returns a record with a value in every field. */
-  static WitnessRecord full() {
+  public static WitnessRecord full() {
     return empty()
         .acknowledging(new Epoch(2), SLAVE, 1_000_000_000)
         .recording(clusterState())

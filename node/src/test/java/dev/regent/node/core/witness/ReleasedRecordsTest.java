@@ -2,6 +2,7 @@ package dev.regent.node.core.witness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.addon.fleet.journal.JournaledRecord;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.DatabaseSystem;
@@ -35,9 +36,9 @@ class ReleasedRecordsTest {
     assertThat(read("format-8/record.json")).isEqualTo(Records.empty());
     Files.copy(FILES.resolve("format-8/record.json"), folder.resolve("record.json"));
 
-    DurableRecord.complete(folder, FILES.resolve("journal"));
+    JournaledRecord.complete(folder, FILES.resolve("journal"));
 
-    assertThat(DurableRecord.in(folder).read()).contains(Records.full());
+    assertThat(new LocalRecord(folder).read()).contains(Records.full());
   }
 
   static WitnessRecord withSitesAndUpgrade() {

@@ -54,7 +54,7 @@ class WitnessTest {
         false,
         Optional.empty(),
         Duration.ofSeconds(1),
-        DurableRecord.in(folder));
+        new LocalRecord(folder));
   }
 
   private ActorRef<Witness.Command> witness() {
@@ -191,7 +191,7 @@ class WitnessTest {
             false,
             system,
             Duration.ofSeconds(1),
-            DurableRecord.in(folder));
+            new LocalRecord(folder));
     ask(witness(me), new Request.Inquire());
     assertThat(asker.receiveMessage())
         .isEqualTo(

@@ -1,0 +1,33 @@
+package dev.regent.node.addon.fleet;
+
+import com.typesafe.config.Config;
+import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.addon.fleet.cli.ArbiterCommand;
+import dev.regent.node.addon.fleet.cli.FleetDoctorCommand;
+import dev.regent.node.addon.fleet.cli.FleetStatusCommand;
+import dev.regent.node.addon.fleet.process.SharedArbiter;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Adds the shared arbiter to Regent. */
+public final class FleetAddOn implements AddOn {
+  private final Supplier<List<AddOn>> addOns;
+
+  /** Creates the add-on. The members that the shared arbiter runs get the supplied add-ons. */
+  public FleetAddOn(Supplier<List<AddOn>> addOns) {
+    this.addOns = addOns;
+  }
+
+  @Override
+  public List<Map.Entry<String, Supplier<Object>>> commands(Supplier<Config> configuration) {
+    return List.of(
+        Map.entry(
+            "arbiter",
+            () ->
+                new ArbiterCommand(
+                    (clusters, page) -> SharedArbiter.run(clusters, page, addOns.get()))),
+        Map.entry("status", () -> new FleetStatusCommand(configuration)),
+        Map.entry("doctor", () -> new FleetDoctorCommand(configuration)));
+  }
+}

@@ -1,0 +1,25 @@
+package dev.regent.node.addon.fleet.clusters;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.disk.Durable;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The destination of a cluster that is moving. It is stored in a file until the move completes.
+ *
+ * @param id the ID of the {@link Move}
+ * @param to the identity of the destination
+ * @param where the destination as the operator typed it
+ */
+record Departure(String id, String to, String where) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  static Departure read(Path file) throws IOException {
+    return JSON.readValue(file.toFile(), Departure.class);
+  }
+
+  void write(Path file) throws IOException {
+    Durable.write(file, JSON.writeValueAsBytes(this));
+  }
+}

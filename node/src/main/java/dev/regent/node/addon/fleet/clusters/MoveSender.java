@@ -1,0 +1,206 @@
+package dev.regent.node.addon.fleet.clusters;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import dev.regent.node.addon.fleet.journal.JournaledRecord;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.settings.SettingsException;
+import dev.regent.protocol.values.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The sending side of {@code regent arbiter move}. A cluster's arbiter stops here permanently
+ * before its witness record is sent (S2). After an interruption the arbiter therefore runs in at
+ * most one place, and repeating the command completes the move.
+ */
+public final class MoveSender {
+  private static final String MEMBERS = "regent.members";
+
+  /**
+   * How long an arbiter may take to stop. It has to leave gossip first, and its disk may be slow.
+   */
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  private final ClusterFolder folder;
+  private final Destination destination;
+  private final String where;
+  private final Optional<String> host;
+  private final Consent consent;
+
+  /** Asks a cluster for permission before its arbiter is stopped here. */
+  public interface Consent {
+    /**
+     * Asks the cluster to record the arbiter's new address.
+     *
+     * @return the reason why the arbiter must stay, or empty if it may move
+     */
+    Optional<String> ask(ClusterFile cluster, String host) throws InterruptedException;
+  }
+
+  /**
+   * Prepares moves to one destination.
+   *
+   * @param where the destination as the operator typed it
+   * @param host the address at which members reach the destination, or empty to keep the current
+   *     address
+   */
+  public MoveSender(
+      ClusterFolder folder,
+      Destination destination,
+      String where,
+      Optional<String> host,
+      Consent consent) {
+    this.folder = folder;
+    this.destination = destination;
+    this.where = where;
+    this.host = host;
+    this.consent = consent;
+  }
+
+  /**
+   * Moves a cluster, or resumes an interrupted move. Blocks.
+   *
+   * @return the reason why the members cannot reach the arbiter at the destination, or empty on
+   *     success
+   * @throws SettingsException if the move is rejected; an arbiter that was running here keeps
+   *     running
+   * @throws IOException if the destination or a disk fails; the move can be resumed later
+   */
+  public Optional<String> move(String cluster) throws IOException, InterruptedException {
+    String identity = destination.about().identity();
+    boolean stays = Files.exists(folder.file(cluster));
+    Departure departure =
+        stays
+            ? new Departure(UUID.randomUUID().toString(), identity, where)
+            : Departure.read(folder.departure(cluster));
+    if (!departure.to().equals(identity)) {
+      // The cluster's arbiter may already run at the destination of the interrupted move, and two
+      // arbiters must never vote as the same member.
+      throw new SettingsException(
+          "the cluster is being moved to %1$s: complete that move first with --to %1$s"
+              .formatted(departure.where()));
+    }
+    ClusterFile file =
+        ClusterFile.read(
+            cluster, stays ? folder.file(cluster) : folder.departed(cluster), folder.home(cluster));
+    Path witness = file.settings().witnessDirectory();
+    Move move = new Move(departure.id(), cluster, configuration(file));
+    if (!destination.prepare(move)) {
+      if (stays) {
+        Optional<String> objection = JournaledRecord.obstacle(witness, folder.journal());
+        if (objection.isEmpty()) {
+          objection = consent.ask(file, host.orElse(file.settings().me().host()));
+        }
+        if (objection.isPresent()) {
+          throw new SettingsException(objection.get());
+        }
+        departure.write(folder.departure(cluster));
+        Durable.rename(folder.file(cluster), folder.departed(cluster));
+      }
+      RecordLock ended = awaitStop(file);
+      try {
+        JournaledRecord.complete(witness, folder.journal());
+        destination.receive(move, files(file));
+      } finally {
+        ended.close();
+      }
+    }
+    clean(file);
+    destination.forget(move);
+    return destination.trouble(move);
+  }
+
+  private static RecordLock awaitStop(ClusterFile file) throws IOException, InterruptedException {
+    long until = System.nanoTime() + STOP_TIMEOUT.toNanos();
+    Optional<RecordLock> lock = RecordLock.take(file.settings().witnessDirectory());
+    while (lock.isEmpty()) {
+      if (System.nanoTime() > until) {
+        throw new IOException(
+            "the cluster's arbiter did not stop on this host: stop the arbiter"
+                + " process, then run this command again");
+      }
+      Thread.sleep(POLL_INTERVAL);
+      lock = RecordLock.take(file.settings().witnessDirectory());
+    }
+    return lock.get();
+  }
+
+  /** Returns the cluster's configuration for the destination, with the arbiter's new address. */
+  private String configuration(ClusterFile file) {
+    Config part = ArbiterSettings.extract(file.config());
+    Member me = file.settings().me();
+    List<ConfigValue> members =
+        part.getList(MEMBERS).stream()
+            .map(member -> member instanceof ConfigObject entry ? at(entry, me) : member)
+            .toList();
+    part =
+        part.withValue(MEMBERS, ConfigValueFactory.fromIterable(members))
+            .withValue("regent.member", ConfigValueFactory.fromAnyRef(me.name().name()));
+    for (String listening : List.of("regent.listen", "regent.management.host")) {
+      // Do not fall back to the default listen address if the cluster has a specific one, because
+      // several clusters may use the same ports on different addresses.
+      String address = file.config().getString(listening);
+      if (host.isEmpty() || address.equals(me.host())) {
+        part = part.withValue(listening, ConfigValueFactory.fromAnyRef(host.orElse(address)));
+      }
+    }
+    return part.root()
+        .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
+  }
+
+  private ConfigValue at(ConfigObject member, Member me) {
+    return host.isPresent() && member.toConfig().getString("name").equals(me.name().name())
+        ? member.withValue("host", ConfigValueFactory.fromAnyRef(host.get()))
+        : member;
+  }
+
+  private static Map<String, byte[]> files(ClusterFile file) throws IOException {
+    Map<String, byte[]> files = new HashMap<>();
+    for (Path each : filesIn(file.settings().witnessDirectory())) {
+      String name = String.valueOf(each.getFileName());
+      if (!name.equals(RecordLock.FILE) && !name.endsWith(".tmp")) {
+        files.put("witness/" + name, Files.readAllBytes(each));
+      }
+    }
+    if (file.settings().tls().enabled()) {
+      for (String name : List.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY)) {
+        files.put("tls/" + name, Files.readAllBytes(file.settings().tls().folder().resolve(name)));
+      }
+    }
+    return files;
+  }
+
+  private static List<Path> filesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  /** Deletes the witness record and the private key, which must never be used here again. */
+  private void clean(ClusterFile file) throws IOException {
+    Path witness = file.settings().witnessDirectory();
+    if (Files.isDirectory(witness)) {
+      for (Path each : filesIn(witness)) {
+        Durable.delete(each);
+      }
+    }
+    Durable.deleteTree(file.home());
+    Durable.delete(folder.departed(file.name()));
+    Durable.delete(folder.departure(file.name()));
+  }
+}

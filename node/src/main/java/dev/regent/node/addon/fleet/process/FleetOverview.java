@@ -1,0 +1,164 @@
+package dev.regent.node.addon.fleet.process;
+
+import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.status.FleetStatus;
+import dev.regent.protocol.status.FleetStatus.Line;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports the status of a {@link SharedArbiter}'s clusters and its remaining capacity. */
+final class FleetOverview {
+  private static final Logger LOG = LoggerFactory.getLogger(FleetOverview.class);
+
+  /**
+   * The minimum time for which the status is cached, because the web UI and Prometheus poll often.
+   */
+  private static final long MIN_CACHE_NANOS = 2_000_000_000L;
+
+  /** The cache time grows by this much per cluster, because a refresh queries every cluster. */
+  private static final long CACHE_NANOS_PER_CLUSTER = 10_000_000;
+
+  /**
+   * The pause between the status requests for two clusters. If all requests were sent at once, the
+   * last answers would miss their deadline.
+   */
+  private static final long REQUEST_SPACING_NANOS = 1_000_000;
+
+  private static final long REFRESH_NANOS = 60_000_000_000L;
+
+  private static final long STATUS_TIMEOUT_SECONDS = 3;
+
+  private final ClusterFolder folder;
+  private final ResourceMonitor load;
+  private final Supplier<List<ClusterSupervisor>> supervisors;
+  private final Supplier<Map<String, String>> refused;
+  private FleetStatus status = FleetStatus.NOTHING;
+  private long statusAt = System.nanoTime() - REFRESH_NANOS;
+  private volatile Optional<String> overload = Optional.empty();
+
+  /**
+   * Creates the overview.
+   *
+   * @param refused returns the reason why each rejected file is not in use, by cluster name
+   */
+  FleetOverview(
+      ClusterFolder folder,
+      ResourceMonitor load,
+      Supplier<List<ClusterSupervisor>> supervisors,
+      Supplier<Map<String, String>> refused) {
+    this.folder = folder;
+    this.load = load;
+    this.supervisors = supervisors;
+    this.refused = refused;
+  }
+
+  /** Measures the load and logs new problems. Call it every few seconds. */
+  void watch() {
+    load.measure();
+    Optional<String> excess = load.excess();
+    if (!excess.equals(overload)) {
+      excess.ifPresentOrElse(
+          reason -> LOG.warn("this arbiter has no capacity for more clusters: {}", reason),
+          () -> LOG.info("this arbiter has capacity for more clusters again"));
+    }
+    overload = excess;
+    if (isOld()) {
+      status(); // Refreshing the status logs new findings, even if no client asks for it.
+    }
+  }
+
+  private synchronized boolean isOld() {
+    return System.nanoTime() - statusAt > REFRESH_NANOS;
+  }
+
+  /**
+   * Returns the status of every cluster in this process, as seen by the arbiter member that runs
+   * here for that cluster. Blocks for a few seconds at most.
+   */
+  synchronized FleetStatus status() {
+    if (System.nanoTime() - statusAt
+        < Math.max(MIN_CACHE_NANOS, supervisors.get().size() * CACHE_NANOS_PER_CLUSTER)) {
+      return status;
+    }
+    Map<String, String> troubles = new TreeMap<>(refused.get());
+    moving()
+        .forEach(
+            (name, where) ->
+                troubles.put(
+                    name,
+                    ("its move to %2$s was interrupted: resume it with regent arbiter move %1$s"
+                            + " --to %2$s")
+                        .formatted(name, where)));
+    List<CompletableFuture<Line>> asked = new ArrayList<>();
+    for (ClusterSupervisor supervisor : supervisors.get()) {
+      troubles.remove(supervisor.cluster().name());
+      asked.add(line(supervisor));
+      LockSupport.parkNanos(REQUEST_SPACING_NANOS);
+    }
+    List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
+    troubles.forEach((name, reason) -> lines.add(ClusterSummaries.withoutArbiter(name, reason)));
+    lines.sort(ClusterSummaries.WORST_FIRST);
+    FleetStatus before = status;
+    status = new FleetStatus(lines, overload, load.capacity(supervisors.get().size()));
+    statusAt = System.nanoTime();
+    warn(before, status);
+    return status;
+  }
+
+  /** Warns once when the arbiter approaches one of its limits. */
+  private static void warn(FleetStatus before, FleetStatus now) {
+    if (now.hasLowCapacity() && !before.hasLowCapacity()) {
+      LOG.warn("{}: prepare another arbiter (regent arbiter move)", now.room().orElseThrow());
+    }
+    if (before.slowElections().isEmpty()) {
+      now.slowElections()
+          .ifPresent(
+              warning ->
+                  LOG.warn(
+                      "{}: use different arbiters for clusters whose primaries"
+                          + " can fail together, such as those in one rack",
+                      warning));
+    }
+  }
+
+  private Map<String, String> moving() {
+    try {
+      return folder.moving();
+    } catch (IOException e) { // The next directory scan reports the error.
+      return Map.of();
+    }
+  }
+
+  private static CompletableFuture<Line> line(ClusterSupervisor supervisor) {
+    String name = supervisor.cluster().name();
+    NodeSettings settings = supervisor.cluster().settings();
+    Supplier<Line> without = () -> ClusterSummaries.withoutArbiter(name, supervisor.trouble());
+    return supervisor
+        .status()
+        .map(
+            answer ->
+                answer
+                    .toCompletableFuture()
+                    .thenApply(
+                        it ->
+                            ClusterSummaries.of(
+                                name, settings.management().page(settings.me()), it))
+                    .completeOnTimeout(without.get(), STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(
+                        failure ->
+                            ClusterSummaries.withoutArbiter(name, Failures.describe(failure))))
+        .orElseGet(() -> CompletableFuture.completedFuture(without.get()));
+  }
+}

@@ -1,0 +1,97 @@
+package dev.regent.node.addon.fleet.process;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.addon.fleet.clusters.ClusterFile;
+import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.network.pekko.ActorSystems;
+import dev.regent.node.observation.hooks.Systemd;
+import dev.regent.node.wiring.ProcessServices;
+import dev.regent.protocol.values.Member;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import scala.concurrent.ExecutionContext;
+
+/**
+ * The services for one cluster's member in a shared arbiter.
+ *
+ * @param observerThread the cluster's executor, which also runs its actors. Waking a separate
+ *     thread for each cluster would cost more than the observers' work
+ */
+record SharedProcess(
+    ClusterFile cluster, DurableRecord record, List<AddOn> addOns, Executor observerThread)
+    implements ProcessServices {
+  SharedProcess(ClusterFile cluster, DurableRecord record, List<AddOn> addOns) {
+    this(cluster, record, addOns, new ClusterExecutor(cluster.name()));
+  }
+
+  @Override
+  public Supplier<Config> configuration() {
+    return cluster::load;
+  }
+
+  /** The cluster's configuration cannot override library settings. */
+  @Override
+  public Config libraries() {
+    return cluster.config().withOnlyPath("regent").withFallback(ConfigFactory.defaultReference());
+  }
+
+  @Override
+  public Systemd systemd() {
+    return Systemd.none();
+  }
+
+  @Override
+  public boolean isShared() {
+    return true;
+  }
+
+  @Override
+  public ActorSystems systems(Member me, Optional<SSLEngineProvider> tls) {
+    return new ActorSystems(
+        me,
+        tls,
+        ExecutionContext.fromExecutor(observerThread),
+        ActorSystems.resource("shared.conf"));
+  }
+
+  /** The observers wait, because other clusters may still be holding elections. */
+  @Override
+  public boolean observesPromptly() {
+    return false;
+  }
+
+  /** With the heartbeats, one brief stall of the process would make it suspect all primaries. */
+  @Override
+  public boolean monitorsHeartbeats() {
+    return false;
+  }
+
+  /** {@code FleetOverview} polls all clusters instead. */
+  @Override
+  public boolean pollsStatus() {
+    return false;
+  }
+
+  /** The routes are created on demand, because they take memory and may never be used. */
+  @Override
+  public Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler(
+      Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> routes) {
+    return new LazyHandler(routes);
+  }
+
+  @Override
+  public ClassicActorSystemProvider sockets(ActorSystem<?> control) {
+    return SharedSockets.system();
+  }
+}

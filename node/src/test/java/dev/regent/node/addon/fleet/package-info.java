@@ -1,4 +1,0 @@
-@NullMarked
-package dev.regent.node.addon.fleet;
-
-import org.jspecify.annotations.NullMarked;
