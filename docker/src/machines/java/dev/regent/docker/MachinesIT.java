@@ -146,6 +146,7 @@ final class MachinesIT {
   void applicationsMachineHasAPoolerAsThePageSays() {
     cluster.type("applications/pgbouncer.md", "Install on an application server");
     RemoteWriter.start(WEB, FIRST, POOLER).finish().assertNothingLost();
+    RemoteWriter.start(WEB, FIRST, "localhost:6433").finish().assertNothingLost();
   }
 
   /** Adds a second arbiter in a shared arbiter process, and moves it to another machine. */

@@ -71,8 +71,8 @@ final class SetupCommand implements Callable<Integer> {
                 "--join",
                 "BUNDLE",
                 "Set up this machine as the member that BUNDLE describes. If BUNDLE is"
-                    + " pooler.bundle, set up PgBouncer for the applications on this machine"
-                    + " instead."))
+                    + " pooler.bundle, set up regent proxy for the applications on this machine"
+                    + " instead, and regent pooler if PgBouncer is installed."))
         .addOption(
             flag(
                 "--empty-unlogged",

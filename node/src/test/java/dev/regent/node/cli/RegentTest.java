@@ -48,12 +48,23 @@ class RegentTest {
                 libpq     postgresql://app@127.0.0.1:5432,127.0.0.2:5432/app?target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&sslmode=require
                 user      app
                 password  in the file /run/regent/secrets/app on every data member
+
+                If the primary's machine loses power, a client with these URLs can wait 15 minutes for an error.
+                To avoid that, connect through regent proxy: regent url --hosts proxy
                 """,
                 ""));
   }
 
   @Test
   void urlForTheProxyWaitsAsLongAsTheProxyDoes() {
+    assertThat(run("url", "--for", "libpq", "--tcp-user-timeout", "30").out())
+        .contains("&tcp_user_timeout=30000");
+    for (String library : List.of("pgx", "rails", "node-postgres")) {
+      assertThat(run("url", "--hosts", "proxy", "--for", library).out())
+          .as("%s waits as long as the proxy", library)
+          .containsPattern("(connect_timeout|connectionTimeoutMillis)[=:] ?35")
+          .doesNotContain("ConnectTimeout");
+    }
     assertThat(run("url", "--hosts", "proxy").out())
         .contains(
             "jdbc:postgresql://localhost:6433/app?tcpKeepAlive=true&sslResponseTimeout=35000&")

@@ -17,6 +17,7 @@ import java.util.List;
  *     encrypt without verification
  * @param proxied whether the only host is {@code regent proxy}, which holds new connections for up
  *     to 30 s during a failover
+ * @param userTimeoutSeconds libpq's {@code tcp_user_timeout}; 0 to leave it out
  * @see <a href="https://jdbc.postgresql.org/documentation/use/#connection-fail-over">pgjdbc</a>
  * @see <a href="https://www.postgresql.org/docs/17/libpq-connect.html">libpq</a>
  */
@@ -26,7 +27,11 @@ record ConnectionUrls(
     String database,
     boolean encrypted,
     String authority,
-    boolean proxied) {
+    boolean proxied,
+    int userTimeoutSeconds) {
+  /** How long a client of the proxy waits for a connection, in seconds. */
+  static final int PROXY_WAIT = 35;
+
   ConnectionUrls {
     hosts = List.copyOf(hosts);
   }
@@ -41,8 +46,8 @@ record ConnectionUrls(
    */
   String jdbc() {
     if (proxied) {
-      return "jdbc:postgresql://%s/%s?tcpKeepAlive=true&sslResponseTimeout=35000"
-              .formatted(hosts.getFirst(), escaped(database))
+      return "jdbc:postgresql://%s/%s?tcpKeepAlive=true&sslResponseTimeout=%d"
+              .formatted(hosts.getFirst(), escaped(database), PROXY_WAIT * 1000)
           + encryption();
     }
     return "jdbc:postgresql://%s/%s".formatted(String.join(",", hosts), escaped(database))
@@ -53,9 +58,9 @@ record ConnectionUrls(
   }
 
   /**
-   * Returns the libpq URL. Its keepalives detect a dead machine within seconds. The URL sets no
-   * {@code tcp_user_timeout}, because Linux also applies that timeout to a healthy server that
-   * stops reading, for example while a COPY waits for a lock.
+   * Returns the libpq URL. Its keepalives detect a dead machine within seconds. By default the URL
+   * sets no {@code tcp_user_timeout}, because Linux also applies that timeout to a healthy server
+   * that stops reading, for example while a COPY waits for a lock.
    */
   String libpq() {
     return "postgresql://%s@%s/%s?%s"
@@ -63,8 +68,9 @@ record ConnectionUrls(
   }
 
   String libpqParameters() {
-    return (proxied ? "connect_timeout=35" : "target_session_attrs=read-write&connect_timeout=2")
+    return hostSelection()
         + "&keepalives_idle=2&keepalives_interval=1&keepalives_count=3"
+        + (userTimeoutSeconds == 0 ? "" : "&tcp_user_timeout=" + userTimeoutSeconds * 1000)
         + encryption();
   }
 
@@ -73,9 +79,15 @@ record ConnectionUrls(
    * but would pass those parameters on to the server as settings.
    */
   String plain() {
-    return "postgresql://%s@%s/%s?target_session_attrs=read-write&connect_timeout=2"
-            .formatted(escaped(user), String.join(",", hosts), escaped(database))
+    return "postgresql://%s@%s/%s?%s"
+            .formatted(escaped(user), String.join(",", hosts), escaped(database), hostSelection())
         + encryption();
+  }
+
+  private String hostSelection() {
+    return proxied
+        ? "connect_timeout=" + PROXY_WAIT
+        : "target_session_attrs=read-write&connect_timeout=2";
   }
 
   /** The parameters for TLS, which all URLs have in common. */

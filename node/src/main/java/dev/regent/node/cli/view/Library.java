@@ -46,13 +46,16 @@ enum Library {
       if err != nil {
       \treturn err
       }
-      config.ConnConfig.ConnectTimeout = time.Second // Per server, because a dead machine does not answer.
-      // Keepalives detect a dead server within seconds while a query is running.
+      %s// Keepalives detect a dead server within seconds while a query is running.
       alive := net.KeepAliveConfig{Enable: true, Idle: 2 * time.Second, Interval: time.Second, Count: 3}
       config.ConnConfig.DialFunc = (&net.Dialer{KeepAliveConfig: alive}).DialContext
       pool, err := pgxpool.NewWithConfig(ctx, config)
       """
-          .formatted(urls.plain());
+          .formatted(
+              urls.plain(),
+              urls.proxied()
+                  ? ""
+                  : "config.ConnConfig.ConnectTimeout = time.Second // Per server, because a dead machine does not answer.\n");
     }
   },
 
@@ -110,6 +113,25 @@ enum Library {
       String ssl = urls.authority().isEmpty() ? "{ rejectUnauthorized: false }" : "{ ca }";
       String ca =
           "const ca = require('node:fs').readFileSync(%s)\n".formatted(quoted(urls.authority()));
+      if (urls.proxied()) {
+        return """
+        const pg = require('pg')
+        %s
+        const pool = new pg.Pool({
+          host: %s, port: %s, user: %s, database: %s, ssl: %s,
+          connectionTimeoutMillis: %d,
+        })
+        pool.on('error', () => {}) // An idle connection was closed. The pool replaces it.
+        """
+            .formatted(
+                urls.authority().isEmpty() ? "" : ca,
+                quoted(hostOf(urls.hosts().getFirst())),
+                portOf(urls.hosts().getFirst()),
+                quoted(urls.user()),
+                quoted(urls.database()),
+                urls.encrypted() ? ssl : "false",
+                ConnectionUrls.PROXY_WAIT * 1000);
+      }
       return """
       const pg = require('pg')
       %s
@@ -175,7 +197,7 @@ enum Library {
             database: %s
             username: %s
             target_session_attrs: read-write
-            connect_timeout: 2
+            connect_timeout: %d
             keepalives_idle: 2
             keepalives_interval: 1
             keepalives_count: 3
@@ -184,7 +206,11 @@ enum Library {
                   joined(urls.hosts().stream().map(Library::hostOf).toList()),
                   joined(urls.hosts().stream().map(Library::portOf).toList()),
                   urls.database(),
-                  urls.user())
+                  urls.user(),
+                  urls.proxied() ? ConnectionUrls.PROXY_WAIT : 2)
+          + (urls.userTimeoutSeconds() == 0
+              ? ""
+              : "  tcp_user_timeout: %d\n".formatted(urls.userTimeoutSeconds() * 1000))
           + (urls.encrypted() ? "  sslmode: %s\n%s".formatted(mode, authority) : "");
     }
   };

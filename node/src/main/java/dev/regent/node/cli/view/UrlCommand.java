@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Prints the connection strings for clients, without the password. */
 @Command(
@@ -31,6 +32,16 @@ import picocli.CommandLine.Option;
 public final class UrlCommand extends ConfiguredCommand {
   /** The name of both the role and the database that a new cluster creates. */
   private static final String DEFAULT_NAME = "app";
+
+  /** Linux gives up after about this time anyway. */
+  private static final int MAX_USER_TIMEOUT_SECONDS = 900;
+
+  private static final String PROXY_ADVICE =
+      """
+
+      If the primary's machine loses power, a client with these URLs can wait 15 minutes for an error.
+      To avoid that, connect through regent proxy: regent url --hosts proxy
+      """;
 
   @Option(names = "--json", description = "Print them as JSON.")
   private boolean json;
@@ -65,6 +76,16 @@ public final class UrlCommand extends ConfiguredCommand {
   private String database = DEFAULT_NAME;
 
   @Option(
+      names = "--tcp-user-timeout",
+      paramLabel = "SECONDS",
+      description =
+          "Make libpq close a connection when the server has not accepted its data for this long."
+              + " Without it, a client that writes to a machine that has lost power can wait 15"
+              + " minutes. With it, a large COPY fails if it waits that long for a lock."
+              + " regent proxy has neither problem.")
+  private int userTimeout;
+
+  @Option(
       names = "--for",
       paramLabel = "LIBRARY",
       description =
@@ -90,6 +111,12 @@ public final class UrlCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (userTimeout < 0 || userTimeout > MAX_USER_TIMEOUT_SECONDS) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--tcp-user-timeout must be between 0 and %d seconds"
+              .formatted(MAX_USER_TIMEOUT_SECONDS));
+    }
     Config config = configuration.get();
     NodeSettings settings = SettingsReader.read(config);
     List<Host> members = members(settings);
@@ -104,7 +131,8 @@ public final class UrlCommand extends ConfiguredCommand {
       throw new SettingsException("--verify-full needs regent.tls.enabled = true");
     }
     ConnectionUrls urls =
-        new ConnectionUrls(hosts, user, database, encrypted, authority, where == Hosts.proxy);
+        new ConnectionUrls(
+            hosts, user, database, encrypted, authority, where == Hosts.proxy, userTimeout);
     String password = settings.postgres().secrets().resolve(DEFAULT_NAME).toString();
     PrintWriter out = spec.commandLine().getOut();
     if (library != null) {
@@ -180,6 +208,7 @@ public final class UrlCommand extends ConfiguredCommand {
     user      %s
     """
             .formatted(urls.jdbc(), urls.libpq(), urls.user())
-        + (urls.user().equals(DEFAULT_NAME) ? known : "");
+        + (urls.user().equals(DEFAULT_NAME) ? known : "")
+        + (urls.proxied() || urls.userTimeoutSeconds() > 0 ? "" : PROXY_ADVICE);
   }
 }
