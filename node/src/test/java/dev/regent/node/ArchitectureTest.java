@@ -243,6 +243,17 @@ class ArchitectureTest {
                   + " and PgBouncer, whose clients must not notice");
 
   @ArchTest
+  static final ArchRule theStatementFilterNeedsTheJdkOnly =
+      classes()
+          .that()
+          .resideInAPackage("..pooler.filter")
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              "..pooler.filter", "java..", "javax.net..", "jdk.net", "org.jspecify.annotations")
+          .because("its process has no libraries on its class path");
+
+  @ArchTest
   static final ArchRule theGuardNeedsTheJdkOnly =
       classes()
           .that(are(OF_THE_GUARD))

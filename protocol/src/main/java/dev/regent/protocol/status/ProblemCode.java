@@ -123,6 +123,10 @@ public enum ProblemCode {
   UPGRADE_NEEDS_EXTENSION_UPDATE,
   UPGRADE_ROLLBACK_IMPOSSIBLE,
 
+  // The connection pooler.
+  POOLER_LOGIN_FAILED,
+  POOLER_TOO_OLD,
+
   // An arbiter that serves many clusters.
   ARBITER_NOT_RUNNING,
   ARBITER_OVERLOADED,

@@ -22,13 +22,16 @@ public final class Follower {
   private static final Duration FIRST_ANSWERS = Duration.ofMillis(600);
 
   private final MemberSource members;
-  private final MemberWatch watch = MemberWatch.forPooler();
+  private final PoolerSettings settings;
+  private final MemberWatch watch;
   private final PgBouncerProgram program;
   private final PoolerFiles files;
   private final PgBouncer bouncer;
   private final Consumer<String> log;
   private final ChangeLog routeLog;
   private final ChangeLog fileLog;
+  private final ChangeLog filterLog;
+  private volatile Optional<Endpoint> primary = Optional.empty();
   private long lastFileCheck;
   private List<Endpoint> loggedMembers = List.of();
 
@@ -40,10 +43,15 @@ public final class Follower {
     this.program = program;
     this.members = members;
     this.files = new PoolerFiles(settings, program.version());
+    this.settings = settings;
+    this.watch =
+        MemberWatch.forPooler(
+            new DoctorReplies(settings.port(), program.version(), this::checkLogins));
     this.bouncer = new PgBouncer(program, settings, files, watch::reportPaused);
     this.log = log;
     this.routeLog = new ChangeLog(log);
     this.fileLog = new ChangeLog(log);
+    this.filterLog = new ChangeLog(log);
   }
 
   /** Looks for the PgBouncer program in Debian's location and on the PATH. */
@@ -65,7 +73,10 @@ public final class Follower {
 
   /** Runs until the thread is interrupted. PgBouncer keeps running until {@link #stop}. */
   public void run() throws IOException, InterruptedException {
-    program.version().limitation().ifPresent(log);
+    program
+        .version()
+        .limitation()
+        .ifPresent(text -> log.accept(text + ". To fix that, " + PgBouncerVersion.REMEDY));
     files.use(files.readOperatorSettings());
     files.update();
     if (files.hasNoUsers()) {
@@ -99,7 +110,16 @@ public final class Follower {
     bouncer.stop();
   }
 
+  /** Returns why a client cannot get through. Runs in another thread. */
+  private Optional<String> checkLogins() throws IOException {
+    Optional<Endpoint> server = primary;
+    return server.isEmpty()
+        ? Optional.of("it is still starting")
+        : new LoginCheck(settings, files.effective(), files.readPasswords(), server.get()).run();
+  }
+
   private void follow(Route route) throws InterruptedException {
+    primary = Optional.of(route.server());
     try {
       bouncer.follow(route, watch.isUpgrading());
       routeLog.log(
@@ -137,10 +157,26 @@ public final class Follower {
         bouncer.reload();
       }
     } catch (IOException e) {
-      problems.append("cannot update PgBouncer's files: ").append(Failures.describe(e));
+      problems
+          .append("cannot update PgBouncer's files: ")
+          .append(Failures.describe(e))
+          .append(". ");
+    }
+    try {
+      bouncer.checkAlive();
+    } catch (IOException e) {
+      problems.append(Failures.describe(e));
     }
     fileLog.log(problems.toString().strip());
-    bouncer.checkAlive();
+    filterLog.log(
+        files
+            .effective()
+            .settingWithoutFilter()
+            .map(
+                setting ->
+                    "SET, LISTEN and session-level advisory locks are not rejected, because your pgbouncer.ini has "
+                        + setting)
+            .orElse(""));
   }
 
   /**

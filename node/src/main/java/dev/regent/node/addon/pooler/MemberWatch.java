@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -46,6 +47,7 @@ final class MemberWatch implements AutoCloseable {
 
   private final Function<Boolean, String> path;
   private final Duration interval;
+  private final Consumer<String> checkRequests;
   private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
   private final Set<Endpoint> admitting = new HashSet<>();
   private final Set<Endpoint> upgrading = new HashSet<>();
@@ -68,7 +70,9 @@ final class MemberWatch implements AutoCloseable {
       List<Endpoint> members,
       boolean upgrading) {}
 
-  private MemberWatch(Function<Boolean, String> path, Duration interval) {
+  private MemberWatch(
+      Function<Boolean, String> path, Duration interval, Consumer<String> checkRequests) {
+    this.checkRequests = checkRequests;
     this.path = path;
     this.interval = interval;
   }
@@ -77,20 +81,24 @@ final class MemberWatch implements AutoCloseable {
    * Creates a watch that finds the primary. It also registers this pooler with the members, so that
    * a switchover waits until the pooler has paused.
    */
-  static MemberWatch forPooler() {
+  static MemberWatch forPooler(DoctorReplies doctor) {
     String name = UUID.randomUUID().toString();
     return new MemberWatch(
-        paused -> "pooler?name=%s&paused=%s".formatted(name, paused ? "yes" : "no"), POLL_INTERVAL);
+        paused ->
+            "pooler?name=%s&paused=%s%s"
+                .formatted(name, paused ? "yes" : "no", doctor.parameters()),
+        POLL_INTERVAL,
+        doctor::request);
   }
 
   /** Finds the primary without delaying switchovers. */
   static MemberWatch forPrimary() {
-    return new MemberWatch(paused -> "pooler", POLL_INTERVAL);
+    return new MemberWatch(paused -> "pooler", POLL_INTERVAL, id -> {});
   }
 
   /** Finds the standbys that accept read-only clients. */
   static MemberWatch forStandbys() {
-    return new MemberWatch(paused -> "replica", STANDBY_POLL_INTERVAL);
+    return new MemberWatch(paused -> "replica", STANDBY_POLL_INTERVAL, id -> {});
   }
 
   @Override
@@ -212,6 +220,9 @@ final class MemberWatch implements AutoCloseable {
           http.send(
               HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), BodyHandlers.discarding());
       HttpHeaders headers = response.headers();
+      if (response.statusCode() == OK) {
+        checkRequests.accept(headers.firstValue(PoolerRoutes.CHECK).orElse(""));
+      }
       return new Answer(
           member,
           response.statusCode(),

@@ -26,6 +26,7 @@ final class PgBouncer {
   private final PoolerSettings settings;
   private final PoolerFiles files;
   private final PauseListener listener;
+  private final StatementFilter filter;
 
   private @Nullable Process process;
   private @Nullable Console console;
@@ -60,6 +61,7 @@ final class PgBouncer {
     this.settings = settings;
     this.files = files;
     this.listener = listener;
+    this.filter = new StatementFilter(settings);
   }
 
   /** Applies the route. After a failure, the next call reconnects and applies all of it again. */
@@ -70,6 +72,7 @@ final class PgBouncer {
       boolean isNewPrimary = hasMoved && files.pointsElsewhereThan(route.server());
       if (hasMoved) {
         files.writeServer(route.server());
+        ensureFilterRuns();
         // Reload before RESUME, so that the first login goes to the new server and succeeds.
         open.execute("RELOAD", TIMEOUT);
         server = route.server();
@@ -100,13 +103,24 @@ final class PgBouncer {
    * Makes PgBouncer read its files again. If there is no console session, the next {@link #follow}
    * reloads them.
    */
-  void reload() {
+  void reload() throws IOException, InterruptedException {
+    ensureFilterRuns();
     executeOrDisconnect("RELOAD");
   }
 
-  /** Notices if PgBouncer has exited, so that the next {@link #follow} restarts it. */
-  void checkAlive() {
+  /**
+   * Notices if PgBouncer has exited, so that the next {@link #follow} restarts it. Restarts the
+   * statement filter if that has exited.
+   */
+  void checkAlive() throws IOException, InterruptedException {
     executeOrDisconnect("SHOW VERSION");
+    ensureFilterRuns();
+  }
+
+  private void ensureFilterRuns() throws IOException, InterruptedException {
+    if (files.usesFilter()) {
+      filter.ensureRunning();
+    }
   }
 
   /** Stops PgBouncer, which disconnects all clients. */
@@ -117,6 +131,7 @@ final class PgBouncer {
     } catch (IOException e) {
       // PgBouncer closes the session when it exits.
     }
+    filter.stop();
   }
 
   private void executeOrDisconnect(String command) {
@@ -147,7 +162,8 @@ final class PgBouncer {
       }
     }
     files.writeServer(route.server());
-    Process started = program.start(settings.configuration());
+    ensureFilterRuns();
+    Process started = program.start(settings);
     process = started;
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {

@@ -31,9 +31,8 @@ record PgBouncerProgram(Path path, PgBouncerVersion version) {
     return new PgBouncerProgram(path, PgBouncerVersion.parse(output(path, "--version")));
   }
 
-  /** Starts PgBouncer, which logs to this process's standard error. */
-  Process start(Path configuration) throws IOException {
-    return command(path, configuration.toString()).inheritIO().start();
+  Process start(PoolerSettings settings) throws IOException {
+    return settings.withLog(command(path, settings.configuration().toString())).start();
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.regent.node.addon.pooler;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A version of PgBouncer, and the features of it that Regent depends on. */
@@ -10,14 +9,30 @@ record PgBouncerVersion(int major, int minor) {
   private static final Pattern PRINTED =
       Pattern.compile("(?i)pgbouncer\\D*(\\d{1,4})\\.(\\d{1,4})");
 
+  /** What to do about a {@link #limitation}. */
+  static final String REMEDY = "install PgBouncer 1.24 or later, or use regent proxy";
+
   /** Parses the output of {@code pgbouncer --version}. */
   static PgBouncerVersion parse(String output) throws IOException {
-    Matcher version = PRINTED.matcher(output);
-    if (!version.find()) {
-      throw new IOException("pgbouncer --version printed no version: " + output.strip());
-    }
-    return new PgBouncerVersion(
-        Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)));
+    return find(output)
+        .orElseThrow(
+            () -> new IOException("pgbouncer --version printed no version: " + output.strip()));
+  }
+
+  /** Finds a text such as {@code PgBouncer 1.24}. */
+  static Optional<PgBouncerVersion> find(String text) {
+    return PRINTED
+        .matcher(text)
+        .results()
+        .findFirst()
+        .map(
+            it ->
+                new PgBouncerVersion(Integer.parseInt(it.group(1)), Integer.parseInt(it.group(2))));
+  }
+
+  /** Whether this version restores {@code IntervalStyle} for each client by default. */
+  boolean tracksIntervalStyle() {
+    return major > 1 || minor >= 20;
   }
 
   /**
@@ -34,7 +49,7 @@ record PgBouncerVersion(int major, int minor) {
       return Optional.empty();
     }
     return Optional.of(
-        "PgBouncer %d.%d is too old: %sif the primary's machine fails silently, all clients of a database are disconnected. Install PgBouncer 1.24 or later, or use regent proxy"
+        "PgBouncer %d.%d is too old: %sif the primary's machine fails silently, all clients of a database are disconnected"
             .formatted(
                 major,
                 minor,

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "pooler",
     description = {
       "Runs PgBouncer in transaction mode and points it at the primary. During a switchover, its "
-          + "clients wait briefly instead of getting errors. Applications that depend on session state need regent proxy instead.",
+          + "clients wait briefly instead of getting errors. SET, LISTEN and session-level advisory locks fail with an error: applications that use them need regent proxy instead.",
       "FOLDER may contain: members (one MEMBER per line), passwords/ROLE (one file per role), "
           + "tls/authority.crt (to verify the servers), tls/member.crt and tls/member.key (for "
           + "clients that use TLS), and pgbouncer.ini (your own PgBouncer settings)."
@@ -90,7 +90,8 @@ final class PoolerCommand implements Callable<Integer> {
             Optional.ofNullable(ini).map(Path::toAbsolutePath),
             run.toAbsolutePath(),
             listen,
-            port);
+            port,
+            ProcessBuilder.Redirect.INHERIT);
     try {
       Follower follower =
           Follower.of(program.get(), source, settings, line -> CommandOutput.line(spec, line));

@@ -3,10 +3,24 @@ package dev.regent.node.addon.pooler;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.observation.doctor.Check;
+import java.time.Duration;
 import java.util.List;
 
 /** A member's part of the pooler: tells poolers where to send clients, and when to pause. */
-record PoolerExtension(MemberContext member) implements MemberExtension {
+record PoolerExtension(MemberContext member, KnownPoolers known) implements MemberExtension {
+  /** The doctor waits five seconds for a check. */
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(4);
+
+  PoolerExtension(MemberContext member) {
+    this(member, new KnownPoolers(member.state()::admitsPoolers, CHECK_TIMEOUT));
+  }
+
+  @Override
+  public List<Check> checks() {
+    return List.of(known);
+  }
+
   @Override
   public List<org.apache.pekko.http.javadsl.server.Route> openRoutes() {
     return List.of(
@@ -14,7 +28,8 @@ record PoolerExtension(MemberContext member) implements MemberExtension {
                 member.state()::admitsPoolers,
                 member.state()::isUpgrading,
                 (pooler, paused) -> member.events().accept(new Event.PoolerSeen(pooler, paused)),
-                member.members())
+                member.members(),
+                known)
             .routes());
   }
 }

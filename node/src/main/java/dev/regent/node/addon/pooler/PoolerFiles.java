@@ -1,12 +1,16 @@
 package dev.regent.node.addon.pooler;
 
+import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.text.PasswordText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -43,15 +47,37 @@ final class PoolerFiles {
   private OperatorSettings lastChecked = OperatorSettings.NONE;
   private Optional<String> lastErrors = Optional.empty();
   private List<String> written = List.of();
+  private Optional<Endpoint> lastServer = Optional.empty();
+  private volatile EffectiveSettings effective = EffectiveSettings.of("");
 
   PoolerFiles(PoolerSettings settings, PgBouncerVersion version) {
     this.settings = settings;
     this.version = version;
   }
 
-  /** Writes the file that points PgBouncer at the primary. */
+  /** Writes the files that point PgBouncer at the primary, through the statement filter if on. */
   void writeServer(Endpoint server) throws IOException {
-    Files.writeString(settings.server(), databases(server));
+    String destination = usesFilter() ? throughFilter(server) : connectionString(server);
+    Files.writeString(
+        settings.server(),
+        "; The primary is at %s\n[databases]\n* = %s\n"
+            .formatted(connectionString(server), destination));
+    lastServer = Optional.of(server);
+  }
+
+  /**
+   * Writes the filter's settings, and returns a connection string for its socket. That string
+   * changes with the settings, so that a reload makes PgBouncer replace its server connections.
+   */
+  private String throughFilter(Endpoint server) throws IOException {
+    String text = effective.filterSettings(server, version).render();
+    OwnerOnly.makeFolder(settings.filter());
+    Durable.write(settings.filter().resolve(FilterSettings.FILE), text);
+    Path alias = settings.filter().resolve(Integer.toHexString(text.hashCode()));
+    if (!Files.isSymbolicLink(alias)) {
+      Files.createSymbolicLink(alias, Path.of("."));
+    }
+    return "host='%s' port=5432".formatted(alias.toString().replace("'", "''"));
   }
 
   /**
@@ -60,11 +86,21 @@ final class PoolerFiles {
    */
   boolean pointsElsewhereThan(Endpoint server) throws IOException {
     return Files.exists(settings.server())
-        && !Files.readString(settings.server()).equals(databases(server));
+        && !Files.readString(settings.server()).contains(" " + connectionString(server) + "\n");
   }
 
-  private static String databases(Endpoint server) {
-    return "[databases]\n* = host=%s port=%d\n".formatted(server.host(), server.postgresPort());
+  private static String connectionString(Endpoint server) {
+    return "host=%s port=%d".formatted(server.host(), server.postgresPort());
+  }
+
+  /** Whether PgBouncer connects through the statement filter. */
+  boolean usesFilter() {
+    return effective.settingWithoutFilter().isEmpty();
+  }
+
+  /** Returns the settings of the last {@link #update}. Any thread may call this. */
+  EffectiveSettings effective() {
+    return effective;
   }
 
   OperatorSettings readOperatorSettings() throws IOException {
@@ -122,6 +158,10 @@ final class PoolerFiles {
     }
     Durable.write(settings.users(), users);
     Durable.write(settings.configuration(), configuration);
+    effective = EffectiveSettings.of(configuration);
+    if (lastServer.isPresent()) {
+      writeServer(lastServer.get());
+    }
     written = state;
     return true;
   }
@@ -195,17 +235,26 @@ final class PoolerFiles {
   }
 
   private String users() throws IOException {
-    if (!Files.isDirectory(passwords())) {
-      return "";
-    }
     StringBuilder users = new StringBuilder();
-    for (Path file : sorted(passwords())) {
-      String role = String.valueOf(file.getFileName());
-      if (!INTERNAL_ROLES.contains(role) && !role.startsWith(".")) {
-        users.append(quoted(role)).append(' ').append(quoted(password(file))).append('\n');
+    readPasswords()
+        .forEach(
+            (role, password) ->
+                users.append(quoted(role)).append(' ').append(quoted(password)).append('\n'));
+    return users.toString();
+  }
+
+  /** Reads the password of each role, in the order of the names. Any thread may call this. */
+  Map<String, String> readPasswords() throws IOException {
+    Map<String, String> all = new LinkedHashMap<>();
+    if (Files.isDirectory(passwords())) {
+      for (Path file : sorted(passwords())) {
+        String role = String.valueOf(file.getFileName());
+        if (!INTERNAL_ROLES.contains(role) && !role.startsWith(".")) {
+          all.put(role, password(file));
+        }
       }
     }
-    return users.toString();
+    return all;
   }
 
   private static String password(Path file) throws IOException {

@@ -37,6 +37,9 @@ public final class PoolerRoutes {
   /** The header that is present during a major upgrade, which takes longer than a switchover. */
   public static final String UPGRADE = "Regent-Upgrade";
 
+  /** The header with which {@code regent doctor} asks a pooler to test its logins. */
+  static final String CHECK = "Regent-Check";
+
   /** A pooler's unchanged report is forwarded at most once in this interval. */
   private static final long REPEAT_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -47,6 +50,7 @@ public final class PoolerRoutes {
   private final BooleanSupplier upgrades;
   private final Reports reports;
   private final CurrentMembers members;
+  private final KnownPoolers known;
   private final Map<String, Report> last = new LinkedHashMap<>();
 
   /** Receives the state that each pooler reports. Must not block. */
@@ -63,8 +67,13 @@ public final class PoolerRoutes {
    * @param admits whether this member serves clients and is not about to stop doing so
    * @param upgrades whether a major upgrade is running on any member
    */
-  public PoolerRoutes(
-      BooleanSupplier admits, BooleanSupplier upgrades, Reports reports, CurrentMembers members) {
+  PoolerRoutes(
+      BooleanSupplier admits,
+      BooleanSupplier upgrades,
+      Reports reports,
+      CurrentMembers members,
+      KnownPoolers known) {
+    this.known = known;
     this.admits = admits;
     this.upgrades = upgrades;
     this.reports = reports;
@@ -80,11 +89,15 @@ public final class PoolerRoutes {
                     parameterMap(
                         query -> {
                           String name = query.getOrDefault("name", "");
+                          List<HttpHeader> headers = headers();
                           if (name.matches(NAME)) {
+                            known
+                                .polled(name, query)
+                                .ifPresent(id -> headers.add(RawHeader.create(CHECK, id)));
                             report(name, "yes".equals(query.get("paused")), System.nanoTime());
                           }
                           return respondWithHeaders(
-                              headers(),
+                              headers,
                               () ->
                                   complete(
                                       admits.getAsBoolean()

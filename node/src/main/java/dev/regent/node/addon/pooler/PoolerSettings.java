@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler;
 
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +14,15 @@ import java.util.stream.Stream;
  * @param ini a second file with the operator's PgBouncer settings, which need not exist
  * @param run the directory for the generated files and PgBouncer's Unix socket
  * @param listen the addresses for clients, in the format of PgBouncer's {@code listen_addr}
+ * @param log where PgBouncer and the statement filter write their messages
  */
-public record PoolerSettings(Path folder, Optional<Path> ini, Path run, String listen, int port) {
+public record PoolerSettings(
+    Path folder, Optional<Path> ini, Path run, String listen, int port, Redirect log) {
+  /** Sends a process's output to the log. */
+  ProcessBuilder withLog(ProcessBuilder process) {
+    return process.redirectOutput(log).redirectError(log);
+  }
+
   List<Path> operatorFiles() {
     return Stream.concat(Stream.of(folder.resolve("pgbouncer.ini")), ini.stream()).toList();
   }
@@ -37,6 +45,11 @@ public record PoolerSettings(Path folder, Optional<Path> ini, Path run, String l
   /** PgBouncer's {@code auth_file}. */
   Path users() {
     return generated("users");
+  }
+
+  /** The directory with the statement filter's settings and socket. */
+  Path filter() {
+    return run.resolve("regent-filter." + port);
   }
 
   Path socket() {

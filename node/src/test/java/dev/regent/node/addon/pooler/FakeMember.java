@@ -4,11 +4,17 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.pekko.http.javadsl.model.Uri;
 
 /** Serves a member's health checks for a role that the test sets. */
 final class FakeMember implements AutoCloseable {
   volatile String role;
   volatile boolean upgrading;
+
+  final KnownPoolers poolers = new KnownPoolers(() -> true, Duration.ofSeconds(30));
 
   private final HttpServer http;
   private final int postgresPort;
@@ -22,6 +28,10 @@ final class FakeMember implements AutoCloseable {
         exchange -> {
           String wanted =
               exchange.getRequestURI().getPath().equals("/replica") ? "standby" : "primary";
+          Map<String, String> query = query(exchange.getRequestURI());
+          poolers
+              .polled(query.getOrDefault("name", ""), query)
+              .ifPresent(id -> exchange.getResponseHeaders().add(PoolerRoutes.CHECK, id));
           if (upgrading) {
             exchange.getResponseHeaders().add(PoolerRoutes.UPGRADE, "yes");
           }
@@ -29,6 +39,10 @@ final class FakeMember implements AutoCloseable {
           exchange.close();
         });
     http.start();
+  }
+
+  private static Map<String, String> query(URI uri) {
+    return Uri.create(uri.toString()).query().toMap();
   }
 
   String address() {

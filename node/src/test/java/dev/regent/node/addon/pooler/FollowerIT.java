@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.FreePorts;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.NeedsPostgres;
+import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -91,8 +94,17 @@ class FollowerIT {
     second = new FakeMember("standby", database.settings.port());
     Files.writeString(Files.createDirectory(folder.resolve("passwords")).resolve("app"), PASSWORD);
     Files.writeString(folder.resolve("pgbouncer.ini"), "[pgbouncer]\ndefault_pool_size = 1\n");
+    Files.copy(
+        database.settings.tls().folder().resolve("authority.crt"),
+        Files.createDirectory(folder.resolve("tls")).resolve("authority.crt"));
     settings =
-        new PoolerSettings(folder, Optional.empty(), folder, "127.0.0.1", FreePorts.choose());
+        new PoolerSettings(
+            folder,
+            Optional.empty(),
+            folder,
+            "127.0.0.1",
+            FreePorts.choose(),
+            Redirect.appendTo(new File("target/pgbouncer.log")));
     MemberSource members = new MemberSource(List.of(first.address(), second.address()), folder);
     follower = Follower.of(program, members, settings, log::add);
     inBackground(
@@ -117,8 +129,8 @@ class FollowerIT {
   void nothingOfOneClientReachesAnother() throws Exception {
     try (Connection one = connect("app", PASSWORD);
         Connection other = connect("app", PASSWORD)) {
-      execute(one, "set search_path = tenant1");
-      execute(one, "select pg_advisory_lock(1)");
+      // The statement filter cannot see inside a DO block.
+      execute(one, "do $$ begin set search_path = tenant1; perform pg_advisory_lock(1); end $$");
       execute(one, "prepare mine as select 1");
 
       assertThat(value(other, "select pg_backend_pid()"))
@@ -129,10 +141,47 @@ class FollowerIT {
       assertThatThrownBy(() -> execute(other, "execute mine"))
           .hasMessageContaining("does not exist");
     }
+    statementsThatNeedASessionFailAndTheConnectionStaysUsable();
+    namedPreparedStatementsKeepWorking();
+    aQueryCanBeCancelled();
   }
 
-  @Test
-  void namedPreparedStatementsKeepWorking() throws Exception {
+  private void statementsThatNeedASessionFailAndTheConnectionStaysUsable() throws Exception {
+    try (Connection one = connect("app", PASSWORD);
+        PreparedStatement lock = one.prepareStatement("select pg_try_advisory_lock(?)")) {
+      assertThatThrownBy(() -> execute(one, "set search_path = tenant1"))
+          .hasMessageContaining("SET search_path needs a session")
+          .hasMessageContaining("regent proxy")
+          .hasFieldOrPropertyWithValue("SQLState", "0A000");
+      for (int i = 0; i < 7; i++) { // pgjdbc names a statement from its fifth execution on.
+        assertThatThrownBy(() -> value(lock, 1))
+            .hasMessageContaining("pg_try_advisory_lock() needs a session");
+      }
+      execute(one, "set datestyle = 'ISO, DMY'");
+      assertThat(value(one, "show datestyle")).isEqualTo("ISO, DMY");
+
+      String large = "select length('%s')".formatted("x".repeat(1_000_000));
+      assertThat(value(one, large)).isEqualTo("1000000");
+      assertThatThrownBy(() -> execute(one, large + ", pg_advisory_lock(1)"))
+          .isInstanceOf(SQLException.class);
+    }
+  }
+
+  private void aQueryCanBeCancelled() throws Exception {
+    try (Connection one = connect("app", PASSWORD);
+        Statement statement = one.createStatement();
+        Session superuser = database.superuser()) {
+      Future<Boolean> sleep = threads.submit(() -> statement.execute("select pg_sleep(60)"));
+      await(
+          () ->
+              superuser.isTrue(
+                  "select exists(select from pg_stat_activity where wait_event = 'PgSleep')"));
+      statement.cancel();
+      assertThatThrownBy(sleep::get).hasMessageContaining("canceling statement");
+    }
+  }
+
+  private void namedPreparedStatementsKeepWorking() throws Exception {
     try (Connection one = connect("app", PASSWORD);
         Connection other = connect("app", PASSWORD);
         PreparedStatement plus = one.prepareStatement("select ? + 1");
@@ -148,7 +197,7 @@ class FollowerIT {
   void changedFilesTakeEffectAndAnInvalidOneIsIgnored() throws Exception {
     Path ini = folder.resolve("pgbouncer.ini");
     assertThat(setting("default_pool_size")).isEqualTo("1");
-    assertThat(setting("server_tls_sslmode")).isEqualTo("require");
+    assertThat(setting("server_tls_sslmode")).isEqualTo("verify-full");
     assertThat(setting("tcp_user_timeout")).isEqualTo("0");
 
     Files.writeString(ini, "default_pool_size = 7\n");
@@ -162,6 +211,24 @@ class FollowerIT {
 
     await(() -> canLogIn("shop", "shop"));
     assertThat(setting("default_pool_size")).isEqualTo("7");
+    theDoctorFindsAPasswordThatOnlyPooledConnectionsSurvive();
+  }
+
+  private void theDoctorFindsAPasswordThatOnlyPooledConnectionsSurvive() throws Exception {
+    assertThat(first.poolers.findings()).isEmpty();
+    try (Session superuser = database.superuser()) {
+      superuser.run("alter role shop password 'changed'");
+    }
+
+    assertThat(canLogIn("shop", "shop")).isTrue();
+    assertThat(first.poolers.findings())
+        .singleElement()
+        .satisfies(it -> assertThat(it.code()).isEqualTo(ProblemCode.POOLER_LOGIN_FAILED))
+        .satisfies(
+            it ->
+                assertThat(it.problem())
+                    .contains(
+                        ":" + settings.port(), "role shop", "password authentication failed"));
   }
 
   @Test
@@ -203,7 +270,8 @@ class FollowerIT {
   }
 
   @Test
-  void aPgBouncerThatHasExitedIsRestarted() throws Exception {
+  void aPgBouncerOrFilterThatHasExitedIsRestarted() throws Exception {
+    new StatementFilter(settings).stop();
     try (Console console = Console.open(settings.socket(), TIMEOUT)) {
       assertThatThrownBy(() -> console.execute("SHUTDOWN", TIMEOUT))
           .isInstanceOf(IOException.class);

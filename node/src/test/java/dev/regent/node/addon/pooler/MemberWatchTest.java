@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +42,9 @@ class MemberWatchTest {
 
   @Test
   void thePrimarySaysWhoTheMembersAre() throws InterruptedException {
-    MemberWatch watch = MemberWatch.forPooler();
+    MemberWatch watch =
+        MemberWatch.forPooler(
+            new DoctorReplies(6432, new PgBouncerVersion(1, 24), Optional::empty));
     watch.watch(List.of(endpoint(primary), endpoint(removed)));
     await(watch, Set.of(endpoint(primary)), List.of(endpoint(primary), endpoint(removed)));
 
@@ -54,7 +57,9 @@ class MemberWatchTest {
 
   @Test
   void anyMemberSaysThatPostgresIsBeingUpgraded() throws InterruptedException {
-    MemberWatch watch = MemberWatch.forPooler();
+    MemberWatch watch =
+        MemberWatch.forPooler(
+            new DoctorReplies(6432, new PgBouncerVersion(1, 24), Optional::empty));
     watch.watch(List.of(endpoint(primary), endpoint(removed)));
     await(watch, Set.of(endpoint(primary)), List.of(endpoint(primary), endpoint(removed)));
     assertThat(watch.isUpgrading()).isFalse();

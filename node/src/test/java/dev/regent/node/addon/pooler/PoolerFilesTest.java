@@ -3,8 +3,10 @@ package dev.regent.node.addon.pooler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,8 @@ class PoolerFilesTest {
   @BeforeEach
   void prepare() {
     settings =
-        new PoolerSettings(folder, Optional.of(folder.resolve("second.ini")), folder, "*", 6432);
+        new PoolerSettings(
+            folder, Optional.of(folder.resolve("second.ini")), folder, "*", 6432, Redirect.DISCARD);
     files = new PoolerFiles(settings, new PgBouncerVersion(1, 24));
   }
 
@@ -55,6 +58,39 @@ class PoolerFilesTest {
             "[pgbouncer]",
             "pool_mode = transaction",
             "a = 1\nb = 2\nc = 3\n");
+  }
+
+  @Test
+  void theOperatorsSettingsConfigureTheStatementFilterOrTurnItOff() throws IOException {
+    Endpoint primary = Endpoint.parse("10.0.7.1");
+    files.update();
+    files.writeServer(primary);
+    String filtered = Files.readString(settings.server());
+    assertThat(filtered).contains("* = host='" + settings.filter());
+    assertThat(files.pointsElsewhereThan(primary)).isFalse();
+    assertThat(files.pointsElsewhereThan(Endpoint.parse("10.0.7.2"))).isTrue();
+
+    use("ignore_startup_parameters = Lock_Timeout, work_mem\nserver_tls_sslmode = disable");
+    assertThat(settings.filter().resolve("settings"))
+        .content()
+        .contains("host=10.0.7.1\n", "sslmode=disable\n", ",lock_timeout,", ",work_mem\n");
+    assertThat(settings.server()).content().as("PgBouncer must reconnect").isNotEqualTo(filtered);
+
+    for (String line :
+        List.of(
+            "server_reset_query_always = 0",
+            "pool_mode=session",
+            "[users]\nshop = pool_mode=session",
+            "server_tls_key_file = /own.key")) {
+      use(line);
+      assertThat(settings.server()).content().as(line).contains("* = host=10.0.7.1 port=5432\n");
+    }
+  }
+
+  private void use(String lines) throws IOException {
+    Files.writeString(folder.resolve("pgbouncer.ini"), lines);
+    files.use(files.readOperatorSettings());
+    files.update();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.http.Pages;
 import dev.regent.node.observation.status.Statuses;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ class PoolerRoutesTest {
             () -> admits,
             () -> !admits,
             (pooler, paused) -> seen.add(pooler + " " + paused),
-            Statuses.currentMembers(Statuses.settings(17626)));
+            Statuses.currentMembers(Statuses.settings(17626)),
+            new KnownPoolers(() -> true, Duration.ZERO));
     try (Pages pages = Pages.open(routes.routes())) {
       HttpResponse<String> answer = pages.get("/pooler?name=web-1");
       assertThat(answer.statusCode()).isEqualTo(200);

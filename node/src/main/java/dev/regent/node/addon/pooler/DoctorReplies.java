@@ -1,0 +1,82 @@
+package dev.regent.node.addon.pooler;
+
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.text.PlainText;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/**
+ * A pooler's part of {@code regent doctor}. Members cannot connect to a pooler that listens on
+ * {@code localhost}, so the primary asks for a check in its response to a poll, and the pooler
+ * sends the result with a later poll. {@link KnownPoolers} is the primary's part.
+ */
+final class DoctorReplies {
+  private static final int MAX_PROBLEM_LENGTH = 180;
+
+  private final String identity;
+  private final Callable<Optional<String>> check;
+  private String requested = "";
+  private boolean isRunning;
+  private String reply = "";
+
+  /**
+   * Creates the replies of the pooler on this port.
+   *
+   * @param check returns why a client cannot get through; may block
+   */
+  DoctorReplies(int port, PgBouncerVersion version, Callable<Optional<String>> check) {
+    this.identity =
+        "&address=%s&pgbouncer=%d.%d"
+            .formatted(encoded(hostName() + ":" + port), version.major(), version.minor());
+    this.check = check;
+  }
+
+  /** Returns the parameters to append to the query of the next poll. */
+  synchronized String parameters() {
+    return identity + reply;
+  }
+
+  /** Handles the primary's request for a check; the ID is empty if it requests none. */
+  synchronized void request(String id) {
+    if (id.isEmpty()) {
+      reply = "";
+      requested = "";
+    } else if (!id.equals(requested) && !isRunning) {
+      requested = id;
+      isRunning = true;
+      Thread.startVirtualThread(() -> finish(id, problem()));
+    }
+  }
+
+  private String problem() {
+    try {
+      return check.call().orElse("");
+    } catch (Exception e) {
+      return Failures.describe(e);
+    }
+  }
+
+  private synchronized void finish(String id, String problem) {
+    isRunning = false;
+    reply =
+        "&check=%s&problem=%s"
+            .formatted(encoded(id), encoded(PlainText.of(problem, MAX_PROBLEM_LENGTH)));
+  }
+
+  private static String hostName() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException e) {
+      return "unknown";
+    }
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+  }
+}

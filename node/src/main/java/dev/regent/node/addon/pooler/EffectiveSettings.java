@@ -1,0 +1,111 @@
+package dev.regent.node.addon.pooler;
+
+import dev.regent.node.addon.pooler.filter.FilterSettings;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The settings of a generated PgBouncer configuration, and what follows from them for the statement
+ * filter.
+ *
+ * @param values the last value of each setting, from any section
+ * @param hasSessionPools whether any database or user has {@code pool_mode = session}
+ */
+record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
+  private static final Pattern SETTING = Pattern.compile("(\\w+)\\s*=\\s*(.*?)\\s*");
+  private static final Pattern SESSION_POOL =
+      Pattern.compile("(?i)[^;#].*\\bpool_mode\\s*=\\s*'?session\\b.*");
+  private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
+  private static final String SSL_MODE = "server_tls_sslmode";
+  private static final String AUTHORITY = "server_tls_ca_file";
+
+  /**
+   * PgBouncer restores the first five for each client. Losing the last two changes no result, and
+   * drivers set them when they connect.
+   */
+  private static final List<String> ALWAYS_ALLOWED =
+      List.of(
+          "application_name",
+          "client_encoding",
+          "datestyle",
+          "standard_conforming_strings",
+          "timezone",
+          "client_min_messages",
+          "extra_float_digits");
+
+  static EffectiveSettings of(String configuration) {
+    Map<String, String> values = new HashMap<>();
+    boolean hasSessionPools = false;
+    for (String line : configuration.lines().toList()) {
+      Matcher setting = SETTING.matcher(line);
+      if (setting.matches()) {
+        values.put(setting.group(1).toLowerCase(Locale.ROOT), setting.group(2));
+      }
+      hasSessionPools |= SESSION_POOL.matcher(line).matches();
+    }
+    return new EffectiveSettings(values, hasSessionPools);
+  }
+
+  String get(String name) {
+    return values.getOrDefault(name, "");
+  }
+
+  String sslMode() {
+    return get(SSL_MODE).toLowerCase(Locale.ROOT);
+  }
+
+  String authority() {
+    return get(AUTHORITY);
+  }
+
+  /** Returns a TLS setting for server connections that only PgBouncer itself implements. */
+  Optional<String> otherServerTlsSetting() {
+    return values.keySet().stream()
+        .filter(
+            name -> name.startsWith("server_tls") && !Set.of(SSL_MODE, AUTHORITY).contains(name))
+        .sorted()
+        .findFirst();
+  }
+
+  /** Returns the operator's setting that turns the statement filter off. */
+  Optional<String> settingWithoutFilter() {
+    if (hasSessionPools || get("pool_mode").equalsIgnoreCase("session")) {
+      return Optional.of("pool_mode = session");
+    }
+    if (get("server_reset_query_always").equals("0")) {
+      return Optional.of("server_reset_query_always = 0");
+    }
+    return otherServerTlsSetting();
+  }
+
+  FilterSettings filterSettings(Endpoint server, PgBouncerVersion version) {
+    Set<String> allowed = new HashSet<>(ALWAYS_ALLOWED);
+    Stream.of(
+            get("ignore_startup_parameters"),
+            values.getOrDefault(
+                "track_extra_parameters", version.tracksIntervalStyle() ? "IntervalStyle" : ""))
+        .flatMap(SEPARATOR::splitAsStream)
+        .filter(name -> !name.isEmpty())
+        .forEach(name -> allowed.add(name.toLowerCase(Locale.ROOT)));
+    return new FilterSettings(
+        server.host(),
+        server.postgresPort(),
+        sslMode(),
+        authority(),
+        new FilterSettings.Keepalive(
+            number("tcp_keepidle"), number("tcp_keepintvl"), number("tcp_keepcnt")),
+        allowed);
+  }
+
+  private int number(String name) {
+    return get(name).matches("\\d{1,9}") ? Integer.parseInt(get(name)) : 0;
+  }
+}

@@ -1,0 +1,79 @@
+package dev.regent.node.addon.pooler.filter;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.Set;
+
+/**
+ * Where the filter connects, and what it lets through. {@code regent pooler} writes these settings
+ * to a file, which the filter reads for each new connection. A running filter may be of an earlier
+ * release than that file, so the keys must stay as they are.
+ *
+ * @param sslMode PgBouncer's {@code server_tls_sslmode}
+ * @param authority PgBouncer's {@code server_tls_ca_file}; empty for the system's authorities
+ * @param allowed the parameters that clients may set, in lower case
+ */
+public record FilterSettings(
+    String host,
+    int port,
+    String sslMode,
+    String authority,
+    Keepalive keepalive,
+    Set<String> allowed) {
+  /** The name of the settings file in the filter's directory. */
+  public static final String FILE = "settings";
+
+  /** The name of the filter's socket in its directory, as PgBouncer derives it from a port. */
+  public static final String SOCKET = ".s.PGSQL.5432";
+
+  /** PgBouncer's TCP keepalive settings, in seconds. Zero means the system's default. */
+  public record Keepalive(int idle, int interval, int count) {}
+
+  public FilterSettings {
+    allowed = Set.copyOf(allowed);
+  }
+
+  static FilterSettings read(Path folder) throws IOException {
+    Properties file = new Properties();
+    try (Reader reader = Files.newBufferedReader(folder.resolve(FILE))) {
+      file.load(reader);
+    }
+    return new FilterSettings(
+        file.getProperty("host", ""),
+        number(file, "port"),
+        file.getProperty("sslmode", ""),
+        file.getProperty("authority", ""),
+        new Keepalive(number(file, "keepidle"), number(file, "keepintvl"), number(file, "keepcnt")),
+        Set.of(file.getProperty("allowed", "").split(",", -1)));
+  }
+
+  private static int number(Properties file, String key) {
+    return Integer.parseInt(file.getProperty(key, "0"));
+  }
+
+  /** Returns the content of the settings file. */
+  public String render() {
+    return """
+        host=%s
+        port=%d
+        sslmode=%s
+        authority=%s
+        keepidle=%d
+        keepintvl=%d
+        keepcnt=%d
+        allowed=%s
+        """
+        .formatted(
+            host,
+            port,
+            sslMode,
+            authority.replace("\\", "\\\\"),
+            keepalive.idle(),
+            keepalive.interval(),
+            keepalive.count(),
+            String.join(",", allowed.stream().sorted().toList()));
+  }
+}
