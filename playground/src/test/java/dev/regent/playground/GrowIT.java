@@ -95,7 +95,7 @@ final class GrowIT {
     assertThat(types(trial, "status", "--json").out()).doesNotContain(old.name());
     Status shrunk = trial.redundant();
     assertThat(shrunk.inSync()).hasSize(1).doesNotContain(old.name());
-    trial.await("it ends by itself", now -> !old.runs());
+    trial.await("the removed node exits", now -> !old.runs());
     Outcome again = types(trial, "remove", old.name());
     assertThat(again.status()).as("%s", again).isOne();
     assertThat(again.err()).contains("is not a member");

@@ -64,7 +64,7 @@ class DemotionIT {
       assertThat(stop.get(60, TimeUnit.SECONDS)).contains(end);
       assertThat(silent.count()).isPositive();
       Path data = one.settings.dataDirectory();
-      assertThat(data.resolve("postmaster.pid")).as("it ended by itself").doesNotExist();
+      assertThat(data.resolve("postmaster.pid")).as("it exited cleanly").doesNotExist();
       try (Stream<Path> left = Files.list(data.resolve("pg_wal/archive_status"))) {
         assertThat(left).as("not archived").noneMatch(it -> it.toString().endsWith(".ready"));
       }

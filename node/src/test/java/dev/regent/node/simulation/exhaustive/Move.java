@@ -34,7 +34,7 @@ record Move(Kind kind, int who, int other) {
     WAITED("a little more than a lease passes"),
     CRASHED("the machine of %s is gone"),
     NODE_KILLED("the node of %s is killed"),
-    EXITED("the PostgreSQL of %s exits by itself"),
+    EXITED("the PostgreSQL of %s exits unexpectedly"),
     BOOTED("%s starts"),
     CUT("the link between %s and %s is cut"),
     HEALED("the link heals"),
