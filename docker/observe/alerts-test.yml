@@ -94,6 +94,25 @@ tests:
             exp_annotations:
               summary: "The last backup ended 10d 0h 0m 0s ago."
 
+  - name: a repository without a restorable time and without a recent restore test
+    interval: 1m
+    input_series:
+      - {series: 'regent_backup_verified_timestamp_seconds{member="pg-1"}', values: "-1400000x1500"}
+      - {series: 'regent_backup_gaps{member="pg-1"}', values: "0x1500"}
+    alert_rule_test:
+      - eval_time: 1445m
+        alertname: RegentRestoreNotVerified
+        exp_alerts:
+          - exp_labels: {severity: warning, code: BACKUP_VERIFICATION_FAILED, member: pg-1}
+            exp_annotations:
+              summary: "No restore test has passed for 15 days, according to pg-1."
+      - eval_time: 1445m
+        alertname: RegentNothingRestorable
+        exp_alerts:
+          - exp_labels: {severity: warning, code: BACKUP_NOT_RESTORABLE, member: pg-1}
+            exp_annotations:
+              summary: "No time can be restored from the backup repository, according to pg-1."
+
   - name: a lasting problem raises an alert with its code
     interval: 1m
     input_series:

@@ -67,6 +67,21 @@ groups:
         annotations:
           summary: "The last backup ended {{ $value | humanizeDuration }} ago."
 
+      # The metric is 0 before the first test, which gets a day to finish.
+      - alert: RegentRestoreNotVerified
+        expr: time() - regent_backup_verified_timestamp_seconds > 15 * 86400
+        for: 1d
+        labels: {severity: warning, code: BACKUP_VERIFICATION_FAILED}
+        annotations:
+          summary: "No restore test has passed for 15 days, according to {{ $labels.member }}."
+
+      - alert: RegentNothingRestorable
+        expr: regent_backup_gaps unless regent_backup_restorable_from_timestamp_seconds
+        for: 1d
+        labels: {severity: warning, code: BACKUP_NOT_RESTORABLE}
+        annotations:
+          summary: "No time can be restored from the backup repository, according to {{ $labels.member }}."
+
       - alert: RegentCertificateExpires
         expr: regent_certificate_expiration_timestamp_seconds - time() < 30 * 86400
         labels: {severity: warning, code: CERTIFICATE_EXPIRING}

@@ -113,7 +113,10 @@ record DoctorWiring(
                   new ExpiringPasswords(postgres::ask),
                   new IdleSlots(postgres::walUsage),
                   new SlotConsumers(postgres::walUsage),
-                  new Archiving(postgres::walUsage, settings.postgres().backupOverdue()),
+                  new Archiving(
+                      postgres::walUsage,
+                      settings.postgres().backupOverdue(),
+                      settings.postgres().dataDirectory()),
                   new WalDiskSpace(postgres::ask, directory().resolve("pg_wal")),
                   new CloneDiskSpace(postgres::ask, directory().resolveSibling("")),
                   new ReplicationLimits(postgres::ask),

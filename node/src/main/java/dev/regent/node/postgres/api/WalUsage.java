@@ -11,6 +11,9 @@ import java.util.Optional;
  * @param archive empty if this server does not archive WAL
  */
 public record WalUsage(List<Slot> slots, Optional<Archive> archive) {
+  /** The file in the data directory with the output of the last failed {@code archive_command}. */
+  public static final String ARCHIVE_ERROR = "pg_wal/regent.archive-error";
+
   /** The value for a server that does not run. */
   public static final WalUsage NONE = new WalUsage(List.of(), Optional.empty());
 

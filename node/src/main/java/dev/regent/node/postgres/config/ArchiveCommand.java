@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.config;
 
+import dev.regent.node.postgres.api.WalUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,8 +94,29 @@ public final class ArchiveCommand {
     String fetch = restore.replace("%p", FETCHED);
     return Optional.of(
         ("trap \"rm -f %3$s\" 0; regent_fetch() { rm -f %3$s; ( %1$s ); }; { test ! -s %%p && regent_fetch; }"
-                + " || ( %2$s ) || { test -s pg_wal/archive_status/%%f.ready && regent_fetch && cmp -s %%p %3$s; }")
-            .formatted(fetch, archive, FETCHED));
+                + " || %2$s || { test -s pg_wal/archive_status/%%f.ready && regent_fetch && cmp -s %%p %3$s; }")
+            .formatted(fetch, capturing(archive), FETCHED));
+  }
+
+  /** Returns the command for PostgreSQL; empty if the operator's setting is used as it is. */
+  static Optional<String> forServer(Map<String, String> own) {
+    String archive = value(ARCHIVE, own);
+    return of(own)
+        .or(
+            () ->
+                Optional.of(archive)
+                    .filter(command -> !command.isEmpty() && !COMMENT.matcher(command).find())
+                    .map(ArchiveCommand::capturing));
+  }
+
+  /**
+   * Passes the command's output on to PostgreSQL's log, and saves it if the command fails. The
+   * output is collected in a variable, so that a full disk cannot stop archiving.
+   */
+  private static String capturing(String command) {
+    return ("( out=$( ( %s ) 2>&1 ); status=$?; test -z \"$out\" || echo \"$out\" >&2;"
+            + " test $status = 0 || echo \"exit status $status: $out\" >%s; exit $status )")
+        .formatted(command, WalUsage.ARCHIVE_ERROR);
   }
 
   /** The operator's {@code restore_command}; empty if there is none. */

@@ -60,9 +60,9 @@ public final class BackupSection {
         AddOnSettings.read(config, "backup", section -> new BackupSection(section).archiving(node));
     return parameters.isEmpty()
         ? config
-        : config.withFallback(
-            ConfigValueFactory.fromMap(parameters, "derived from regent.backup.repository")
-                .atPath("regent.postgres.settings"));
+        : ConfigValueFactory.fromMap(parameters, "derived from regent.backup.repository")
+            .atPath("regent.postgres.settings")
+            .withFallback(config);
   }
 
   private BackupSettings read(NodeSettings node) {

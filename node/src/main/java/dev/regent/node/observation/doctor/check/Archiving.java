@@ -1,10 +1,17 @@
 package dev.regent.node.observation.doctor.check;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.PlainText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +26,8 @@ import java.util.stream.Stream;
  *
  * @param overdue the maximum age of the last backup
  */
-public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdue)
+public record Archiving(
+    Supplier<CompletionStage<WalUsage>> wal, Duration overdue, Path dataDirectory)
     implements Check {
   /**
    * The archive backlog that is reported, 512 MB of WAL. That is well below the 2 GB of unarchived
@@ -27,9 +35,32 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
    */
   private static final int MAX_WAITING_SEGMENTS = 32;
 
+  private static final int MAX_OUTPUT_BYTES = 1000;
+
   @Override
   public List<Finding> findings() {
-    return of(wal.get().toCompletableFuture().join(), overdue);
+    return of(wal.get().toCompletableFuture().join(), overdue).stream()
+        .map(it -> it.code() == ProblemCode.ARCHIVING_FAILED ? withOutput(it) : it)
+        .toList();
+  }
+
+  /** Adds the command's output. The status omits it, because it may change with each attempt. */
+  private Finding withOutput(Finding failure) {
+    String output;
+    try (InputStream in = Files.newInputStream(dataDirectory.resolve(WalUsage.ARCHIVE_ERROR))) {
+      output = new String(in.readNBytes(MAX_OUTPUT_BYTES), UTF_8).strip().replaceAll("\\s+", " ");
+    } catch (IOException e) {
+      return failure; // The command comes from an adopted database, or is an archive_library.
+    }
+    String advice =
+        output.contains("ERROR: [044]")
+            ? ". After an upgrade or a restore, a hand-written pgBackRest configuration needs"
+                + " pgbackrest stanza-upgrade"
+            : "";
+    return Finding.warning(
+        failure.code(),
+        failure.problem(),
+        "fix the error of archive_command, which ended with " + PlainText.of(output) + advice);
   }
 
   /** Returns the problems that the server's archiving statistics show. */
@@ -46,7 +77,7 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
           Finding.warning(
               ProblemCode.ARCHIVING_FAILED,
               "archiving fails: WAL accumulates until the disk is full",
-              "run archive_command by hand as this member's user; PostgreSQL's log has its error"));
+              "see regent doctor or PostgreSQL's log for the error of archive_command"));
     }
     return archive.waiting() < MAX_WAITING_SEGMENTS
         ? Optional.empty()
@@ -78,7 +109,7 @@ public record Archiving(Supplier<CompletionStage<WalUsage>> wal, Duration overdu
                 ProblemCode.BACKUP_OVERDUE,
                 last.map(ended -> "no backup since " + ended)
                     .orElse("WAL is archived, but there is no backup"),
-                "take a base backup and schedule regular ones;"
+                "run regent backup, or take a base backup with your own tool and schedule regular ones;"
                     + " regent.postgres.backup-overdue-after sets the maximum age"));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.protocol.status.Finding;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +15,7 @@ class ArchivingTest {
   private final Instant yesterday = Instant.now().minus(Duration.ofDays(1));
 
   private static List<String> problems(WalUsage usage) {
-    return new Archiving(Wal.answer(usage), OVERDUE)
+    return new Archiving(Wal.answer(usage), OVERDUE, Path.of("no-data"))
         .findings().stream().map(Finding::problem).toList();
   }
 

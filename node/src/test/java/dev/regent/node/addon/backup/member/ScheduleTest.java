@@ -1,0 +1,94 @@
+package dev.regent.node.addon.backup.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.Backup.Verification;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.protocol.values.Lsn;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ScheduleTest {
+  private static final DatabaseSystem SYSTEM = new DatabaseSystem("1", 17);
+  private static final Duration WEEK = Duration.ofDays(7);
+  private static final Schedule DAILY =
+      new Schedule(
+          new BackupSettings.Schedule(
+              LocalTime.of(1, 0), Optional.of(Duration.ofDays(1)), WEEK, Optional.of(WEEK)));
+
+  @Test
+  void oneBackupIsDueInEachIntervalAndOneAWeekIsFull() {
+    Stanza first = stanza(SYSTEM, backup("full", "01T01:05", ""));
+
+    assertThat(due(first, "02T00:59")).isEmpty();
+    assertThat(due(first, "02T01:00")).isEqualTo("diff, expires");
+    assertThat(due(first, "07T01:00")).isEqualTo("diff, expires");
+    assertThat(due(first, "08T01:00")).isEqualTo("full, expires");
+  }
+
+  @Test
+  void theFirstBackupOfADatabaseIsImmediateAndExpiresNothing() {
+    DatabaseSystem upgraded = new DatabaseSystem("2", 18);
+
+    assertThat(due(stanza(SYSTEM), "01T12:00")).isEqualTo("full");
+    assertThat(due(stanza(upgraded, backup("full", "01T01:05", "")), "01T12:00")).isEqualTo("full");
+  }
+
+  @Test
+  void aTestIsDueForTheFirstBackupAndThenOnceInItsInterval() {
+    Stanza tested =
+        stanza(SYSTEM, backup("full", "01T01:05", "ok"), backup("diff", "02T01:05", ""));
+
+    assertThat(
+            DAILY.isVerificationDue(stanza(SYSTEM, backup("full", "01T01:05", "")), at("01T01:06")))
+        .isTrue();
+    assertThat(DAILY.isVerificationDue(tested, at("08T01:00"))).isFalse();
+    assertThat(DAILY.isVerificationDue(tested, at("08T01:10"))).isTrue();
+  }
+
+  @Test
+  void afterAFailedTestTheNextBackupIsFullKeepsTheOthersAndIsTested() {
+    Backup bad = backup("full", "01T01:05", "damaged");
+
+    assertThat(DAILY.isVerificationDue(stanza(SYSTEM, bad), at("01T12:00"))).isFalse();
+    assertThat(due(stanza(SYSTEM, bad), "02T01:00")).isEqualTo("full");
+    assertThat(
+            DAILY.isVerificationDue(
+                stanza(SYSTEM, bad, backup("full", "02T01:05", "")), at("02T01:06")))
+        .isTrue();
+  }
+
+  private static String due(Stanza stanza, String time) {
+    return DAILY
+        .backup(stanza, false, at(time))
+        .map(backup -> backup.type() + (backup.expires() ? ", expires" : ""))
+        .orElse("");
+  }
+
+  private static Stanza stanza(DatabaseSystem current, Backup... backups) {
+    return new Stanza(new TreeMap<>(Map.of(1, current)), List.of(backups), 16 << 20);
+  }
+
+  private static Backup backup(String type, String time, String result) {
+    Optional<Verification> test =
+        Optional.of(
+                new Verification(
+                    at(time), Duration.ZERO, Optional.of(result).filter(it -> !it.equals("ok"))))
+            .filter(it -> !result.isEmpty());
+    return new Backup(
+        time, type, SYSTEM, at(time), at(time), 2, Lsn.ZERO, Lsn.ZERO, 0, 0, false, test);
+  }
+
+  private static Instant at(String dayAndTime) {
+    return Instant.parse("2031-01-" + dayAndTime + ":00Z");
+  }
+}

@@ -1,0 +1,233 @@
+package dev.regent.node.addon.backup.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.node.addon.backup.repository.Catalog.Range;
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Chooses backups and timelines in a model of an archive. Times are in seconds. */
+class CatalogTest {
+  private static final int SIZE = 100;
+  private static final DatabaseSystem OLD = new DatabaseSystem("1", 17);
+  private static final DatabaseSystem NEW = new DatabaseSystem("2", 18);
+
+  private final Map<DatabaseSystem, WalFiles> files = new HashMap<>();
+  private final Map<List<Object>, Timeline> timelines = new HashMap<>();
+  private final List<Backup> backups = new ArrayList<>();
+
+  @Test
+  void anElectionLeavesNoGapAndTheOutageRestoresTheOldTimelinesLastRecord() throws Exception {
+    Timeline first = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).commit(220, 30);
+    first.archive(0, 1).promote(3, 230, 40).commit(250, 50).archive(2, 2);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 50));
+    assertThat(plan(25).lastRecord()).isEmpty();
+    assertThat(plan(35).timeline()).isEqualTo(2);
+    assertThat(plan(35).history().timeline()).isEqualTo(3);
+    assertThat(plan(35).lastRecord()).contains(new Lsn(220));
+    assertThat(plan(45).timeline()).isEqualTo(3);
+  }
+
+  @Test
+  void aTimelineWithoutSegmentsOfItsOwnIsReadFromItsSuccessor() throws Exception {
+    Timeline first = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 1);
+    first.promote(3, 210, 20).commit(220, 30).promote(5, 230, 40).commit(250, 50).archive(2, 2);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 50));
+    assertThat(plan(35).timeline()).isEqualTo(3);
+    assertThat(plan(35).history().timeline()).isEqualTo(5);
+  }
+
+  @Test
+  void aForcedPromotionKeepsTheLostCommitsRestorableAndLeavesAGap() throws Exception {
+    Timeline lost = new Timeline(OLD, 2, 0).backup(110, 10).commit(210, 20);
+    lost.commit(310, 30).backup(320, 32).commit(330, 35).archive(0, 3);
+    lost.promote(55, 220, 60).commit(230, 70).archive(2, 2);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 35), range(60, 70));
+    assertThat(plan(31).history().timeline()).isEqualTo(2);
+    assertThat(plan(65).backup()).isEqualTo(backups.getFirst());
+    assertThat(catalog().newestBackupReachesEnd()).isFalse();
+    assertThatThrownBy(() -> plan(50)).hasMessageContainingAll("gap", "00:00:35+00", "00:01:00+00");
+  }
+
+  @Test
+  void aTimeBeforeAnEarlierRestoreUsesTheAbandonedTimeline() throws Exception {
+    Timeline abandoned = new Timeline(OLD, 2, 0).backup(110, 10).commit(120, 20).commit(210, 30);
+    abandoned.commit(220, 40).archive(0, 2);
+    abandoned.recover(3, 130).promote(4, 140, 100).commit(150, 110).archive(1, 1);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 40), range(100, 110));
+    assertThat(plan(35).history().timeline()).isEqualTo(2);
+    assertThat(plan(105).history().timeline()).isEqualTo(4);
+  }
+
+  @Test
+  void aMissingSegmentIsAGapUntilTheNextBackup() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).commit(250, 30);
+    only.commit(350, 40).archive(0, 1).archive(3, 3);
+    assertThat(catalog().ranges()).containsExactly(range(11, 20));
+    assertThat(catalog().newestBackupReachesEnd()).isFalse();
+    assertThatThrownBy(() -> catalog().planLatest()).hasMessageContaining("WAL is missing");
+
+    only.backup(410, 50).commit(450, 60).archive(4, 4);
+    assertThat(catalog().ranges()).containsExactly(range(11, 20), range(51, 60));
+    assertThat(catalog().newestBackupReachesEnd()).isTrue();
+  }
+
+  @Test
+  void theTimeOfARolledBackUpgradeIsNeverAnsweredWithTheOldVersion() throws Exception {
+    Timeline old = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+    new Timeline(NEW, 3, 30).commit(20, 35).backup(110, 40).commit(150, 50).archive(0, 1);
+    old.promote(4, 210, 60).commit(220, 70).archive(2, 2);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 30), range(41, 50), range(60, 70));
+    assertThat(plan(45).backup().system()).isEqualTo(NEW);
+    assertThat(plan(65).backup().system()).isEqualTo(OLD);
+    assertThatThrownBy(() -> plan(36)).hasMessageContaining("gap");
+  }
+
+  @Test
+  void aTimeOutsideAllRangesNamesTheNearestOne() {
+    new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+
+    assertThatThrownBy(() -> plan(10))
+        .hasMessageContaining("earliest time that can be restored is");
+    assertThatThrownBy(() -> plan(21)).hasMessageContaining("latest time that can be restored is");
+  }
+
+  @Test
+  void aHistoryOmitsTimelinesThatItsRecoveryDidNotReach() {
+    TimelineHistory history = TimelineHistory.parse(9, "1\t0/10\tx\n2\t0/500\tx\n3\t0/400\tx\n");
+
+    assertThat(history.starts()).containsOnlyKeys(1, 2, 9);
+    assertThat(history.end(2)).contains(Lsn.parse("0/400"));
+  }
+
+  private RestorePlan plan(long second) throws Exception {
+    return catalog().plan(Instant.ofEpochSecond(second));
+  }
+
+  private static Range range(long from, long until) {
+    return new Range(Instant.ofEpochSecond(from), Instant.ofEpochSecond(until));
+  }
+
+  private Catalog catalog() throws Exception {
+    return new Catalog(
+        new Stanza(new TreeMap<>(Map.of(1, OLD)), backups, SIZE), files, new Model());
+  }
+
+  /** A record; a promotion to the given timeline, or a commit if that is 0. */
+  private record Entry(Instant time, int promotion) {}
+
+  private final class Timeline {
+    final DatabaseSystem system;
+    final int number;
+    final TreeMap<Long, Entry> records = new TreeMap<>();
+    String history = "";
+
+    Timeline(DatabaseSystem system, int number) {
+      this.system = system;
+      this.number = number;
+      timelines.put(List.of(system, number), this);
+    }
+
+    Timeline(DatabaseSystem system, int number, long promotedAt) {
+      this(system, number);
+      records.put(1L, new Entry(Instant.ofEpochSecond(promotedAt), number));
+    }
+
+    Timeline commit(long lsn, long second) {
+      records.put(lsn, new Entry(Instant.ofEpochSecond(second), 0));
+      return this;
+    }
+
+    Timeline backup(long lsn, long second) {
+      Instant time = Instant.ofEpochSecond(second);
+      Lsn at = new Lsn(lsn);
+      backups.add(
+          new Backup(
+              "b" + second,
+              "full",
+              system,
+              time,
+              time,
+              number,
+              at,
+              at,
+              0,
+              0,
+              false,
+              Optional.empty()));
+      return this;
+    }
+
+    /** Starts a timeline without a promotion record, as the end of a recovery does. */
+    Timeline recover(int next, long lsn) {
+      Timeline child = new Timeline(system, next);
+      child.records.putAll(records.headMap(lsn));
+      child.history = history + "%d\t%s\tx\n".formatted(number, new Lsn(lsn));
+      return child;
+    }
+
+    Timeline promote(int next, long lsn, long second) {
+      Timeline child = recover(next, lsn);
+      child.records.put(lsn, new Entry(Instant.ofEpochSecond(second), next));
+      return child;
+    }
+
+    Timeline archive(long first, long last) {
+      WalFiles own = files.computeIfAbsent(system, it -> new WalFiles());
+      own.addHistory(number);
+      for (long segment = last; segment >= first; segment--) {
+        own.addSegment(number, segment);
+      }
+      return this;
+    }
+  }
+
+  private final class Model implements WalArchive {
+    @Override
+    public String history(DatabaseSystem system, int timeline) {
+      return Objects.requireNonNull(timelines.get(List.of(system, timeline))).history;
+    }
+
+    @Override
+    public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before) {
+      assertThat(
+              Objects.requireNonNull(files.get(system)).has(segment.timeline(), segment.number()))
+          .as("%s is archived", segment)
+          .isTrue();
+      long start = segment.start().value();
+      Map<Integer, Instant> promotions = new HashMap<>();
+      Optional<Instant> commit = Optional.empty();
+      Optional<Instant> time = Optional.empty();
+      Optional<Lsn> position = Optional.empty();
+      for (Map.Entry<Long, Entry> each :
+          Objects.requireNonNull(timelines.get(List.of(system, segment.timeline())))
+              .records
+              .subMap(start, Math.min(start + SIZE, before.value()))
+              .entrySet()) {
+        time = Optional.of(each.getValue().time());
+        position = Optional.of(new Lsn(each.getKey()));
+        if (each.getValue().promotion() == 0) {
+          commit = time;
+        } else {
+          promotions.put(each.getValue().promotion(), time.get());
+        }
+      }
+      return new SegmentSummary(promotions, commit, time, position);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.playground.Operator.Outcome;
+import dev.regent.playground.cluster.Cluster;
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Status;
+import dev.regent.testing.Slow;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Enables backups on a running cluster, and uses the commands before and after a failover. */
+@OnPlayground(started = false)
+@Slow
+final class ScheduledBackupIT {
+  @Test
+  void oneSettingLeadsToOneVerifiedBackupFromTheStandby(TestCluster trial) throws Exception {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(":", -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "pgbackrest"))),
+        "SKIPPED: pgbackrest is not installed");
+    Cluster cluster = trial.cluster();
+    configure(cluster, "regent.timing.lease = 6s");
+    ClassArchive.start(cluster, trial::redundant);
+    Path repository = cluster.folder().resolve("repository");
+    cluster.plan().account().makeFolder(repository);
+    configure(cluster, "regent.backup { repository = \"%s\", port = 0 }".formatted(repository));
+    succeed(cluster, trial.primary(), "reload");
+    succeed(cluster, trial.primary(), "restart", "--pending");
+
+    trial.await("a restore test has passed", now -> logged(cluster, "the restore test passed") > 0);
+    Member standby = trial.standby();
+    assertThat(logged(cluster, "is complete (")).as("backups in the cluster").isEqualTo(1);
+    assertThat(Files.readString(standby.log())).contains("is complete (", "restore test passed");
+    JsonNode list = succeed(cluster, standby, "backup", "list", "--json").json();
+    assertThat(list.at("/backups/0/verification/failure").isNull()).isTrue();
+    assertThat(list.path("ranges")).hasSize(1);
+
+    sql(trial.primary(), cluster, "create table sale as select generate_series(1, 1000) as id");
+    Instant time = Instant.now();
+    sql(trial.primary(), cluster, "drop table sale");
+    Outcome dump =
+        succeed(cluster, standby, "restore", "--time=" + time, "--table=sale", "--database=app");
+    assertThat(dump.out().lines().filter(line -> line.matches("\\d+"))).hasSize(1000);
+
+    Status before = cluster.status();
+    trial.primary().kill();
+    trial.await("the standby serves", now -> now.servedAfter(before));
+    assertThat(succeed(cluster, standby, "backup", "--type=diff").out()).contains("is complete");
+    assertThat(succeed(cluster, standby, "backup", "list").out())
+        .contains("Restorable  from")
+        .doesNotContain("Gap");
+    assertThat(succeed(cluster, standby, "status").out())
+        .contains("restorable back to", "last verified")
+        .doesNotContain("BACKUP_REPOSITORY", "BACKUP_FAILED", "BACKUP_NOT_RESTORABLE");
+  }
+
+  private static void configure(Cluster cluster, String line) throws IOException {
+    Files.writeString(cluster.configuration(), line + "\n", StandardOpenOption.APPEND);
+  }
+
+  private static void sql(Member primary, Cluster cluster, String statement) throws Exception {
+    try (Client client = Client.of(primary, cluster.passwordFile())) {
+      client.run(statement);
+    }
+  }
+
+  private static Outcome succeed(Cluster cluster, Member member, String... words) throws Exception {
+    Outcome outcome = new Operator(cluster, member.name()).types(words);
+    System.out.println(outcome.err() + (outcome.out().length() < 3000 ? outcome.out() : "")); // DBG
+    assertThat(outcome.status()).as("%s", outcome).isZero();
+    return outcome;
+  }
+
+  private static long logged(Cluster cluster, String words) {
+    long count = 0;
+    for (Member member : cluster.dataMembers()) {
+      try (Stream<String> lines = Files.lines(member.log())) {
+        count += lines.filter(line -> line.contains(words)).count();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return count;
+  }
+}
