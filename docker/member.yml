@@ -24,7 +24,11 @@ services:
     # Shared memory for PostgreSQL's parallel workers.
     shm_size: 256m
     tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
-    volumes: ["data:/var/lib/regent", "${REGENT_CONFIGURATION:-/etc/regent}:/etc/regent:ro"]
+    volumes:
+      - data:/var/lib/regent
+      - ${REGENT_CONFIGURATION:-/etc/regent}:/etc/regent:ro
+      # Used on an arbiter with regent.backup.repository = "ARBITER:/var/lib/pgbackrest".
+      - backups:/var/lib/pgbackrest
     healthcheck:
       test: [CMD, regent-health, "${REGENT_STATUS_PORT:-7626}", "600"]
       interval: 1s
@@ -43,7 +47,10 @@ services:
     user: root
     working_dir: /root
     entrypoint: [tini, --, regent, setup]
+    # The keys for `--backup s3://…`, which are passed through if they are set.
+    environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY]
     volumes: [".:/root", "data:/var/lib/regent", "${REGENT_CONFIGURATION:-/etc/regent}:/etc/regent"]
 
 volumes:
   data:
+  backups:

@@ -1,16 +1,20 @@
 package dev.regent.node.addon.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.config.ArchiveCommand;
+import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.SettingsReader;
 import java.nio.file.Path;
@@ -71,8 +75,22 @@ public final class BackedUp implements AutoCloseable {
   /** Creates the database and the stanza. */
   public BackedUp asFirstPrimary() throws Exception {
     member.asFirstPrimary();
-    repository.pgBackRest().run(List.of("stanza-create"));
+    assertThat(Polling.until(Duration.ofMinutes(1), Duration.ofMillis(100), this::createStanza))
+        .isTrue();
     return this;
+  }
+
+  /** Returns false while {@code archive_command} holds the lock of a remote repository. */
+  private boolean createStanza() throws Exception {
+    try {
+      repository.pgBackRest().run(List.of("stanza-create"));
+      return true;
+    } catch (BackupException e) {
+      if (PgBackRest.isLocked(e)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   public Backup backUp() throws Exception {

@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.Catalog;
 import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.repository.Stanza;
@@ -142,7 +143,11 @@ final class RepositoryWatch {
       problems.clear(Activity.STANZA);
       return true;
     } catch (IOException e) {
-      problems.report(Activity.STANZA, unavailable(Failures.describe(e)));
+      if (PgBackRest.isLocked(e)) {
+        polling.reset(); // An archive_command holds the lock only for a moment.
+      } else {
+        problems.report(Activity.STANZA, unavailable(Failures.describe(e)));
+      }
       return false;
     }
   }

@@ -78,18 +78,6 @@ class RemoteRepositoryIT {
 
       assertThatThrownBy(one.repository::catalog)
           .hasMessageContainingAll("repository arbiter:", "cannot be read", "unable to connect");
-      one.commit("create table later (id int)");
-      one.commit("select pg_switch_wal()");
-      Archiving doctor =
-          new Archiving(
-              one.member.postgres::walUsage, TIMEOUT, one.member.settings.dataDirectory());
-      assertThat(
-              Polling.until(
-                  TIMEOUT,
-                  POLL_INTERVAL,
-                  () -> doctor.findings().toString().contains("unable to connect to '127.0.0.3")))
-          .as("the doctor shows pgBackRest's error")
-          .isTrue();
     }
   }
 

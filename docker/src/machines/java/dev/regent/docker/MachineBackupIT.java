@@ -1,0 +1,67 @@
+package dev.regent.docker;
+
+import static dev.regent.docker.MachineCluster.ARBITER;
+import static dev.regent.docker.MachineCluster.FIRST;
+import static dev.regent.docker.MachineCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** Backs up to the arbiter's machine and restores, on machines with systemd. */
+final class MachineBackupIT {
+  private static final String SALES = "select count(*) from sale";
+  private static final Map<String, Machine> MACHINES =
+      Map.of("pg-1", FIRST, "pg-2", SECOND, "arbiter", ARBITER);
+
+  @AfterAll
+  static void end() {
+    Machine.removeAll();
+  }
+
+  @Test
+  void setupEnablesBackupsThatRestoreATableAndTheClusterAfterAFailover() throws IOException {
+    MachineCluster cluster = MachineCluster.begin();
+    ARBITER.type("apt-get install --no-install-recommends pgbackrest >/dev/null");
+    TypedPage.read(Path.of("../docs/install/debian.md"))
+        .type(
+            "Create the cluster",
+            (machine, lines) ->
+                MACHINES
+                    .getOrDefault(machine, FIRST)
+                    .type(
+                        lines.replace(
+                            "regent setup --data",
+                            "regent setup --backup arbiter:/var/lib/pgbackrest --data")));
+    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.await.until(
+        "the schedule has taken and verified a backup",
+        MachineCluster.TIMEOUT,
+        () -> ARBITER.tryToType("regent status").output().contains("last verified"));
+    assertThat(SECOND.type("regent backup --type diff")).contains("is complete");
+
+    Machine old = cluster.primary();
+    MachineCluster.sql(old, "create table sale as select generate_series(1, 1000) as id");
+    String beforeFailover = MachineCluster.sql(old, "select clock_timestamp()");
+    old.kill();
+    Machine primary = cluster.primary();
+    old.start();
+    cluster.awaitRedundant(FIRST, SECOND);
+    MachineCluster.sql(primary, "insert into sale values (1001)");
+    String beforeDrop = MachineCluster.sql(primary, "select clock_timestamp()");
+    MachineCluster.sql(primary, "drop table sale");
+
+    old.type(
+        "regent restore --time '%s' --table sale --database postgres >sale.sql"
+            .formatted(beforeFailover));
+    assertThat(old.type("grep -cE '^[0-9]+$' sale.sql").strip()).isEqualTo("1000");
+
+    old.type("regent restore --time '%s' --yes".formatted(beforeDrop));
+    cluster.awaitRedundant(FIRST, SECOND);
+    assertThat(MachineCluster.sql(cluster.primary(), SALES)).isEqualTo("1001");
+    assertThat(old.type("regent backup verify")).contains("is verified");
+  }
+}
