@@ -17,11 +17,15 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Enables backups on a running cluster, and uses the commands before and after a failover. */
 @OnPlayground(started = false)
 @Slow
 final class ScheduledBackupIT {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackupIT.class);
+
   @Test
   void oneSettingLeadsToOneVerifiedBackupFromTheStandby(TestCluster trial) throws Exception {
     assumeTrue(
@@ -76,7 +80,7 @@ final class ScheduledBackupIT {
 
   private static Outcome succeed(Cluster cluster, Member member, String... words) throws Exception {
     Outcome outcome = new Operator(cluster, member.name()).types(words);
-    System.out.println(outcome.err() + (outcome.out().length() < 3000 ? outcome.out() : "")); // DBG
+    LOG.info("regent {}: {}", String.join(" ", words), outcome);
     assertThat(outcome.status()).as("%s", outcome).isZero();
     return outcome;
   }

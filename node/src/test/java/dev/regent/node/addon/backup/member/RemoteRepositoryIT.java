@@ -15,7 +15,6 @@ import dev.regent.node.addon.backup.repository.ChildProcess.Program;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.network.tls.TestCertificates;
-import dev.regent.node.observation.doctor.check.Archiving;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.FreePorts;

@@ -25,9 +25,13 @@ class ArchivingIT {
     Map<String, String> own =
         Map.of("archive_mode", "on", "archive_command", "cp %p '/no such folder/%f'");
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary()) {
-      Archiving check = new Archiving(one.postgres::walUsage, TIMEOUT, one.settings.dataDirectory());
+      Archiving check =
+          new Archiving(one.postgres::walUsage, TIMEOUT, one.settings.dataDirectory());
 
-      Polling.until(TIMEOUT, Duration.ofMillis(100), () -> remedy(check).filter(it -> it.contains("cp:")).isPresent());
+      Polling.until(
+          TIMEOUT,
+          Duration.ofMillis(100),
+          () -> remedy(check).filter(it -> it.contains("cp:")).isPresent());
 
       assertThat(remedy(check).orElseThrow())
           .contains("exit status 1: cp:", "/no such folder/", "No such file or directory");
