@@ -1,13 +1,13 @@
 package dev.regent.playground;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.WriterResult;
 import dev.regent.playground.screen.Screen;
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a demo.
@@ -85,28 +85,39 @@ record Result(
     return from.equals(to) ? from + ", as before" : from + " -> " + to;
   }
 
-  String json() {
-    ObjectNode json =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("fault", fault.name())
-            .put("acknowledged", verdict.acknowledged())
-            .put("lost", verdict.lost())
-            .put("unknown", verdict.unknown())
-            .put("unknownPresent", verdict.unknownPresent())
-            .put("outageMillis", verdict.outage().toMillis())
-            .put("backMillis", back.toMillis())
-            .put("state", cluster.folder().toString());
-    json.set("before", summary(before));
-    json.set("after", summary(after));
-    return json.toPrettyString();
+  /** The output of {@code --json}. */
+  record Output(
+      String fault,
+      long acknowledged,
+      long lost,
+      long unknown,
+      long unknownPresent,
+      long outageMillis,
+      long backMillis,
+      String state,
+      Summary before,
+      Summary after) {}
+
+  record Summary(@Nullable String primary, long epoch, long timeline) {
+    Summary(Status status) {
+      this(status.primary().orElse(null), status.epoch(), status.timeline());
+    }
   }
 
-  private static ObjectNode summary(Status status) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("primary", status.primary().orElse(null))
-        .put("epoch", status.epoch())
-        .put("timeline", status.timeline());
+  String json() {
+    return new ObjectMapper()
+        .valueToTree(
+            new Output(
+                fault.name(),
+                verdict.acknowledged(),
+                verdict.lost(),
+                verdict.unknown(),
+                verdict.unknownPresent(),
+                verdict.outage().toMillis(),
+                back.toMillis(),
+                cluster.folder().toString(),
+                new Summary(before),
+                new Summary(after)))
+        .toPrettyString();
   }
 }

@@ -1,10 +1,9 @@
 package dev.regent.node.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
@@ -185,14 +184,7 @@ final class AdoptCommand extends ResultCommand {
   private void result(
       NodeSettings settings, boolean marked, List<String> obstacles, List<String> remarks) {
     if (json) {
-      ObjectNode result =
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("member", settings.me().name().name())
-              .put("marked", marked);
-      obstacles.forEach(result.putArray("obstacles")::add);
-      remarks.forEach(result.putArray("remarks")::add);
-      print(result);
+      print(Json.line(new Output(settings.me().name().name(), marked, obstacles, remarks)));
     }
   }
 
@@ -211,4 +203,7 @@ final class AdoptCommand extends ResultCommand {
     return Confirmation.ask(spec, sentence + ". Type yes if you do not need their rows:")
         .equals("yes");
   }
+
+  /** The output of {@code --json}. */
+  record Output(String member, boolean marked, List<String> obstacles, List<String> remarks) {}
 }

@@ -1,9 +1,8 @@
 package dev.regent.node.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.network.certificates.Authority;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -74,27 +74,25 @@ final class CertificatesCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Instant now = Instant.now();
-    ObjectNode made = JsonNodeFactory.instance.objectNode();
-    ObjectNode ofMembers = made.putObject("members");
-    ObjectNode ofOperators = made.putObject("operators");
+    Output made = new Output(new LinkedHashMap<>(), new LinkedHashMap<>());
     try {
       Authority authority = Authority.in(folder, now);
       for (Map.Entry<String, String> member : members.entrySet()) {
         MemberId name = name(member.getKey());
         Path place = folder.resolve(name.name());
         authority.issue(place, name, member.getValue(), now);
-        ofMembers.put(name.name(), place.toString());
+        made.members().put(name.name(), place.toString());
         say("%s: %s".formatted(name, place));
       }
       for (String operator : operators) {
         MemberId name = name(operator);
         Path place = folder.resolve(name.name());
         authority.issueOperator(place, name, now);
-        ofOperators.put(name.name(), place.toString());
+        made.operators().put(name.name(), place.toString());
         say("operator %s: %s".formatted(name, place));
       }
       if (json) {
-        CommandOutput.line(spec, made);
+        CommandOutput.line(spec, Json.line(made));
       }
       return ExitStatus.OK;
     } catch (IOException | GeneralSecurityException e) {
@@ -115,4 +113,7 @@ final class CertificatesCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
   }
+
+  /** The output of {@code --json}. */
+  record Output(Map<String, String> members, Map<String, String> operators) {}
 }

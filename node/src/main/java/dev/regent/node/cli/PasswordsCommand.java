@@ -1,9 +1,8 @@
 package dev.regent.node.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.roles.Passwords;
@@ -38,18 +37,11 @@ final class PasswordsCommand extends ResultCommand {
     }
     try {
       Passwords.Outcome outcome = new Passwords(settings.postgres()).apply();
-      print(json ? document(outcome) : sentence(outcome));
+      print(json ? Json.line(outcome) : sentence(outcome));
       return ExitStatus.OK;
     } catch (PostgresException | IOException e) {
       return notDone(Failures.describe(e));
     }
-  }
-
-  private static ObjectNode document(Passwords.Outcome outcome) {
-    ObjectNode document = JsonNodeFactory.instance.objectNode();
-    outcome.changed().forEach(document.putArray("changed")::add);
-    outcome.missing().forEach(document.putArray("missing")::add);
-    return document;
   }
 
   private static String sentence(Passwords.Outcome outcome) {

@@ -5,18 +5,14 @@ import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.observation.doctor.Examination;
 import dev.regent.node.observation.doctor.Report;
-import dev.regent.protocol.text.PlainJson;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** {@code GET /regent/doctor}: this member's {@link Report}, for {@code regent doctor}. */
 public final class DoctorRoutes {
-  private static final ObjectMapper JSON = PlainJson.mapper();
 
   private final Supplier<Report> blank;
   private final Examination examination;
@@ -39,9 +35,6 @@ public final class DoctorRoutes {
                 () ->
                     onSuccess(
                         examination.findings(),
-                        findings ->
-                            JsonResponse.of(
-                                StatusCodes.OK,
-                                JSON.<ObjectNode>valueToTree(blank.get().with(findings))))));
+                        findings -> JsonResponse.of(StatusCodes.OK, blank.get().with(findings)))));
   }
 }

@@ -1,20 +1,31 @@
 package dev.regent.node.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.text.PlainJson;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Builds HTTP responses with pretty-printed JSON. */
 public final class JsonResponse {
+  private static final ObjectMapper JSON = PlainJson.mapper();
+
   private JsonResponse() {}
 
-  public static Route of(StatusCode code, ObjectNode document) {
+  /** Responds with a record, whose components are the keys. */
+  public static Route of(StatusCode code, Object document) {
     return Directives.complete(
-        code, HttpEntities.create(ContentTypes.APPLICATION_JSON, document.toPrettyString() + "\n"));
+        code,
+        HttpEntities.create(
+            ContentTypes.APPLICATION_JSON, JSON.valueToTree(document).toPrettyString() + "\n"));
+  }
+
+  /** Responds that this member cannot answer now. */
+  public static Route unavailable(String error) {
+    return of(StatusCodes.SERVICE_UNAVAILABLE, new Unavailable(error));
   }
 
   /**
@@ -23,12 +34,10 @@ public final class JsonResponse {
    * @param passing whether the reason is temporary, so that a retry may succeed
    */
   public static Route declined(StatusCode code, String reason, boolean passing) {
-    return of(
-        code,
-        PlainJson.NODES
-            .objectNode()
-            .put("accepted", false)
-            .put("reason", reason)
-            .put("passing", passing));
+    return of(code, new Declined(false, reason, passing));
   }
+
+  record Declined(boolean accepted, String reason, boolean passing) {}
+
+  record Unavailable(String error) {}
 }

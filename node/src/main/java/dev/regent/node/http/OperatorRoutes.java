@@ -7,11 +7,10 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.post;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
-import dev.regent.protocol.text.PlainJson;
+import java.util.List;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
@@ -60,20 +59,16 @@ public final class OperatorRoutes {
         answer ->
             switch (answer.isSuccess() ? answer.get() : unknown(answer.failed().get())) {
               case Answer.Accepted(String sentence) ->
-                  JsonResponse.of(
-                      StatusCodes.OK,
-                      PlainJson.NODES.objectNode().put("accepted", true).put("sentence", sentence));
+                  JsonResponse.of(StatusCodes.OK, new Accepted(true, sentence));
               case Answer.Declined(String reason, boolean passing) ->
                   JsonResponse.declined(StatusCodes.CONFLICT, reason, passing);
-              case Answer.SettingsRead read -> {
-                ObjectNode document =
-                    PlainJson.NODES
-                        .objectNode()
-                        .put("accepted", true)
-                        .put("sentence", "the members have read their configuration");
-                document.set("changes", ReloadSummary.written(read));
-                yield JsonResponse.of(StatusCodes.OK, document);
-              }
+              case Answer.SettingsRead read ->
+                  JsonResponse.of(
+                      StatusCodes.OK,
+                      new Reloaded(
+                          true,
+                          "the members have read their configuration",
+                          ReloadSummary.written(read)));
               case Answer.StatusReported other -> unexpectedAnswer();
               case Answer.WithRecord other -> unexpectedAnswer();
               case Answer.Confirmation other -> unexpectedAnswer();
@@ -91,4 +86,8 @@ public final class OperatorRoutes {
     LOG.warn("the command failed: {}", Failures.describe(failure));
     return new Answer.Declined("the command failed: see this member's log", true);
   }
+
+  record Accepted(boolean accepted, String sentence) {}
+
+  record Reloaded(boolean accepted, String sentence, List<ReloadSummary.Line> changes) {}
 }

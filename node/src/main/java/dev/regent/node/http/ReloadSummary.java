@@ -1,10 +1,8 @@
 package dev.regent.node.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.SettingChange;
 import dev.regent.protocol.messages.SettingChange.Result;
-import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.MemberId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,19 +70,19 @@ public final class ReloadSummary {
     return differences;
   }
 
-  /** The summary as JSON. */
-  static ArrayNode written(Answer.SettingsRead read) {
-    ArrayNode all = PlainJson.NODES.arrayNode();
-    read.changes()
-        .forEach(
+  /** The JSON form of a {@link SettingChange}. */
+  record Line(String member, String setting, String value, String result, String reason) {}
+
+  static List<Line> written(Answer.SettingsRead read) {
+    return read.changes().stream()
+        .map(
             change ->
-                all.addObject()
-                    .put("member", change.member().name())
-                    .put("setting", change.setting())
-                    .put("value", change.value())
-                    .put(
-                        "result", change.result().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                    .put("reason", change.reason()));
-    return all;
+                new Line(
+                    change.member().name(),
+                    change.setting(),
+                    change.value(),
+                    change.result().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                    change.reason()))
+        .toList();
   }
 }

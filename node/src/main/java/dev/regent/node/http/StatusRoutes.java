@@ -10,7 +10,6 @@ import dev.regent.node.observation.status.StatusDocument;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.text.PlainJson;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -64,10 +63,6 @@ public final class StatusRoutes {
 
   private static Route failed(Throwable failure) {
     LOG.warn("cannot report the status: {}", Failures.describe(failure));
-    return JsonResponse.of(
-        StatusCodes.SERVICE_UNAVAILABLE,
-        PlainJson.NODES
-            .objectNode()
-            .put("error", "this member cannot report its status now: see its log"));
+    return JsonResponse.unavailable("this member cannot report its status now: see its log");
   }
 }

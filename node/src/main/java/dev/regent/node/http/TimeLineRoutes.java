@@ -6,8 +6,6 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.protocol.text.PlainJson;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -20,7 +18,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  */
 public final class TimeLineRoutes {
   private final Supplier<TimeLine> reader;
-  private CompletableFuture<ObjectNode> reading = CompletableFuture.completedFuture(null);
+  private CompletableFuture<TimeLine> reading = CompletableFuture.completedFuture(null);
 
   /**
    * The merged history.
@@ -46,33 +44,20 @@ public final class TimeLineRoutes {
                         answer ->
                             answer.isSuccess()
                                 ? JsonResponse.of(StatusCodes.OK, answer.get())
-                                : JsonResponse.of(
-                                    StatusCodes.SERVICE_UNAVAILABLE,
-                                    PlainJson.NODES
-                                        .objectNode()
-                                        .put(
-                                            "error",
-                                            "cannot read the members' histories; try again")))));
+                                : JsonResponse.unavailable(
+                                    "cannot read the members' histories; try again"))));
   }
 
   /**
    * Reads the histories. Concurrent requests share one read, so that unauthenticated clients cannot
    * overload the members.
    */
-  private synchronized CompletableFuture<ObjectNode> read() {
+  private synchronized CompletableFuture<TimeLine> read() {
     if (reading.isDone()) {
       reading =
           CompletableFuture.supplyAsync(
-              () -> document(reader.get()),
-              task -> Thread.ofVirtual().name("history of all members").start(task));
+              reader, task -> Thread.ofVirtual().name("history of all members").start(task));
     }
     return reading;
-  }
-
-  private static ObjectNode document(TimeLine all) {
-    ObjectNode document = PlainJson.NODES.objectNode();
-    document.putArray("entries").addAll(all.entries());
-    all.silent().forEach(document.putArray("silent")::add);
-    return document;
   }
 }

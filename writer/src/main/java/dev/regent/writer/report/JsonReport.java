@@ -1,5 +1,6 @@
 package dev.regent.writer.report;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.writer.ledger.LedgerResult;
@@ -7,9 +8,9 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.function.Function;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the report as JSON. Times are epoch milliseconds, and unverified values are null. */
@@ -18,105 +19,154 @@ public final class JsonReport {
 
   /** Formats the report as a JSON object on one line, without a line feed. */
   public static String of(Report report) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("run", report.run());
-    json.put("seconds", rounded(report.seconds()));
-    json.put("hosts", report.hosts().stream().map(JsonReport::host).toList());
-    json.put("acknowledged", report.counts().acknowledged());
-    json.put("failed", report.counts().failed());
-    json.put("unknown", report.unknown());
-    json.put("lost", judged(report, LedgerResult::lost));
-    json.put("duplicated", judged(report, LedgerResult::duplicated));
-    json.put("phantom", judged(report, LedgerResult::phantom));
-    json.put("unknownPresent", judged(report, LedgerResult::unknownPresent));
-    putOutages(json, report.outages());
-    json.put("latency", report.latency().map(JsonReport::latency).orElse(null));
-    json.put("rate", rounded(report.rate()));
-    json.put("reads", report.reads().map(r -> reads(r, report.rate(r))).orElse(null));
-    json.put("finalPrimary", report.finalPrimary().orElse(null));
-    json.put("verdict", report.sentence());
-    json.put("lostIds", judged(report, LedgerResult::lostIds));
     try {
-      return new ObjectMapper().writeValueAsString(json);
+      return new ObjectMapper().writeValueAsString(document(report));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a report of maps, lists and numbers is always JSON", e);
+      throw new IllegalStateException("a report of records, lists and numbers is always JSON", e);
     }
   }
 
-  private static @Nullable Object judged(Report report, Function<LedgerResult, Object> number) {
-    return report.verdict().map(number).orElse(null);
+  record Document(
+      UUID run,
+      BigDecimal seconds,
+      List<HostWrites> hosts,
+      long acknowledged,
+      long failed,
+      long unknown,
+      @Nullable Long lost,
+      @Nullable Long duplicated,
+      @Nullable Long phantom,
+      @Nullable Long unknownPresent,
+      @JsonUnwrapped GapSummary outages,
+      @Nullable Percentiles latency,
+      BigDecimal rate,
+      @Nullable ReadSummary reads,
+      @Nullable String finalPrimary,
+      String verdict,
+      @Nullable List<Long> lostIds) {}
+
+  private static Document document(Report report) {
+    Optional<LedgerResult> ledger = report.verdict();
+    return new Document(
+        report.run(),
+        rounded(report.seconds()),
+        report.hosts().stream().map(HostWrites::new).toList(),
+        report.counts().acknowledged(),
+        report.counts().failed(),
+        report.unknown(),
+        ledger.map(LedgerResult::lost).orElse(null),
+        ledger.map(LedgerResult::duplicated).orElse(null),
+        ledger.map(LedgerResult::phantom).orElse(null),
+        ledger.map(LedgerResult::unknownPresent).orElse(null),
+        new GapSummary(report.outages()),
+        report.latency().map(Percentiles::new).orElse(null),
+        rounded(report.rate()),
+        report.reads().map(reads -> new ReadSummary(reads, report.rate(reads))).orElse(null),
+        report.finalPrimary().orElse(null),
+        report.sentence(),
+        ledger.map(LedgerResult::lostIds).orElse(null));
   }
 
-  private static Map<String, Object> host(HostTally tally) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("host", tally.host());
-    json.put("acknowledged", tally.acknowledged());
-    json.put("firstAcknowledgedAt", epochMillis(tally.firstAcknowledgedAt()));
-    json.put("lastAcknowledgedAt", epochMillis(tally.lastAcknowledgedAt()));
-    return json;
+  record HostWrites(
+      String host, long acknowledged, long firstAcknowledgedAt, long lastAcknowledgedAt) {
+    HostWrites(HostTally tally) {
+      this(
+          tally.host(),
+          tally.acknowledged(),
+          epochMillis(tally.firstAcknowledgedAt()),
+          epochMillis(tally.lastAcknowledgedAt()));
+    }
   }
 
-  private static void putOutages(Map<String, @Nullable Object> json, Outages outages) {
-    Gap longest = outages.longest();
-    boolean anyGap = longest.length().isPositive();
-    json.put("longestGapMillis", millis(longest.length()));
-    json.put("longestGapBeganAt", anyGap ? epochMillis(longest.beganAt()) : null);
-    json.put("notableGaps", outages.notable());
-    json.put("gaps", outages.listed().stream().map(JsonReport::gap).toList());
+  record GapSummary(
+      BigDecimal longestGapMillis,
+      @Nullable Long longestGapBeganAt,
+      long notableGaps,
+      List<ListedGap> gaps) {
+    GapSummary(Outages outages) {
+      this(
+          millis(outages.longest().length()),
+          outages.longest().length().isPositive() ? epochMillis(outages.longest().beganAt()) : null,
+          outages.notable(),
+          outages.listed().stream()
+              .map(gap -> new ListedGap(epochMillis(gap.beganAt()), millis(gap.length())))
+              .toList());
+    }
   }
 
-  private static Map<String, @Nullable Object> reads(Reads reads, double rate) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("readers", reads.readers());
-    json.put("served", reads.served());
-    json.put("servedByStandbys", reads.served(true));
-    json.put("servedByPrimary", reads.served(false));
-    json.put("failed", reads.failed());
-    json.put("rate", rounded(rate));
-    json.put("rowsBehind", reads.behind());
-    json.put("hosts", reads.hosts().stream().map(JsonReport::hostReads).toList());
-    putOutages(json, reads.outages());
-    json.put("faults", reads.faults());
-    json.put("listedFaults", reads.listed().stream().map(JsonReport::fault).toList());
-    return json;
+  record ListedGap(long beganAt, BigDecimal millis) {}
+
+  record ReadSummary(
+      int readers,
+      long served,
+      long servedByStandbys,
+      long servedByPrimary,
+      long failed,
+      BigDecimal rate,
+      long rowsBehind,
+      List<ReadHost> hosts,
+      @JsonUnwrapped GapSummary outages,
+      long faults,
+      List<ListedFault> listedFaults) {
+    ReadSummary(Reads reads, double rate) {
+      this(
+          reads.readers(),
+          reads.served(),
+          reads.served(true),
+          reads.served(false),
+          reads.failed(),
+          rounded(rate),
+          reads.behind(),
+          reads.hosts().stream().map(ReadHost::new).toList(),
+          new GapSummary(reads.outages()),
+          reads.faults(),
+          reads.listed().stream().map(ListedFault::new).toList());
+    }
   }
 
-  private static Map<String, Object> hostReads(HostReads host) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("host", host.host());
-    json.put("role", host.role());
-    json.put("served", host.reads());
-    json.put("rows", host.rows());
-    json.put("rowsBehind", host.behind());
-    json.put("firstServedAt", epochMillis(host.firstServedAt()));
-    json.put("lastServedAt", epochMillis(host.lastServedAt()));
-    return json;
+  record ReadHost(
+      String host,
+      String role,
+      long served,
+      long rows,
+      long rowsBehind,
+      long firstServedAt,
+      long lastServedAt) {
+    ReadHost(HostReads host) {
+      this(
+          host.host(),
+          host.role(),
+          host.reads(),
+          host.rows(),
+          host.behind(),
+          epochMillis(host.firstServedAt()),
+          epochMillis(host.lastServedAt()));
+    }
   }
 
-  private static Map<String, Object> fault(ReadFault fault) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("beganAt", epochMillis(fault.beganAt()));
-    json.put("millis", millis(fault.length()));
-    json.put("served", fault.reads());
-    json.put("failed", fault.failed());
-    json.put("rate", rounded(fault.rate()));
-    json.put("longestGapMillis", millis(fault.outage()));
-    return json;
+  record ListedFault(
+      long beganAt,
+      BigDecimal millis,
+      long served,
+      long failed,
+      BigDecimal rate,
+      BigDecimal longestGapMillis) {
+    ListedFault(ReadFault fault) {
+      this(
+          epochMillis(fault.beganAt()),
+          JsonReport.millis(fault.length()),
+          fault.reads(),
+          fault.failed(),
+          rounded(fault.rate()),
+          JsonReport.millis(fault.outage()));
+    }
   }
 
-  private static Map<String, Object> gap(Gap gap) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("beganAt", epochMillis(gap.beganAt()));
-    json.put("millis", millis(gap.length()));
-    return json;
-  }
-
-  private static Map<String, Object> latency(Latency latency) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("p50Millis", rounded(latency.p50Millis()));
-    json.put("p99Millis", rounded(latency.p99Millis()));
-    json.put("maxMillis", rounded(latency.maxMillis()));
-    return json;
+  record Percentiles(BigDecimal p50Millis, BigDecimal p99Millis, BigDecimal maxMillis) {
+    Percentiles(Latency latency) {
+      this(
+          rounded(latency.p50Millis()), rounded(latency.p99Millis()), rounded(latency.maxMillis()));
+    }
   }
 
   private static BigDecimal millis(Duration duration) {

@@ -6,12 +6,9 @@ import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
 import dev.regent.node.http.JsonResponse;
-import dev.regent.protocol.text.PlainJson;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -22,7 +19,6 @@ import org.apache.pekko.http.javadsl.server.Route;
  * {@link UpgradeReport}, and {@code GET /regent/rollback} a {@link RollbackReport}.
  */
 public final class UpgradeRoutes {
-  private static final ObjectMapper JSON = PlainJson.mapper();
 
   private final Supplier<UpgradeReport> upgrade;
   private final Supplier<RollbackReport> rollback;
@@ -45,6 +41,6 @@ public final class UpgradeRoutes {
   }
 
   private static Route page(Object report) {
-    return JsonResponse.of(StatusCodes.OK, JSON.<ObjectNode>valueToTree(report));
+    return JsonResponse.of(StatusCodes.OK, report);
   }
 }

@@ -1,9 +1,12 @@
 package dev.regent.node.cli.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -139,7 +142,7 @@ public final class AddCommand extends ResultCommand {
     Usage.checkSeconds(spec, "--timeout", timeout);
     Member added;
     try {
-      added = SettingsReader.configured(member().toString());
+      added = SettingsReader.configured(Json.line(member()));
     } catch (SettingsException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
@@ -157,25 +160,9 @@ public final class AddCommand extends ResultCommand {
   }
 
   /** Returns the options as an entry of the configuration's member list. */
-  private ObjectNode member() {
-    ObjectNode member =
-        JsonNodeFactory.instance.objectNode().put("name", name).put("role", role).put("host", host);
-    if (nosync) {
-      member.put("nosync", true);
-    }
-    putIfGiven(member, "port", port);
-    putIfGiven(member, "ring-port", ringPort);
-    putIfGiven(member, "postgres-port", postgresPort);
-    putIfGiven(member, "management-port", managementPort);
-    putIfGiven(member, "priority", priority);
-    putIfGiven(member, "site", site);
-    return member;
-  }
-
-  private static void putIfGiven(ObjectNode member, String key, @Nullable String value) {
-    if (value != null) {
-      member.put(key, value);
-    }
+  private ListEntry member() {
+    return new ListEntry(
+        name, role, host, nosync, port, ringPort, postgresPort, managementPort, priority, site);
   }
 
   private static boolean isRecorded(ClusterStatus told, Member added) {
@@ -237,4 +224,19 @@ public final class AddCommand extends ResultCommand {
               .put("ready", ready));
     }
   }
+
+  /** The values are strings, because the settings reader validates them. Defaults are left out. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
+  record ListEntry(
+      String name,
+      String role,
+      String host,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nosync,
+      @Nullable String port,
+      @Nullable String ringPort,
+      @Nullable String postgresPort,
+      @Nullable String managementPort,
+      @Nullable String priority,
+      @Nullable String site) {}
 }

@@ -1,8 +1,8 @@
 package dev.regent.node.cli.admin;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -90,10 +90,13 @@ public final class PauseCommand extends ResultCommand {
     }
     print(
         json
-            ? JsonNodeFactory.instance.objectNode().put("paused", pause)
+            ? Json.line(new Output(pause))
             : pause
                 ? "paused: no automatic failover until regent resume"
                 : "resumed: failover is automatic again");
     return ExitStatus.OK;
   }
+
+  /** The output of {@code --json}. */
+  record Output(boolean paused) {}
 }

@@ -1,10 +1,10 @@
 package dev.regent.node.cli.admin;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Terminal;
@@ -119,11 +119,7 @@ public final class ReinitCommand extends ResultCommand {
     }
     say("%s has a new copy, and follows the primary".formatted(name));
     if (json) {
-      print(
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("member", name)
-              .put("copy", done.get().copy().orElse("")));
+      print(Json.line(new Output(name, done.get().copy().orElse(""))));
     }
     return ExitStatus.OK;
   }
@@ -167,4 +163,7 @@ public final class ReinitCommand extends ResultCommand {
       open = false;
     }
   }
+
+  /** The output of {@code --json}. */
+  record Output(String member, String copy) {}
 }

@@ -1,8 +1,8 @@
 package dev.regent.node.cli.admin;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -92,7 +92,10 @@ public final class RemoveCommand extends ResultCommand {
 
   private void printJson() {
     if (json) {
-      print(JsonNodeFactory.instance.objectNode().put("member", name).put("removed", true));
+      print(Json.line(new Output(name, true)));
     }
   }
+
+  /** The output of {@code --json}. */
+  record Output(String member, boolean removed) {}
 }

@@ -1,9 +1,7 @@
 package dev.regent.node.cli.explain;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.protocol.text.PlainText;
 import java.io.PrintWriter;
 import java.util.Comparator;
@@ -70,7 +68,7 @@ public final class ExplainCommand implements Callable<Integer> {
     if (found.isEmpty()) {
       return unknown(PlainText.of(wanted, MAX_CODE_LENGTH), all);
     }
-    return print(json ? json(found.get()).toPrettyString() : text(found.get()));
+    return print(json ? Json.pretty(output(found.get())) : text(found.get()));
   }
 
   private int print(String text) {
@@ -93,19 +91,12 @@ public final class ExplainCommand implements Callable<Integer> {
             .toList());
   }
 
-  private static ObjectNode json(Section section) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("code", section.code())
-        .put("summary", section.summary())
-        .put("text", section.text())
-        .put("page", section.page());
+  private static Output output(Section section) {
+    return new Output(section.code(), section.summary(), section.text(), section.page());
   }
 
   private static String jsonList(List<Section> all) {
-    ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    all.forEach(section -> list.add(json(section)));
-    return list.toPrettyString();
+    return Json.pretty(all.stream().map(ExplainCommand::output).toList());
   }
 
   private int unknown(String wanted, List<Section> all) {
@@ -143,4 +134,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
     return previous[to.length()];
   }
+
+  /** The output of {@code --json}. */
+  record Output(String code, String summary, String text, String page) {}
 }

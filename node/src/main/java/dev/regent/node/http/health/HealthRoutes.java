@@ -10,11 +10,9 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.http.JsonResponse;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.settings.FormerNames;
-import dev.regent.protocol.text.PlainJson;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
@@ -85,33 +83,9 @@ public final class HealthRoutes {
                               ? StatusCodes.OK
                               : StatusCodes.SERVICE_UNAVAILABLE;
                       return method.equals(HttpMethods.GET)
-                          ? JsonResponse.of(code, document(now))
+                          ? JsonResponse.of(code, MemberDocument.of(now))
                           : complete(HttpResponse.create().withStatus(code));
                     })
                 : reject());
-  }
-
-  /** Uses Patroni's keys and values. */
-  static ObjectNode document(Observation member) {
-    ObjectNode document =
-        PlainJson.NODES
-            .objectNode()
-            .put("state", member.running() ? "running" : "stopped")
-            .put(
-                "role",
-                member.status().role().equals("standby") ? "replica" : member.status().role())
-            .put("timeline", member.status().timeline());
-    if (member.inSync() && member.status().role().equals("standby")) {
-      document.put("sync_standby", true);
-    }
-    if (member.receiving()) {
-      document.put("replication_state", "streaming");
-    }
-    member
-        .lag()
-        .ifPresent(
-            lag ->
-                document.put("receive_lag", lag.unreceived()).put("replay_lag", lag.unreplayed()));
-    return document;
   }
 }

@@ -4,14 +4,18 @@ import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import dev.regent.node.http.JsonResponse;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.protocol.text.PlainJson;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -50,62 +54,68 @@ public final class PatroniRoutes {
                         answer ->
                             answer.isSuccess()
                                 ? JsonResponse.of(StatusCodes.OK, document(answer.get()))
-                                : JsonResponse.of(
-                                    StatusCodes.SERVICE_UNAVAILABLE,
-                                    PlainJson.NODES
-                                        .objectNode()
-                                        .put(
-                                            "error",
-                                            "this member cannot report the cluster's status: ask another member")))));
+                                : JsonResponse.unavailable(
+                                    "this member cannot report the cluster's status: ask another member"))));
   }
 
-  private static ObjectNode document(String cluster, Observation member) {
-    ObjectNode document = HealthRoutes.document(member);
-    if (member.status().clusterState().filter(state -> state.paused()).isPresent()) {
-      document.put("pause", true);
-    }
-    document
-        .putObject("patroni")
-        .put("version", API_VERSION)
-        .put("scope", cluster)
-        .put("name", member.status().member().name());
-    return document;
+  record Patroni(String version, String scope, String name) {}
+
+  record Node(
+      @JsonUnwrapped MemberDocument member,
+      @JsonInclude(Include.NON_DEFAULT) boolean pause,
+      Patroni patroni) {}
+
+  record Cluster(
+      List<Entry> members, @JsonInclude(Include.NON_DEFAULT) boolean pause, String scope) {}
+
+  /**
+   * One member in {@code /cluster}.
+   *
+   * @param timeline 0 if it is unknown, because check-patroni fails without this key
+   * @param lag a number of bytes or "unknown"; empty for the leader
+   */
+  @JsonInclude(Include.NON_ABSENT)
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  record Entry(
+      String name,
+      String role,
+      String state,
+      String apiUrl,
+      String host,
+      int port,
+      int timeline,
+      Optional<Object> lag) {}
+
+  private static Node document(String cluster, Observation member) {
+    return new Node(
+        MemberDocument.of(member),
+        member.status().clusterState().filter(state -> state.paused()).isPresent(),
+        new Patroni(API_VERSION, cluster, member.status().member().name()));
   }
 
-  private static ObjectNode document(ClusterStatus status) {
-    ObjectNode document = PlainJson.NODES.objectNode();
-    ArrayNode members = document.putArray("members");
+  private static Cluster document(ClusterStatus status) {
     String primary = status.clusterState().map(ClusterStatus.RecordedState::primary).orElse("");
-    for (MemberRow row : status.members()) {
-      if (row.postgresPort().isPresent()) {
-        members.add(entry(row, row.isPrimary() && row.member().equals(primary)));
-      }
-    }
-    if (status.clusterState().filter(ClusterStatus.RecordedState::paused).isPresent()) {
-      document.put("pause", true);
-    }
-    return document.put("scope", status.cluster());
+    return new Cluster(
+        status.members().stream()
+            .filter(row -> row.postgresPort().isPresent())
+            .map(row -> entry(row, row.isPrimary() && row.member().equals(primary)))
+            .toList(),
+        status.clusterState().filter(ClusterStatus.RecordedState::paused).isPresent(),
+        status.cluster());
   }
 
-  private static ObjectNode entry(MemberRow row, boolean isLeader) {
+  private static Entry entry(MemberRow row, boolean isLeader) {
     boolean isSynchronous = row.isStandby() && row.inSync();
-    ObjectNode entry =
-        PlainJson.NODES
-            .objectNode()
-            .put("name", row.member())
-            .put("role", isLeader ? "leader" : isSynchronous ? "sync_standby" : "replica")
-            .put("state", state(row))
-            .put(
-                "api_url",
-                "http://%s/patroni".formatted(MemberRow.address(row.host(), row.managementPort())))
-            .put("host", row.host())
-            .put("port", row.postgresPort().orElseThrow());
-    entry.put("timeline", row.timeline().orElse(0)); // check-patroni fails without this key.
-    if (!isLeader) {
-      row.lagBytes()
-          .ifPresentOrElse(lag -> entry.put("lag", lag), () -> entry.put("lag", "unknown"));
-    }
-    return entry;
+    Object lag = row.lagBytes().isPresent() ? row.lagBytes().get() : "unknown";
+    return new Entry(
+        row.member(),
+        isLeader ? "leader" : isSynchronous ? "sync_standby" : "replica",
+        state(row),
+        "http://%s/patroni".formatted(MemberRow.address(row.host(), row.managementPort())),
+        row.host(),
+        row.postgresPort().orElseThrow(),
+        row.timeline().orElse(0),
+        isLeader ? Optional.empty() : Optional.of(lag));
   }
 
   /**

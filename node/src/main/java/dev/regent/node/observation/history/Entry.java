@@ -9,6 +9,7 @@ import dev.regent.protocol.text.PlainText;
 import dev.regent.protocol.values.MemberId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,15 +28,20 @@ public record Entry(long number, String kind, String json) {
    */
   private static final int MAX_SENTENCE_LENGTH = 4000;
 
+  /** One line of the history file. */
+  record Stored(
+      long number, String at, String member, String kind, String sentence, Map<String, ?> facts) {}
+
   static Entry of(long number, Instant at, MemberId member, Change change) {
     String json =
-        JSON.createObjectNode()
-            .put("number", number)
-            .put("at", at.truncatedTo(ChronoUnit.MILLIS).toString())
-            .put("member", member.name())
-            .put("kind", change.kind().key())
-            .put("sentence", PlainText.of(change.sentence(), MAX_SENTENCE_LENGTH))
-            .set("facts", JSON.valueToTree(change.facts()))
+        JSON.valueToTree(
+                new Stored(
+                    number,
+                    at.truncatedTo(ChronoUnit.MILLIS).toString(),
+                    member.name(),
+                    change.kind().key(),
+                    PlainText.of(change.sentence(), MAX_SENTENCE_LENGTH),
+                    change.facts()))
             .toString();
     return new Entry(number, change.kind().key(), json);
   }

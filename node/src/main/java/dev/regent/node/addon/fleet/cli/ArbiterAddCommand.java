@@ -1,11 +1,11 @@
 package dev.regent.node.addon.fleet.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.regent.node.addon.fleet.clusters.Bundle;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedInputStream;
@@ -65,7 +65,7 @@ final class ArbiterAddCommand implements Callable<Integer> {
       CommandOutput.line(
           spec,
           json
-              ? JsonNodeFactory.instance.objectNode().put("cluster", added.name())
+              ? Json.line(new ClusterOutput(added.name()))
               : "%s is added: regent status --all will show it in a few seconds"
                   .formatted(added.name()));
       return ExitStatus.OK;

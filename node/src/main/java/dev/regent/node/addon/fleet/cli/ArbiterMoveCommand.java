@@ -1,8 +1,5 @@
 package dev.regent.node.addon.fleet.cli;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.addon.fleet.clusters.Destination;
 import dev.regent.node.addon.fleet.clusters.MoveReceiver;
@@ -11,6 +8,7 @@ import dev.regent.node.addon.fleet.clusters.RemoteDestination;
 import dev.regent.node.cli.admin.MoveRequest;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedReader;
@@ -102,8 +100,8 @@ final class ArbiterMoveCommand implements Callable<Integer> {
   @Option(names = "--pipes", hidden = true)
   private @Nullable Path pipes;
 
-  private final ArrayNode moved = JsonNodeFactory.instance.arrayNode();
-  private final ArrayNode failed = JsonNodeFactory.instance.arrayNode();
+  private final List<String> moved = new ArrayList<>();
+  private final List<Failure> failed = new ArrayList<>();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -200,7 +198,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
   }
 
   private void fail(String cluster, String reason) {
-    failed.add(JsonNodeFactory.instance.objectNode().put("cluster", cluster).put("reason", reason));
+    failed.add(new Failure(cluster, reason));
     ExitStatus.notDone(spec, "%s: %s".formatted(cluster, reason));
   }
 
@@ -212,10 +210,13 @@ final class ArbiterMoveCommand implements Callable<Integer> {
 
   private void printJson() {
     if (json) {
-      ObjectNode result = JsonNodeFactory.instance.objectNode();
-      result.set("moved", moved);
-      result.set("failed", failed);
-      CommandOutput.line(spec, result);
+      CommandOutput.line(spec, Json.line(new Output(moved, failed)));
     }
   }
+
+  /** The output of {@code --json}. */
+  record Output(List<String> moved, List<Failure> failed) {}
+
+  /** A cluster that was not moved. */
+  record Failure(String cluster, String reason) {}
 }

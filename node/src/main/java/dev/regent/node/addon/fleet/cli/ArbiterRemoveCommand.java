@@ -1,9 +1,9 @@
 package dev.regent.node.addon.fleet.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class ArbiterRemoveCommand implements Callable<Integer> {
       CommandOutput.line(
           spec,
           json
-              ? JsonNodeFactory.instance.objectNode().put("cluster", name)
+              ? Json.line(new ClusterOutput(name))
               : "%s is removed%s"
                   .formatted(
                       name,
