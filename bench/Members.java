@@ -1,8 +1,9 @@
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.fleet.process.WithoutManifests;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.core.witness.LocalRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.network.certificates.Authority;
@@ -20,7 +21,6 @@ import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.MemberTls;
 import dev.regent.node.observation.status.FindingsWatch;
 import dev.regent.node.runtime.EventLoop;
-import dev.regent.node.addon.fleet.process.WithoutManifests;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
@@ -186,7 +186,7 @@ class Members {
                     false,
                     Optional.empty(),
                     LEASE,
-                    DurableRecord.in(record));
+                    new LocalRecord(record));
             var voter =
                 context.spawn(
                     Witness.create(identity, peers, context.getSelf(), trouble -> {}), "witness");

@@ -27,12 +27,6 @@ final class Codec {
    */
   private static final Set<String> SUPPORTED_MANIFESTS = Set.of("a", "b", "d", "e");
 
-  /**
-   * The path of Pekko's receptionist. Regent does not use it, but Pekko starts it together with
-   * gossip, and it sends occasional messages. Those messages are dropped without a warning.
-   */
-  private static final String RECEPTIONIST = "/system/clusterReceptionist/";
-
   private final ExtendedActorSystem system;
   private final MessageFilter filter;
   private final OncePerMinute<Class<?>> logLimit = new OncePerMinute<>();
@@ -64,7 +58,7 @@ final class Codec {
     if (frame.serializer() == REMOTING_SERIALIZER) {
       return SUPPORTED_MANIFESTS.contains(frame.manifest()) ? read(frame, bytes) : Optional.empty();
     }
-    if (frame.sender().contains(RECEPTIONIST)) {
+    if (GossipFilter.isReceptionist(frame.sender())) {
       return Optional.empty();
     }
     return filter.admits(frame.serializer(), frame.manifest(), bytes)

@@ -27,6 +27,15 @@ final class GossipFilter {
 
   private GossipFilter() {}
 
+  /**
+   * Whether the sender is Pekko's receptionist. Regent does not use it, but Pekko starts it
+   * together with gossip, and it sends occasional messages. Those messages are dropped without a
+   * warning.
+   */
+  static boolean isReceptionist(String sender) {
+    return sender.contains("/system/clusterReceptionist/");
+  }
+
   static boolean admits(int serializer, String manifest, byte[] message) {
     try {
       if (serializer == SELECTION_SERIALIZER) {

@@ -99,7 +99,10 @@ public final class Journal {
   public void sweep(Collection<Path> witnesses) throws IOException {
     Set<Path> old = new HashSet<>(folder.allButNewest(KEPT_JOURNALS));
     old.remove(folder.file(name));
-    for (Path each : old.isEmpty() ? List.<Path>of() : witnesses) {
+    if (old.isEmpty()) {
+      return;
+    }
+    for (Path each : witnesses) {
       new RecordFile(folder.disk(), each)
           .read()
           .flatMap(RecordFormat.Content::bookmark)

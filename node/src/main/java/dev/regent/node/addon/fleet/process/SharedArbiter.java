@@ -69,7 +69,7 @@ public final class SharedArbiter {
   private final Journal journal;
   private final List<AddOn> addOns;
   private final FleetOverview overview;
-  private final ElectionWarmUp practice = new ElectionWarmUp(Path.of("/dev/shm"));
+  private final ElectionWarmUp electionWarmUp = new ElectionWarmUp(Path.of("/dev/shm"));
   private final ResourceMonitor load = new ResourceMonitor(EventLoop::processorNanos);
   private final ExecutorService starts =
       Executors.newFixedThreadPool(
@@ -175,7 +175,7 @@ public final class SharedArbiter {
     List<ActorSystem<?>> running = all().stream().flatMap(it -> it.control().stream()).toList();
     try {
       if (!running.isEmpty()) {
-        practice.upTo(running.size() * WARMUP_ELECTIONS_PER_CLUSTER, running.getFirst());
+        electionWarmUp.upTo(running.size() * WARMUP_ELECTIONS_PER_CLUSTER, running.getFirst());
       }
       // Without the warm-up, the first elections are merely slower.
     } catch (IOException | RuntimeException e) {
