@@ -46,8 +46,6 @@ class WordingTest {
           // The doctor compares these keys between members of different versions.
           "InstalledSoftware.java",
               List.of("sorting rules of ICU", "sorting rules of the C library"),
-          // This is the released name of a check in the doctor's output.
-          "CollationVersions.java", List.of("sorting rules"),
           // This is the value of the key "order" in the history's JSON and in hooks.
           "CommandAudit.java", List.of("clone %s anew"));
 

@@ -14,7 +14,7 @@ public interface Check {
    */
   List<Finding> findings() throws Exception;
 
-  /** Returns the check's name for messages. A renamed class overrides this to keep the name. */
+  /** Returns the check's name for messages. */
   default String name() {
     return getClass().getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(ROOT);
   }

@@ -24,11 +24,6 @@ public record CloneDiskSpace(
           + " > 0";
 
   @Override
-  public String name() {
-    return "clone room";
-  }
-
-  @Override
   public List<Finding> findings() throws IOException {
     List<Finding> findings = new ArrayList<>();
     for (List<String> row : postgres.apply(SIZE).toCompletableFuture().join()) {

@@ -24,11 +24,6 @@ public record CollationVersions(Function<String, CompletionStage<List<List<Strin
       """;
 
   @Override
-  public String name() {
-    return "sorting rules";
-  }
-
-  @Override
   public List<Finding> findings() {
     List<List<String>> databases = postgres.apply(MISMATCH_QUERY).toCompletableFuture().join();
     if (databases.isEmpty()) {

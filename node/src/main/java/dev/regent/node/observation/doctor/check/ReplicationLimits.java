@@ -27,11 +27,6 @@ public record ReplicationLimits(Function<String, CompletionStage<List<List<Strin
       """;
 
   @Override
-  public String name() {
-    return "taken by clients";
-  }
-
-  @Override
   public List<Finding> findings() {
     return postgres.apply(NEAR_LIMIT_QUERY).toCompletableFuture().join().stream()
         .map(row -> finding(row.get(0), row.get(1), row.get(2)))

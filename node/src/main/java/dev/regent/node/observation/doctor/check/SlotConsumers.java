@@ -16,11 +16,6 @@ import java.util.function.Supplier;
 /** Finds logical replication slots whose consumers cannot continue, now or after a failover. */
 public record SlotConsumers(Supplier<CompletionStage<WalUsage>> wal) implements Check {
   @Override
-  public String name() {
-    return "slot readers";
-  }
-
-  @Override
   public List<Finding> findings() {
     List<Slot> slots =
         wal.get().toCompletableFuture().join().slots().stream()

@@ -23,11 +23,6 @@ public record WalDiskSpace(Function<String, CompletionStage<List<List<String>>>>
       select pg_size_bytes(current_setting('max_slot_wal_keep_size')) - sum(size) from pg_ls_waldir()""";
 
   @Override
-  public String name() {
-    return "disk room";
-  }
-
-  @Override
   public List<Finding> findings() throws IOException {
     List<Finding> findings = new ArrayList<>();
     for (List<String> row : postgres.apply(WAL_GROWTH_QUERY).toCompletableFuture().join()) {
