@@ -72,6 +72,13 @@ x-data-environment: &data-environment
   # The keys of a backup repository in an S3-compatible store.
   PGBACKREST_REPO1_S3_KEY:
   PGBACKREST_REPO1_S3_KEY_SECRET:
+  # The official PostgreSQL image's variables for a new cluster.
+  POSTGRES_USER:
+  POSTGRES_PASSWORD:
+  POSTGRES_PASSWORD_FILE:
+  POSTGRES_DB:
+  POSTGRES_INITDB_ARGS:
+  TZ:
 
 # Mount the folder instead of application.conf itself. Many editors save by replacing the file, and a mounted file would
 # keep its old content.
@@ -96,6 +103,7 @@ services:
       network: host
       secrets: [extra_ca]
     command: [secrets]
+    environment: [POSTGRES_USER, POSTGRES_PASSWORD]
     restart: "no"
     network_mode: none
     cap_drop: [ALL]

@@ -23,6 +23,8 @@ services:
     stop_grace_period: 60s
     # Shared memory for PostgreSQL's parallel workers.
     shm_size: 256m
+    # The official image's variables for a new cluster are passed through if they are set.
+    environment: [POSTGRES_USER, POSTGRES_PASSWORD, POSTGRES_PASSWORD_FILE, POSTGRES_DB, POSTGRES_INITDB_ARGS, TZ]
     tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
     volumes:
       - data:/var/lib/regent
@@ -47,8 +49,8 @@ services:
     user: root
     working_dir: /root
     entrypoint: [tini, --, regent, setup]
-    # The keys for `--backup s3://…`, which are passed through if they are set.
-    environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY]
+    # The keys for `--backup s3://…` and the official image's superuser, which are passed through if they are set.
+    environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, POSTGRES_USER, POSTGRES_PASSWORD]
     volumes: [".:/root", "data:/var/lib/regent", "${REGENT_CONFIGURATION:-/etc/regent}:/etc/regent"]
 
 volumes:

@@ -125,3 +125,22 @@ tests:
             exp_annotations:
               summary: Regent reports the problem UNLOGGED_TABLES.
               description: Run regent status, and regent explain UNLOGGED_TABLES for details.
+
+  - name: a forgotten slot holds back vacuum until a database approaches wraparound
+    interval: 1m
+    input_series:
+      - {series: 'regent_xmin_horizon_age{member="pg-1", kind="slot", holder="cdc"}', values: "1100000000x70"}
+      - {series: 'regent_database_xid_age{member="pg-1", database="app"}', values: "1100000000x70"}
+    alert_rule_test:
+      - eval_time: 61m
+        alertname: RegentVacuumHeldBack
+        exp_alerts:
+          - exp_labels: {severity: warning, code: VACUUM_HELD_BACK, member: pg-1, kind: slot, holder: cdc}
+            exp_annotations:
+              summary: cdc (slot) holds back vacuum on pg-1.
+      - eval_time: 1m
+        alertname: RegentWraparoundApproaches
+        exp_alerts:
+          - exp_labels: {severity: critical, code: WRAPAROUND_APPROACHING, database: app}
+            exp_annotations:
+              summary: The database app is over halfway to wraparound.

@@ -87,3 +87,14 @@ groups:
         labels: {severity: warning, code: CERTIFICATE_EXPIRING}
         annotations:
           summary: "The certificate of {{ $labels.member }} expires in {{ $value | humanizeDuration }}."
+      - alert: RegentVacuumHeldBack
+        expr: regent_xmin_horizon_age > 1e6
+        for: 1h
+        labels: {severity: warning, code: VACUUM_HELD_BACK}
+        annotations:
+          summary: "{{ $labels.holder }} ({{ $labels.kind }}) holds back vacuum on {{ $labels.member }}."
+      - alert: RegentWraparoundApproaches
+        expr: max by (database) (regent_database_xid_age > 1e9 or regent_database_multixact_age > 1e9)
+        labels: {severity: critical, code: WRAPAROUND_APPROACHING}
+        annotations:
+          summary: "The database {{ $labels.database }} is over halfway to wraparound."

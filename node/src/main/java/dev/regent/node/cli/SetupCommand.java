@@ -30,8 +30,8 @@ final class SetupCommand implements Callable<Integer> {
         .description(
             "Makes this machine a member of a cluster. Run it as root.",
             "Without --join, run it on the first machine: it creates a bundle for each"
-                + " member and changes nothing else. Without any options it prompts for the"
-                + " members.",
+                + " member, with memory settings that fit this machine, and changes nothing else."
+                + " Without any options it prompts for the members.",
             "Then run it with --join on every machine. It checks the machine and its"
                 + " connections to and from the running members, and starts the member that"
                 + " the bundle describes. Do this last on the machine that created the"

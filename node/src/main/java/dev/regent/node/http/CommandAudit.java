@@ -52,7 +52,8 @@ public final class CommandAudit {
       case OperatorCommand.Pause pause -> "pause";
       case OperatorCommand.Resume resume -> "resume";
       case OperatorCommand.Reload reload -> "reload";
-      case OperatorCommand.Restart(MemberId member) -> "restart PostgreSQL of " + member.name();
+      case OperatorCommand.Restart(MemberId member, boolean lowerLimits) ->
+          "restart PostgreSQL of " + member.name();
       case OperatorCommand.Add(var member) ->
           "add %s at %s:%d".formatted(member.name().name(), member.hostInAddress(), member.port());
       case OperatorCommand.Remove(MemberId member) -> "remove " + member.name();

@@ -40,7 +40,8 @@ public final class CommandDocument {
       case "pause" -> new OperatorCommand.Pause();
       case "resume" -> new OperatorCommand.Resume(document.path("force").asBoolean());
       case "reload" -> new OperatorCommand.Reload();
-      case "restart" -> new OperatorCommand.Restart(named(document));
+      case "restart" ->
+          new OperatorCommand.Restart(named(document), document.path("lowerLimits").asBoolean());
       case "add" -> new OperatorCommand.Add(member(document.path("member")));
       case "remove" -> new OperatorCommand.Remove(named(document));
       case "move" -> new OperatorCommand.Move(named(document), host(document));
@@ -84,8 +85,11 @@ public final class CommandDocument {
       case OperatorCommand.Resume(boolean force) ->
           document.put("order", "resume").put("force", force);
       case OperatorCommand.Reload reload -> document.put("order", "reload");
-      case OperatorCommand.Restart(MemberId member) ->
-          document.put("order", "restart").put("member", member.name());
+      case OperatorCommand.Restart(MemberId member, boolean lowerLimits) ->
+          document
+              .put("order", "restart")
+              .put("member", member.name())
+              .put("lowerLimits", lowerLimits);
       case OperatorCommand.Add(Member member) ->
           document.put("order", "add").set("member", written(member));
       case OperatorCommand.Remove(MemberId member) ->

@@ -10,17 +10,25 @@ import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.RestoreFolder;
 import dev.regent.node.postgres.inspection.Inspection;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.InitScripts;
 import dev.regent.node.postgres.process.Initdb;
+import dev.regent.node.postgres.process.SingleUser;
+import dev.regent.node.postgres.roles.ImageUser;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
+import dev.regent.node.settings.ImageVariables;
 import dev.regent.protocol.values.MemberId;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the database of a new cluster: an empty one, unless a backup was restored for it. */
 final class Bootstrap {
+  private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
+
   /**
    * PostgreSQL's usual defaults for the WAL size. They are set explicitly, because initdb would
    * otherwise scale both settings with the WAL segment size.
@@ -30,6 +38,7 @@ final class Bootstrap {
   private final MemberId me;
   private final DataFolder folder;
   private final Configuration configuration;
+  private final Commands commands;
   private final Initdb initdb;
   private final RolesAndDatabases rolesAndDatabases;
 
@@ -37,32 +46,43 @@ final class Bootstrap {
       MemberId me,
       DataFolder folder,
       Configuration configuration,
+      Commands commands,
       Initdb initdb,
       RolesAndDatabases rolesAndDatabases) {
     this.me = me;
     this.folder = folder;
     this.configuration = configuration;
+    this.commands = commands;
     this.initdb = initdb;
     this.rolesAndDatabases = rolesAndDatabases;
   }
 
-  DataDirectory.Present run() throws IOException, InterruptedException {
+  DataDirectory.Present run() throws Exception {
+    return run(new ImageVariables(System.getenv()), InitScripts.FOLDER);
+  }
+
+  /** Creates the system as the official image's variables and scripts describe it. */
+  DataDirectory.Present run(ImageVariables variables, Path scripts) throws Exception {
     if (!folder.isAbsent()) {
       throw new PostgresException(folder.data + " is not empty");
     }
     if (new RestoreFolder(folder.data).founding() == RestoreFolder.Founding.CONFIRMED) {
       return new RestoreSwitch(me, folder).found();
     }
+    ImageUser user = new ImageUser(variables);
+    variables.unsupported().forEach(LOG::warn);
     folder.side.clearInitdb();
     Path side = folder.side.initdb;
     int majorVersion = folder.binariesMajorVersion();
-    initdb.run(side, majorVersion);
+    initdb.run(side, majorVersion, variables.initdbArguments());
     Files.writeString(side.resolve("postgresql.conf"), SIZES, StandardOpenOption.APPEND);
     // The configuration is written before the server's first start, so that pg_control records
     // Regent's values of max_connections and the other limits that a standby must match.
     configuration.changeRuntime(side, old -> RuntimeSettings.EMPTY);
     configuration.generate(side, majorVersion, Map.of());
     rolesAndDatabases.fresh(side, majorVersion);
+    user.create(new SingleUser(commands), side);
+    new InitScripts(commands, scripts).run(side, variables);
     new CopyFile(me, side).write(CopyFile.fresh(me));
     ControlFile.of(side); // Validate pg_control before moving the directory into place.
     folder.side.adoptInitdb();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Checks the running server without changing it. {@code Postgres} documents the methods. */
 final class Diagnostics {
@@ -44,7 +45,10 @@ final class Diagnostics {
   }
 
   Optional<Finding> loginProblem() {
-    return components.postmaster.runs() ? components.sessions.loginProblem() : Optional.empty();
+    // A standby that is lowering its limits is expected to reject logins, and reports that itself.
+    return components.postmaster.runs() && components.lowerLimits.finding().isEmpty()
+        ? components.sessions.loginProblem()
+        : Optional.empty();
   }
 
   boolean refusesLogins() {
@@ -62,6 +66,13 @@ final class Diagnostics {
                     + " application.conf: "
                     + reason,
                 "correct regent.postgres in application.conf, then run regent reload"));
+  }
+
+  List<Finding> standbyProblems() {
+    return Stream.concat(
+            components.replayConflicts.finding().stream(),
+            components.lowerLimits.finding().stream())
+        .toList();
   }
 
   CompletionStage<List<List<String>>> ask(String query) {

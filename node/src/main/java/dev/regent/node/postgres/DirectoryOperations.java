@@ -54,7 +54,7 @@ final class DirectoryOperations {
   CompletionStage<DataDirectory.Present> initialize() {
     return Calls.call(
         "creating the database (initdb)",
-        INITIALIZE_TIMEOUT,
+        Timeouts.LONG, // Each step has its own limit, and an init script may take hours.
         () -> {
           components.startupCleanup.run();
           return components.inspection.isToBeAdopted()

@@ -269,6 +269,16 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
+  public List<Finding> standbyProblems() {
+    return diagnostics.standbyProblems();
+  }
+
+  @Override
+  public void lowerLimitsAtNextStart(boolean lower) {
+    components.lowerLimits.request(lower);
+  }
+
+  @Override
   public CompletionStage<List<List<String>>> ask(String query) {
     return diagnostics.ask(query);
   }

@@ -37,6 +37,7 @@ import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.process.SingleUser;
 import dev.regent.node.postgres.replication.ArchiveCheck;
 import dev.regent.node.postgres.replication.FailoverSlots;
+import dev.regent.node.postgres.replication.Impostors;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.replication.ReplicationQuery;
 import dev.regent.node.postgres.replication.SlotCopies;
@@ -52,11 +53,13 @@ import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.roles.SupervisorRole;
 import dev.regent.node.postgres.server.Checkpointer;
 import dev.regent.node.postgres.server.HbaClientAccess;
+import dev.regent.node.postgres.server.LowerLimits;
 import dev.regent.node.postgres.server.OwnCertificate;
 import dev.regent.node.postgres.server.OwnSessions;
 import dev.regent.node.postgres.server.Promotion;
 import dev.regent.node.postgres.server.Reconfiguration;
 import dev.regent.node.postgres.server.Reload;
+import dev.regent.node.postgres.server.ReplayConflicts;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.server.SettingsTrial;
 import dev.regent.node.postgres.server.Shutdown;
@@ -111,6 +114,7 @@ final class PostgresComponents {
   final NewStandby newStandby;
   final ServerWatch watch;
   final Startup startup;
+  final LowerLimits lowerLimits;
   final WalReceiver walReceiver;
   final StreamCheck streamCheck;
   final SynchronousStandbys synchronousStandbys;
@@ -134,6 +138,7 @@ final class PostgresComponents {
   final Subscriptions subscriptions;
   final TextIndexes textIndexes;
   final ReplicationQuery replication;
+  final ReplayConflicts replayConflicts;
   final Caveats caveats;
   final DamagedFiles damagedFiles;
   final ArchiveCheck archiveCheck;
@@ -144,17 +149,22 @@ final class PostgresComponents {
     Path data = settings.dataDirectory().toAbsolutePath().normalize();
     configuration = new Configuration(me, settings, peers);
     Secrets secrets = new Secrets(settings.secrets(), data);
-    Conninfo conninfo = new Conninfo(secrets, settings.tls());
+    Conninfo conninfo =
+        new Conninfo(
+            secrets,
+            settings.tls(),
+            () -> configuration.settings().clients().certificate().isPresent());
     versions = new InstalledVersions(settings.binaries(), data);
     commands = versions.commands();
     folder = new DataFolder(me, data, versions);
     inspection = new Inspection(folder);
     diskSpace = new DiskSpace(data);
     postmaster = new Postmaster(data, commands);
-    certificate = new OwnCertificate(settings.tls(), postmaster);
+    certificate = new OwnCertificate(configuration::settings, postmaster);
     startupCleanup = new StartupCleanup(folder, postmaster);
     ServerSocketFolder sockets = new ServerSocketFolder(data, settings.port());
-    sessions = new Sessions(settings, sockets.socket, () -> Databases.in(data), secrets);
+    sessions =
+        new Sessions(configuration::settings, sockets.socket, () -> Databases.in(data), secrets);
     internalWriters = new InternalWriters(postmaster::children, sessions::mayServe);
     maintenanceSession = new PersistentSession(sessions, MAINTENANCE_TIMEOUT);
     questions = new PersistentSession(sessions, QUERY_TIMEOUT);
@@ -171,7 +181,7 @@ final class PostgresComponents {
         new TextIndexes(data, sessions, maintenanceSession, new FormerConfiguration(data)::isKept);
     InheritedSettings inheritedSettings = new InheritedSettings(folder, configuration, commands);
     Initdb initdb = new Initdb(commands, secrets.superuserFile());
-    bootstrap = new Bootstrap(me, folder, configuration, initdb, rolesAndDatabases);
+    bootstrap = new Bootstrap(me, folder, configuration, commands, initdb, rolesAndDatabases);
     adoption = new Adoption(me, folder, configuration, inheritedSettings, rolesAndDatabases);
     SqlBaseBackup completion =
         new SqlBaseBackup(sessions, slots::recreateForCloneOn, settings.cloneLimit());
@@ -202,16 +212,30 @@ final class PostgresComponents {
     // that it runs.
     Commands untilDone = versions.commands();
     SettingsTrial trial = new SettingsTrial(data, configuration, untilDone);
+    lowerLimits = new LowerLimits(data, configuration, postmaster);
     startup =
-        new Startup(folder, configuration, sockets, postmaster, orders, admission, watch, trial);
+        new Startup(
+            folder,
+            configuration,
+            sockets,
+            postmaster,
+            orders,
+            admission,
+            watch,
+            trial,
+            lowerLimits);
     walReceiver =
         new WalReceiver(folder, configuration, conninfo, slots, slotCopies, reload, watch, orders);
     slotRecord = new SlotRecord(data, sessions, maintenanceSession, ownTransactions);
     failoverSlots =
         new FailoverSlots(
             data, configuration, sessions, maintenanceSession, slotRecord, walReceiver);
+    Impostors impostors = new Impostors(configuration, questions);
+    postmaster.onReplicationLogLine(impostors::checkNow);
     replication =
-        new ReplicationQuery(sessions, settings.probeDeadline(), watch, this::synchronousCommit);
+        new ReplicationQuery(
+            sessions, settings.probeDeadline(), watch, this::synchronousCommit, impostors);
+    replayConflicts = new ReplayConflicts(postmaster, watch, questions, lowerLimits);
     Walsenders walsenders = new Walsenders(postmaster, replication::sender);
     streamCheck = new StreamCheck(data, sessions);
     checkpointer = new Checkpointer(orders, new ProcessWatch(postmaster::children, "checkpointer"));

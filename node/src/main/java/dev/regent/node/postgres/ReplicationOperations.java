@@ -156,6 +156,7 @@ final class ReplicationOperations {
           ReplicationView seen = fed ? found.asReceiving() : found;
           components.streamCheck.seen(seen, from);
           components.failoverSlots.poll(from, this::correctUpstream);
+          components.replayConflicts.seen(seen);
           if (from.isEmpty() || !seen.inRecovery()) {
             return seen;
           }

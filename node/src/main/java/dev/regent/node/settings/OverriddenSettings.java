@@ -38,7 +38,9 @@ public final class OverriddenSettings {
   private static Optional<String> byCertificate(Tls tls) {
     return tls.enabled()
         ? Optional.of(
-            "Regent (PostgreSQL uses the member certificate in %s)".formatted(tls.folder()))
+            ("Regent (PostgreSQL uses the member certificate in %s, unless you set"
+                    + " regent.postgres.ssl-cert-file and ssl-key-file)")
+                .formatted(tls.folder()))
         : Optional.empty();
   }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -90,11 +91,26 @@ public record PostgresSettings(
    *
    * @param networks networks from which clients may connect with a password
    * @param lines the operator's own lines, which take precedence over the networks
+   * @param maps the operator's lines of {@code pg_ident.conf}
+   * @param certificate the certificate that clients see; empty for the member's certificate
    */
-  public record Clients(List<String> networks, List<String> lines) {
+  public record Clients(
+      List<String> networks,
+      List<String> lines,
+      List<String> maps,
+      Optional<Certificate> certificate) {
     public Clients {
       networks = List.copyOf(networks);
       lines = List.copyOf(lines);
+      maps = List.copyOf(maps);
+    }
+
+    /** Creates rules without user name maps, and with the member's certificate. */
+    public Clients(List<String> networks, List<String> lines) {
+      this(networks, lines, List.of(), Optional.empty());
     }
   }
+
+  /** The operator's own server certificate and its private key. */
+  public record Certificate(Path file, Path key) {}
 }

@@ -10,6 +10,7 @@ import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.protocol.values.Member;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -77,6 +78,7 @@ final class SettingsDraft {
     String synchronousCommit = replication.choice("synchronous-commit", SYNCHRONOUS_COMMITS);
     Map<String, Duration> delays = delays(replication);
     Map<String, String> upstreams = replication.texts(UPSTREAM);
+    Duration maxStandbyDelay = maxStandbyDelay(replication);
     Replication rules = replication(replication);
     time = regent.section("timing");
     postgres = regent.section("postgres");
@@ -95,6 +97,7 @@ final class SettingsDraft {
             postgres,
             me.postgresPort(),
             synchronousCommit,
+            new ImpliedSettings(maxStandbyDelay, timing.lease()),
             probeDeadline,
             fence,
             new PostgresSettings.Remote(
@@ -189,6 +192,17 @@ final class SettingsDraft {
     return delays;
   }
 
+  private static Duration maxStandbyDelay(Section section) {
+    Duration delay = section.duration("max-standby-delay");
+    if (delay.compareTo(ImpliedSettings.LONGEST_STANDBY_DELAY) > 0) {
+      section.reportError(
+          "max-standby-delay",
+          "a delay of at most %dd is expected"
+              .formatted(ImpliedSettings.LONGEST_STANDBY_DELAY.toDays()));
+    }
+    return delay;
+  }
+
   private static Replication replication(Section section) {
     Replication replication =
         new Replication(
@@ -241,6 +255,7 @@ final class SettingsDraft {
       Section section,
       int port,
       String synchronousCommit,
+      ImpliedSettings implied,
       Duration probeDeadline,
       Fence fence,
       PostgresSettings.Remote remote,
@@ -252,7 +267,7 @@ final class SettingsDraft {
             port,
             section.path("secrets"),
             section.path("trigger-file"),
-            synchronousCommit,
+            implied.synchronousCommit(synchronousCommit),
             probeDeadline,
             section.duration("stop-deadline"),
             section.duration("backup-overdue-after"),
@@ -261,21 +276,45 @@ final class SettingsDraft {
               case NFTABLES -> true;
               case PROCESS -> false;
             },
-            new PostgresSettings.Clients(
-                section.texts(
-                    "clients",
-                    HostLine::isNetwork,
-                    "a list of networks is expected, such as [\"10.0.0.0/8\", \"fd00::/8\"]"),
-                section.texts(
-                    "hba",
-                    HostLine::isValid,
-                    "a list of pg_hba.conf lines is expected, each of the form host DATABASE USER"
-                        + " ADDRESS METHOD")),
+            clients(section),
             remote,
-            own(section.texts("settings")),
+            implied.addedTo(own(section.texts("settings"))),
             tls);
     section.rejectUnknownKeys();
     return postgres;
+  }
+
+  private static PostgresSettings.Clients clients(Section section) {
+    List<String> networks =
+        section.texts(
+            "clients",
+            HostLine::isNetwork,
+            "a list of networks is expected, such as [\"10.0.0.0/8\", \"fd00::/8\"]");
+    List<String> lines =
+        section.texts(
+            "hba",
+            HostLine::isValid,
+            "a list of pg_hba.conf lines is expected, each of the form host DATABASE USER"
+                + " ADDRESS METHOD");
+    List<String> maps =
+        section.texts(
+            "ident",
+            IdentLine::isValid,
+            "a list of pg_ident.conf lines is expected, each of the form MAP SYSTEM-USER ROLE,"
+                + " with a map name other than regent");
+    List<String> all = new ArrayList<>(lines);
+    all.addAll(new ImageVariables(System.getenv()).superuserLines(networks));
+    return new PostgresSettings.Clients(networks, all, maps, certificate(section));
+  }
+
+  private static Optional<PostgresSettings.Certificate> certificate(Section section) {
+    String file = section.text("ssl-cert-file");
+    String key = section.text("ssl-key-file");
+    return file.isEmpty() && key.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new PostgresSettings.Certificate(
+                section.path("ssl-cert-file"), section.path("ssl-key-file")));
   }
 
   private static Map<String, String> own(Map<String, String> written) {

@@ -61,6 +61,9 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
           SERVER,
           "postgres.clients",
           "postgres.hba",
+          "postgres.ident",
+          "postgres.ssl-cert-file",
+          "postgres.ssl-key-file",
           "postgres.probe-deadline",
           "postgres.stop-deadline",
           "postgres.backup-overdue-after");

@@ -13,6 +13,7 @@ import dev.regent.node.observation.doctor.check.CloneDiskSpace;
 import dev.regent.node.observation.doctor.check.CollationVersions;
 import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.doctor.check.Confirmations;
+import dev.regent.node.observation.doctor.check.DefaultMemory;
 import dev.regent.node.observation.doctor.check.DiskSpeed;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.doctor.check.ExpiringPasswords;
@@ -21,24 +22,30 @@ import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.IdleSlots;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
+import dev.regent.node.observation.doctor.check.LeaseLapses;
 import dev.regent.node.observation.doctor.check.MissingSlots;
+import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
 import dev.regent.node.observation.doctor.check.SlotConsumers;
+import dev.regent.node.observation.doctor.check.StandbyDelay;
 import dev.regent.node.observation.doctor.check.UnreadSlots;
 import dev.regent.node.observation.doctor.check.UnsafeCommits;
 import dev.regent.node.observation.doctor.check.VacuumHorizon;
 import dev.regent.node.observation.doctor.check.WalDiskSpace;
 import dev.regent.node.observation.doctor.check.WithLogin;
+import dev.regent.node.observation.history.History;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +60,7 @@ record DoctorWiring(
     NodeContext node,
     Optional<LocalDatabase> data,
     Supplier<Observation> member,
+    History history,
     MemberAddOns addOns) {
 
   Route routes() {
@@ -73,6 +81,16 @@ record DoctorWiring(
         SharedSettings.of(node.inForce().now(), data.isPresent()),
         installed.map(InstalledSoftware::versions).orElse(Map.of()),
         List.of());
+  }
+
+  private Optional<PostgresSettings.Certificate> operatorCertificate() {
+    WrittenSettings now = node.inForce().now();
+    return Optional.of(now.value("postgres.ssl-cert-file"))
+        .filter(file -> !file.isEmpty())
+        .map(
+            file ->
+                new PostgresSettings.Certificate(
+                    Path.of(file), Path.of(now.value("postgres.ssl-key-file"))));
   }
 
   private int confirmations() {
@@ -107,6 +125,8 @@ record DoctorWiring(
           Postgres postgres = side.postgres();
           checks.add(new FenceRules(side.fence()::lastBroken));
           checks.add(new Confirmations(this::confirmations, members));
+          checks.add(new LeaseLapses(history::entries, Instant::now, settings.timing().lease()));
+          checks.add(new OperatorCertificate(this::operatorCertificate, Instant::now));
           checks.add(new RemoteSettings(this::remoteSettings, members));
           Stream.of(
                   new UnsafeCommits(postgres::caveats),
@@ -124,6 +144,8 @@ record DoctorWiring(
                   new UnreadSlots(postgres::ask),
                   new MissingSlots(postgres::ask),
                   new VacuumHorizon(postgres::ask),
+                  new DefaultMemory(postgres::ask, DefaultMemory::ofThisMachine),
+                  new StandbyDelay(postgres::ask, postgres::synchronousCommit),
                   new PreloadedLibraries(postgres::ask),
                   new ExtensionFiles(postgres::ask, this::extensions),
                   installed.orElseThrow())

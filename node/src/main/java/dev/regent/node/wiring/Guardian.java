@@ -201,7 +201,12 @@ final class Guardian {
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
                 status,
-                node.services().monitorsHeartbeats() ? ring::heard : (from, request) -> {},
+                (from, request) -> {
+                  if (node.services().monitorsHeartbeats()) {
+                    ring.heard(from, request);
+                  }
+                  data.ifPresent(it -> it.prepareFor(request));
+                },
                 observers.tally()::countRejected)),
         "request-router",
         MailboxSelector.bounded(MAX_QUEUED_REQUESTS));

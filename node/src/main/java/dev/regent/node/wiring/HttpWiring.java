@@ -168,7 +168,9 @@ final class HttpWiring {
                                     new ShortCommands(
                                         node.services().addOns(), node.services().configuration()))
                                 .routes(),
-                            new DoctorWiring(node, data, member::observe, addOns).routes(),
+                            new DoctorWiring(
+                                    node, data, member::observe, observers.history(), addOns)
+                                .routes(),
                             anyOf(addOns.collect(MemberExtension::routes)),
                             new OperatorRoutes(
                                     addOns.guarding(ring), new CommandAudit(observers::record))

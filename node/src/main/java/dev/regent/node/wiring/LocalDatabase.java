@@ -32,6 +32,8 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -182,6 +184,13 @@ record LocalDatabase(
     return running.isEmpty() ? version : running;
   }
 
+  /** Passes on the part of a restart command that concerns only PostgreSQL's settings. */
+  void prepareFor(Request request) {
+    if (request instanceof Request.ExecuteCommand(OperatorCommand.Restart restart)) {
+      postgres.lowerLimitsAtNextStart(restart.lowerLimits());
+    }
+  }
+
   boolean holdsData() {
     return found.isPresent() || found.foreignReason().isPresent();
   }
@@ -210,6 +219,7 @@ record LocalDatabase(
         .build()
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.settingsProblem().stream().toList())
+        .withFindings(postgres.standbyProblems())
         .withFindings(Objects.requireNonNull(caveats.get()));
   }
 

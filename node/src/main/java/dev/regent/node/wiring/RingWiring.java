@@ -170,7 +170,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
     if (command instanceof OperatorCommand.CheckUpgrade check) {
       return askNamed(check.member(), command);
     }
-    if (command instanceof OperatorCommand.Restart(MemberId member)) {
+    if (command instanceof OperatorCommand.Restart(MemberId member, boolean lowerLimits)) {
       return askNamed(member, command);
     }
     if (command instanceof OperatorCommand.Reload) {

@@ -60,6 +60,10 @@ final class SettingsReload {
           "replication.strict",
           "postgres.clients",
           "postgres.hba",
+          "postgres.ident",
+          "postgres.ssl-cert-file",
+          "postgres.ssl-key-file",
+          "replication.max-standby-delay",
           "management.former-operators");
 
   sealed interface Command {}

@@ -70,7 +70,7 @@ class PlainServerIT {
 
       List<String> rows =
           Files.readAllLines(PAGE).stream().filter(it -> it.startsWith("|")).toList();
-      assertThat(differences).contains(List.of("wal_log_hints"), List.of("app", "pg_monitor"));
+      assertThat(differences).contains(List.of("wal_log_hints"), List.of("regent", "pg_monitor"));
       assertThat(differences.stream().distinct().filter(names -> !isListed(names, rows)))
           .as("differences that %s does not list", PAGE)
           .isEmpty();

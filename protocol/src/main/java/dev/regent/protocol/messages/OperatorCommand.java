@@ -68,8 +68,17 @@ public sealed interface OperatorCommand {
    */
   record Reload() implements OperatorCommand {}
 
-  /** Restarts PostgreSQL on a standby. A primary is restarted through a switchover instead. */
-  record Restart(MemberId member) implements OperatorCommand {}
+  /**
+   * Restarts PostgreSQL on a standby. A primary is restarted through a switchover instead.
+   *
+   * @param lowerLimits whether a switchover to this standby follows, so that it may start with a
+   *     lower {@code max_connections} than the primary. Earlier versions ignore this
+   */
+  record Restart(MemberId member, boolean lowerLimits) implements OperatorCommand {
+    public Restart(MemberId member) {
+      this(member, false);
+    }
+  }
 
   /** Adds a member, or changes the address and settings of an existing one. */
   record Add(Member member) implements OperatorCommand {}

@@ -49,6 +49,11 @@ public record Finding(
     return of(code, Tone.WARNING, problem, "", remedy);
   }
 
+  /** Creates a hint, which the doctor prints but does not count as a problem. */
+  public static Finding hint(ProblemCode code, String observation, String advice) {
+    return of(code, Tone.GOOD, observation, "", advice);
+  }
+
   /** Creates a finding that names no member yet. */
   public static Finding of(
       ProblemCode code, Tone tone, String problem, String meaning, String remedy) {

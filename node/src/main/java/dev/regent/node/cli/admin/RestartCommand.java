@@ -13,11 +13,9 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,9 +40,6 @@ import picocli.CommandLine.Parameters;
           + " were not restarted)."
     })
 public final class RestartCommand extends ResultCommand {
-  /** How long a temporary rejection is retried. */
-  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
-
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
@@ -89,7 +84,8 @@ public final class RestartCommand extends ResultCommand {
     }
     if (pending) {
       Set<String> waiting = new TreeSet<>();
-      switch (commandClient.sendWithRetries(new OperatorCommand.Reload(), RETRY_TIMEOUT)) {
+      switch (commandClient.sendWithRetries(
+          new OperatorCommand.Reload(), RollingRestart.RETRY_TIMEOUT)) {
         case CommandClient.Outcome.Declined declined -> {
           return notDone(declined.reason());
         }
@@ -110,17 +106,19 @@ public final class RestartCommand extends ResultCommand {
     if (due.isEmpty() && !json) {
       print("no setting requires a restart");
     }
-    due.sort(Comparator.comparing(MemberRow::isPrimary)); // This sorts the primary last.
-    for (MemberRow row : due) {
-      Optional<String> failure = restart(row.member(), node, commandClient);
-      if (failure.isPresent()) {
-        return notDone(failure.get());
-      }
+    List<String> names;
+    try {
+      names =
+          new RollingRestart(
+                  node, commandClient, Duration.ofSeconds(timeout), json ? line -> {} : this::print)
+              .run(due);
+    } catch (RollingRestart.Failure e) {
+      return notDone(String.valueOf(e.getMessage()));
     }
     if (json) {
       ObjectNode result = JsonNodeFactory.instance.objectNode();
       ArrayNode restarted = result.putArray("restarted");
-      due.forEach(row -> restarted.add(row.member()));
+      names.forEach(restarted::add);
       print(result.toPrettyString());
     }
     return ExitStatus.OK;
@@ -128,48 +126,5 @@ public final class RestartCommand extends ResultCommand {
 
   private static List<MemberRow> withDatabase(ClusterStatus status) {
     return status.members().stream().filter(row -> row.postgresAddress().isPresent()).toList();
-  }
-
-  /** Restarts PostgreSQL on one member. Returns the error, or empty on success. */
-  private Optional<String> restart(String member, LocalNodeClient node, CommandClient commandClient)
-      throws InterruptedException {
-    Optional<ClusterStatus> before =
-        node.await(
-            RETRY_TIMEOUT, told -> told.member(member).filter(MemberRow::reachable).isPresent());
-    if (before.isEmpty()) {
-      return Optional.of(member + " does not answer");
-    }
-    MemberRow row = before.get().member(member).orElseThrow();
-    Optional<Long> starts = row.starts();
-    OperatorCommand command =
-        row.isPrimary()
-            ? new OperatorCommand.SwitchOver(
-                Optional.empty(), Optional.of(new Epoch(before.get().recordedEpoch())))
-            : new OperatorCommand.Restart(new MemberId(member));
-    if (commandClient.sendWithRetries(command, RETRY_TIMEOUT)
-        instanceof CommandClient.Outcome.Declined declined) {
-      return Optional.of(declined.reason());
-    }
-    boolean counted = row.isPrimary() || row.inSync();
-    Optional<ClusterStatus> after =
-        node.await(
-            Duration.ofSeconds(timeout),
-            told ->
-                told.member(member)
-                    .filter(now -> !now.starts().equals(starts))
-                    .filter(now -> counted ? now.ready() : now.isStandby())
-                    .isPresent());
-    if (after.isEmpty()) {
-      return Optional.of(
-          "%s is not back after %d s: run regent status to see why".formatted(member, timeout));
-    }
-    String primary = after.get().recordedPrimary();
-    if (!json) {
-      print(
-          row.isPrimary()
-              ? "%s: PostgreSQL restarted; %s is now primary".formatted(member, primary)
-              : "%s: PostgreSQL restarted".formatted(member));
-    }
-    return Optional.empty();
   }
 }

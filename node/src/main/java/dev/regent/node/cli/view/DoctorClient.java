@@ -60,6 +60,12 @@ final class DoctorClient {
     return sites;
   }
 
+  /** Returns the members' hints from the last examination. */
+  List<Finding> hints() {
+    return FindingText.merged(
+        answers.stream().flatMap(answer -> answer.report().hints().stream()).toList());
+  }
+
   /**
    * Adds the findings that {@code regent status} shows. Three kinds are left out: problems that the
    * doctor checks itself, problems of unreachable members (the doctor already reports those

@@ -11,6 +11,7 @@ import dev.regent.protocol.text.PlainJson;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,13 +42,20 @@ public class DoctorCommand extends ConfiguredCommand {
     if (!json) {
       doctor.sites().forEach(spec.commandLine().getOut()::println);
     }
-    return print(findings, String.join(", ", members.keySet()));
+    return print(findings, doctor.hints(), String.join(", ", members.keySet()));
   }
 
   protected final int print(List<Finding> findings, String examined) {
+    return print(findings, List.of(), examined);
+  }
+
+  private int print(List<Finding> findings, List<Finding> hints, String examined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(PlainJson.mapper().valueToTree(Map.of("findings", findings)).toPrettyString());
+      out.println(
+          PlainJson.mapper()
+              .valueToTree(new TreeMap<>(Map.of("findings", findings, "hints", hints)))
+              .toPrettyString());
     } else {
       findings.forEach(finding -> out.println(FindingText.of(finding)));
       out.println(
@@ -55,6 +63,7 @@ public class DoctorCommand extends ConfiguredCommand {
               ? "No problems found on " + examined
               : "Found %d problem%s. Run regent explain CODE for details."
                   .formatted(findings.size(), findings.size() == 1 ? "" : "s"));
+      hints.forEach(hint -> out.print("%nHint for %s".formatted(FindingText.of(hint))));
     }
     out.flush();
     return findings.isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;

@@ -1,5 +1,6 @@
 package dev.regent.node.observation.doctor;
 
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import java.util.Map;
  *     SharedSettings}
  * @param installed the versions of the extensions and libraries that the member's databases need,
  *     by name
+ * @param hints advice that is no problem. It is kept apart, because earlier versions count every
+ *     finding as a problem
  */
 public record Report(
     String member,
@@ -20,18 +23,37 @@ public record Report(
     String postgres,
     Map<String, String> settings,
     Map<String, String> installed,
-    List<Finding> findings) {
-
-  /** Earlier versions do not send {@code installed}. */
+    List<Finding> findings,
+    List<Finding> hints) {
+  /** Earlier versions send neither {@code installed} nor {@code hints}. */
   public Report {
     settings = Map.copyOf(settings);
     installed = installed == null ? Map.of() : Map.copyOf(installed);
     findings = List.copyOf(findings);
+    hints = hints == null ? List.of() : List.copyOf(hints);
+  }
+
+  /** Creates a report without hints. */
+  public Report(
+      String member,
+      long clockMillis,
+      String postgres,
+      Map<String, String> settings,
+      Map<String, String> installed,
+      List<Finding> findings) {
+    this(member, clockMillis, postgres, settings, installed, findings, List.of());
   }
 
   /** Returns a copy with these findings and the current time. */
   public Report with(List<Finding> found) {
     List<Finding> here = found.stream().map(each -> each.on(List.of(member))).toList();
-    return new Report(member, System.currentTimeMillis(), postgres, settings, installed, here);
+    return new Report(
+        member,
+        System.currentTimeMillis(),
+        postgres,
+        settings,
+        installed,
+        here.stream().filter(each -> each.tone() != Tone.GOOD).toList(),
+        here.stream().filter(each -> each.tone() == Tone.GOOD).toList());
   }
 }

@@ -66,6 +66,7 @@ public final class Metrics {
     ofReplication();
     ofWal();
     ofBackups();
+    ofVacuum();
     ProcessMetrics.builder().register(registry);
     JvmRuntimeInfoMetric.builder().register(registry);
     JvmMemoryMetrics.builder().register(registry);
@@ -315,6 +316,26 @@ public final class Metrics {
         "regent_archive_failures_total",
         "Failed attempts to archive a WAL segment.",
         counter -> usage.archive().ifPresent(archive -> counter.call((double) archive.failed())));
+  }
+
+  private void ofVacuum() {
+    gauge(
+        "regent_xmin_horizon_age",
+        "The age in transactions of the oldest xmin that a role's sessions or prepared"
+            + " transactions, or a slot, hold.",
+        gauge -> usage.holders().forEach(it -> gauge.call((double) it.age(), it.kind(), it.name())),
+        "kind",
+        "holder");
+    gauge(
+        "regent_database_xid_age",
+        "The age of a database's oldest unfrozen transaction ID. Writes stop at about two billion.",
+        gauge -> usage.databases().forEach(it -> gauge.call((double) it.transactions(), it.name())),
+        "database");
+    gauge(
+        "regent_database_multixact_age",
+        "The age of a database's oldest multixact ID.",
+        gauge -> usage.databases().forEach(it -> gauge.call((double) it.multixacts(), it.name())),
+        "database");
   }
 
   private void ofBackups() {

@@ -278,6 +278,16 @@ public interface Postgres {
    */
   Optional<Finding> settingsProblem();
 
+  /** Returns what currently limits this standby's use for queries. Does not run a query. */
+  List<Finding> standbyProblems();
+
+  /**
+   * Makes or withdraws the request that the next start uses the configured {@code max_connections}
+   * and related limits even if they are lower than the primary's. The server then accepts no
+   * connections until it is promoted.
+   */
+  void lowerLimitsAtNextStart(boolean lower);
+
   /** Reads the state of the replication slots and the archiver. Used for reports only. */
   CompletionStage<WalUsage> walUsage();
 

@@ -6,11 +6,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replication slots and the archiver, which both retain WAL on a server's disk.
+ * The replication slots and the archiver, which both retain WAL on a server's disk, and the state
+ * of vacuum.
  *
  * @param archive empty if this server does not archive WAL
  */
-public record WalUsage(List<Slot> slots, Optional<Archive> archive) {
+public record WalUsage(
+    List<Slot> slots,
+    Optional<Archive> archive,
+    List<Holder> holders,
+    List<DatabaseAge> databases) {
+  /** Creates a value that says nothing about vacuum. */
+  public WalUsage(List<Slot> slots, Optional<Archive> archive) {
+    this(slots, archive, List.of(), List.of());
+  }
+
+  /**
+   * Something that holds back the xmin horizon.
+   *
+   * @param kind {@code session}, {@code prepared_transaction} or {@code slot}
+   * @param name the role of the sessions or prepared transactions, or the name of the slot
+   * @param age the age of its oldest xmin, in transactions
+   */
+  public record Holder(String kind, String name, long age) {}
+
+  /** The ages of a database's oldest unfrozen transaction ID and multixact ID. */
+  public record DatabaseAge(String name, long transactions, long multixacts) {}
+
   /** The file in the data directory with the output of the last failed {@code archive_command}. */
   public static final String ARCHIVE_ERROR = "pg_wal/regent.archive-error";
 
@@ -53,5 +75,7 @@ public record WalUsage(List<Slot> slots, Optional<Archive> archive) {
 
   public WalUsage {
     slots = List.copyOf(slots);
+    holders = List.copyOf(holders);
+    databases = List.copyOf(databases);
   }
 }

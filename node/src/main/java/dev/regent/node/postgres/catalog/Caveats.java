@@ -87,6 +87,11 @@ public final class Caveats {
     return session.text(UNREADABLE_LINES);
   }
 
+  /** The lines of {@code pg_ident.conf} that PostgreSQL cannot read; empty if there are none. */
+  public static String unreadableMaps(Session session) throws SQLException {
+    return session.text(UNREADABLE_LINES.replace("pg_hba_file_rules", "pg_ident_file_mappings"));
+  }
+
   private static List<Finding> of(
       List<CommitLevels.Setting> levels, Names unlogged, String synchronousCommit) {
     List<Finding> all = new ArrayList<>();

@@ -80,6 +80,9 @@ public final class Configuration {
   /** Whether the server turns on logical decoding when the first logical slot is created. */
   private volatile boolean decodesOnDemand;
 
+  /** Whether the server was started with {@code hot_standby = off}, to lower its limits. */
+  private volatile boolean withoutHotStandby;
+
   private volatile List<Upstream> peers;
   private volatile String socketDirectories = "";
 
@@ -137,6 +140,25 @@ public final class Configuration {
     return settings.synchronousCommit().equals(REMOTE_WRITE);
   }
 
+  /** Whether one of the operator's {@code hba} lines admits a client for physical replication. */
+  public boolean admitsPhysicalReplication() {
+    return HbaLines.admitPhysicalReplication(settings.clients().lines());
+  }
+
+  /** The names of the other data members. */
+  public List<MemberId> peerNames() {
+    return peers.stream().map(Upstream::member).toList();
+  }
+
+  /** Those of the directory's limits that are higher than the configured ones. */
+  public Map<String, Integer> limitsToLower(
+      Path directory, int majorVersion, Map<String, Integer> limits) throws IOException {
+    return ServerSettings.limitsToLower(
+        settings,
+        majorVersion,
+        place(directory, limits, new FormerConfiguration(directory).settings()));
+  }
+
   public PostgresSettings settings() {
     return settings;
   }
@@ -155,6 +177,19 @@ public final class Configuration {
    */
   public void generate(Path directory, int majorVersion, Map<String, Integer> limits)
       throws IOException {
+    generate(directory, majorVersion, limits, false);
+  }
+
+  /**
+   * Writes the same files, for a start with or without hot standby.
+   *
+   * @param lowerLimits whether the server uses the configured limits even if they are lower than
+   *     the given ones. It then accepts no connections until it is promoted
+   */
+  public void generate(
+      Path directory, int majorVersion, Map<String, Integer> limits, boolean lowerLimits)
+      throws IOException {
+    withoutHotStandby = lowerLimits;
     FormerConfiguration former = new FormerConfiguration(directory);
     copiesSlots =
         ServerSettings.copiesSlots(
@@ -170,10 +205,7 @@ public final class Configuration {
     generateSettings(directory, majorVersion, limits, "");
     lookUp();
     writeHostAuthentication(directory, settings.startsOpen());
-    FormerConfiguration.write(
-        directory.resolve(FormerConfiguration.USERS),
-        HostAuthentication.renderIdent(
-            System.getProperty("user.name", "postgres"), former.users()));
+
     // PostgreSQL reads postgresql.auto.conf last, so its settings would override all others.
     Durable.write(directory.resolve(FormerConfiguration.AUTO), "# Regent keeps this file empty.\n");
     if (majorVersion < ServerSettings.ALLOW_ALTER_SYSTEM_SINCE) {
@@ -203,12 +235,23 @@ public final class Configuration {
         PostgresSettingsBuilder.from(settings).synchronousCommit(synchronousCommit()).build();
     Durable.write(
         directory.resolve(STATIC),
-        ServerSettings.render(me, now, majorVersion, place(directory, limits, former))
+        ServerSettings.render(
+                me,
+                now,
+                majorVersion,
+                place(directory, withoutHotStandby ? Map.of() : limits, former))
+            + (withoutHotStandby ? RuntimeSettings.line("hot_standby", "off") : "")
             + (now.own().containsKey(ServerSettings.SOCKETS)
                 ? ""
                 : RuntimeSettings.line(ServerSettings.SOCKETS, socketDirectories))
             + RuntimeSettings.line(FROM_MEMORY, fromMemory ? "on" : "off")
             + RuntimeSettings.line(READING, reading));
+    FormerConfiguration.write(
+        directory.resolve(FormerConfiguration.USERS),
+        HostAuthentication.renderIdent(
+            System.getProperty("user.name", "postgres"),
+            now.clients().maps(),
+            new FormerConfiguration(directory).users()));
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.settings.Tls;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Builds connection strings to another member for PostgreSQL's programs. They contain no password.
@@ -23,16 +24,39 @@ public final class Conninfo {
 
   private final Secrets secrets;
 
-  /** The TLS parameters that verify the other server's certificate; empty without TLS. */
-  private final String encryption;
+  private final Tls tls;
+  private final BooleanSupplier hasOperatorCertificate;
 
+  /** Creates connection strings for servers that present their member's certificate. */
   public Conninfo(Secrets secrets, Tls tls) {
+    this(secrets, tls, () -> false);
+  }
+
+  /**
+   * Creates connection strings that follow the current settings.
+   *
+   * @param hasOperatorCertificate whether the servers present the operator's own certificate
+   */
+  public Conninfo(Secrets secrets, Tls tls, BooleanSupplier hasOperatorCertificate) {
     this.secrets = secrets;
-    this.encryption =
-        tls.enabled()
-            ? " sslmode=verify-full sslrootcert="
-                + quoted(tls.folder().resolve(Credentials.AUTHORITY).toString())
-            : "";
+    this.tls = tls;
+    this.hasOperatorCertificate = hasOperatorCertificate;
+  }
+
+  /**
+   * The TLS parameters that verify the other server; empty without TLS. The operator's certificate
+   * is not from the cluster's CA, so the server must prove with SCRAM channel binding that it knows
+   * the role's password verifier.
+   */
+  public String encryption() {
+    if (!tls.enabled()) {
+      return "";
+    }
+    // libpq verifies the certificate whenever its CA file exists, so this path is one that cannot.
+    return hasOperatorCertificate.getAsBoolean()
+        ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
+        : " sslmode=verify-full sslrootcert="
+            + quoted(tls.folder().resolve(Credentials.AUTHORITY).toString());
   }
 
   /** A connection string for streaming and base backups. */
@@ -63,7 +87,7 @@ public final class Conninfo {
                 quoted(secrets.passwordFile().toString()),
                 quoted(applicationName))
         + TIMEOUT
-        + encryption;
+        + encryption();
   }
 
   private static String quoted(String value) {

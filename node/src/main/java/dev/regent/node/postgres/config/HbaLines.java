@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 final class HbaLines {
   private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|[^\\s\"])++");
   private static final String SUPERUSER = "postgres";
+  private static final int DATABASE = 1;
   private static final int USER = 2;
 
   private HbaLines() {}
@@ -67,5 +68,14 @@ final class HbaLines {
   static boolean admits(String text, String role) {
     Line line = Line.of(text);
     return line.names(role) && !line.rejects();
+  }
+
+  /** Whether one of the lines admits a client for physical replication. */
+  static boolean admitPhysicalReplication(List<String> lines) {
+    return lines.stream()
+        .map(Line::of)
+        .filter(line -> line.fields().size() > DATABASE && !line.rejects())
+        .anyMatch(
+            line -> List.of(line.fields().get(DATABASE).split(",", -1)).contains("replication"));
   }
 }

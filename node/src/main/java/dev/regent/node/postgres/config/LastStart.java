@@ -25,6 +25,7 @@ public final class LastStart {
   private static final String SETTING = "setting";
   private static final String CLIENTS = "clients";
   private static final String HBA = "hba";
+  private static final String IDENT = "ident";
 
   private final Path file;
 
@@ -58,7 +59,10 @@ public final class LastStart {
             .own(own)
             .clients(
                 new PostgresSettings.Clients(
-                    values(text, CLIENTS).toList(), values(text, HBA).toList()))
+                    values(text, CLIENTS).toList(),
+                    values(text, HBA).toList(),
+                    values(text, IDENT).toList(),
+                    next.clients().certificate()))
             .build());
   }
 
@@ -80,7 +84,8 @@ public final class LastStart {
     return Stream.of(
             lines(SETTING, own),
             lines(CLIENTS, settings.clients().networks()),
-            lines(HBA, settings.clients().lines()))
+            lines(HBA, settings.clients().lines()),
+            lines(IDENT, settings.clients().maps()))
         .collect(Collectors.joining("", HEAD, ""));
   }
 

@@ -125,4 +125,17 @@ public final class OfflineSettings {
     }
     return known;
   }
+
+  /**
+   * Checks that PostgreSQL can load the certificate and its key. The other SSL files are left out,
+   * because their paths may be relative to the real data directory.
+   *
+   * @throws PostgresException with PostgreSQL's error message
+   */
+  public void requireCertificate() throws IOException, InterruptedException {
+    // PostgreSQL initializes SSL before it computes this value.
+    ask(
+        "shared_memory_size",
+        List.of("ssl_ca_file=", "ssl_crl_file=", "ssl_crl_dir=", "ssl_dh_params_file="));
+  }
 }

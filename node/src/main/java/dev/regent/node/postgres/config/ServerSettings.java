@@ -56,6 +56,9 @@ final class ServerSettings {
           "max_prepared_transactions", 0,
           "max_worker_processes", 8);
 
+  /** The first version whose default of {@code max_locks_per_transaction} is 128. */
+  private static final int MORE_LOCKS_SINCE = 19;
+
   private static final String WAL_LEVEL = "wal_level";
   private static final String LOGICAL = "logical";
 
@@ -254,6 +257,19 @@ final class ServerSettings {
       lines.put("ssl_key_file", folder.resolve(Credentials.KEY).toString());
     }
 
+    settings
+        .clients()
+        .certificate()
+        .ifPresent(
+            certificate -> {
+              lines.put("ssl", "on");
+              lines.put("ssl_cert_file", certificate.file().toString());
+              lines.put("ssl_key_file", certificate.key().toString());
+            });
+    if (HbaLines.admitPhysicalReplication(settings.clients().lines())) {
+      // These log lines make Regent check a client's name before the client streams (S7).
+      lines.put("log_replication_commands", "on");
+    }
     lines.put(WAL_LEVEL, "replica");
     if (copiesSlots(settings, majorVersion, place)) {
       // Otherwise vacuum on the primary may remove rows that the synchronized slots need.
@@ -357,6 +373,31 @@ final class ServerSettings {
   private static void render(StringBuilder text, Map<String, String> settings) {
     new TreeMap<>(settings)
         .forEach((name, value) -> text.append(RuntimeSettings.line(name, value)));
+  }
+
+  /** The limits of the directory that are higher than the configured ones, with their values. */
+  static Map<String, Integer> limitsToLower(
+      PostgresSettings settings, int majorVersion, Place place) {
+    Map<String, String> requested = requested(settings, place);
+    Map<String, Integer> higher = new TreeMap<>(place.limits());
+    higher
+        .entrySet()
+        .removeIf(
+            limit -> {
+              String name = limit.getKey();
+              int wanted =
+                  requested.containsKey(name)
+                      ? number(requested, name, Integer.MAX_VALUE)
+                      : defaultLimit(name, majorVersion);
+              return wanted >= limit.getValue();
+            });
+    return higher;
+  }
+
+  private static int defaultLimit(String name, int majorVersion) {
+    return majorVersion >= MORE_LOCKS_SINCE && name.equals("max_locks_per_transaction")
+        ? 128
+        : DEFAULTS.getOrDefault(name, OF_CLIENTS + OF_MEMBERS);
   }
 
   /** Appends a line that raises a setting if it is below the minimum that recovery needs. */

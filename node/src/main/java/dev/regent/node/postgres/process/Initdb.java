@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs {@code initdb} so that the result depends on the machine as little as possible. */
 public final class Initdb {
@@ -23,6 +26,15 @@ public final class Initdb {
    */
   private static final int WAL_SEGMENT_MEGABYTES = 4;
 
+  /** The options for directories and for the superuser, which Regent has to control. */
+  private static final Pattern RESERVED =
+      Pattern.compile("-[DUWX].*|--(pgdata|username|pwfile|pwprompt|waldir)(=.*)?");
+
+  private static final Pattern LOCALE =
+      Pattern.compile(
+          " --(locale|no-locale|lc-collate|lc-ctype|icu-|builtin-)| (-E ?+|--encoding[="
+              + " ])(?!(?i:utf-?8|unicode) )");
+
   private final Commands commands;
   private final Path superuserFile;
 
@@ -36,23 +48,44 @@ public final class Initdb {
    * standby's libc. Characters are classified by Unicode rules. Before version 17, that
    * classification needs the locale C.UTF-8 on every member. From version 17 on, only text search
    * needs that locale.
+   *
+   * @param arguments the operator's own arguments, which override those of Regent
    */
-  public void run(Path directory, int majorVersion) throws IOException, InterruptedException {
+  public void run(Path directory, int majorVersion, List<String> arguments)
+      throws IOException, InterruptedException {
+    Optional<String> reserved = arguments.stream().filter(RESERVED.asMatchPredicate()).findFirst();
+    if (reserved.isPresent()) {
+      throw new PostgresException(
+          "POSTGRES_INITDB_ARGS contains %s, which Regent does not support: remove it"
+              .formatted(reserved.get()));
+    }
+    if (choosesLocale(arguments)) {
+      run(directory, List.of(), arguments);
+      return;
+    }
     List<String> own =
         majorVersion >= BUILTIN_LOCALE_SINCE
             ? List.of("--locale-provider=builtin", "--builtin-locale=C.UTF-8")
             : List.of();
     try {
-      run(directory, own, "--lc-ctype=C.UTF-8");
+      run(
+          directory,
+          Stream.concat(own.stream(), Stream.of("--lc-ctype=C.UTF-8")).toList(),
+          arguments);
     } catch (PostgresException e) {
       if (!String.valueOf(e.getMessage()).contains("invalid locale name")) {
         throw e;
       }
-      run(directory, own); // The first attempt failed before it changed the directory.
+      run(directory, own, arguments); // The first attempt failed before it changed the directory.
     }
   }
 
-  private void run(Path directory, List<String> own, String... letters)
+  /** Whether the arguments choose a collation, or an encoding that C.UTF-8 does not support. */
+  private static boolean choosesLocale(List<String> arguments) {
+    return LOCALE.matcher(" " + String.join(" ", arguments) + " ").find();
+  }
+
+  private void run(Path directory, List<String> own, List<String> arguments)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
@@ -68,7 +101,7 @@ public final class Initdb {
                 "--auth-local=peer",
                 "--auth-host=scram-sha-256"));
     command.addAll(own);
-    command.addAll(List.of(letters));
+    command.addAll(arguments);
     commands.run(TIMEOUT, command);
   }
 }

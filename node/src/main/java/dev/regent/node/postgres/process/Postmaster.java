@@ -64,6 +64,8 @@ public final class Postmaster {
    */
   private volatile long hot;
 
+  private volatile boolean isHotStandby = true;
+
   /** The lock file that the previous server left behind. */
   private volatile LockFile former = new LockFile(List.of());
 
@@ -95,10 +97,17 @@ public final class Postmaster {
     if (current == null || !current.isAlive()) {
       return false;
     }
-    if (hot != current.pid() && Set.of(HOT, READY).contains(status(current))) {
+    // Without hot standby, PostgreSQL reports the state "standby" although it accepts no session.
+    if (hot != current.pid()
+        && (isHotStandby ? Set.of(HOT, READY) : Set.of(READY)).contains(status(current))) {
       hot = current.pid();
     }
     return hot == current.pid();
+  }
+
+  /** Records whether the next server accepts sessions during recovery. */
+  public void expectHotStandby(boolean hotStandby) {
+    isHotStandby = hotStandby;
   }
 
   /** Whether the server has ended its recovery. */

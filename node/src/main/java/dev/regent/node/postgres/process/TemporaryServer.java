@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class TemporaryServer implements AutoCloseable {
    * process dies.
    */
   private static final String UNTIL_INPUT_ENDS =
-      "\"$@\" & server=$!; read -r end; kill -QUIT $server; wait $server";
+      "\"$@\" & server=$!; read -r signal; kill -${signal:-QUIT} $server; wait $server";
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -82,6 +83,16 @@ public final class TemporaryServer implements AutoCloseable {
 
   private static boolean isReady(Path directory) {
     return LockFile.read(directory).lines().stream().anyMatch(line -> line.strip().equals(READY));
+  }
+
+  /** Stops the server with a fast shutdown, so that its data directory can be used afterwards. */
+  public void shutDownCleanly() throws IOException, InterruptedException {
+    shell.getOutputStream().write("INT\n".getBytes(StandardCharsets.US_ASCII));
+    shell.getOutputStream().flush();
+    if (shell.waitFor() != 0) {
+      throw new PostgresException(
+          LastLines.reason(Files.readString(sockets.resolve("server.log"))));
+    }
   }
 
   @Override

@@ -24,15 +24,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the replication state with one query. If a standby does not answer, its state is derived
  * from its process titles instead.
  */
 public final class ReplicationQuery {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicationQuery.class);
   private static final double NANOS = 1e9;
 
   /**
@@ -75,9 +72,7 @@ public final class ReplicationQuery {
         (select latest_end_lsn from pg_stat_wal_receiver) as source_end,
         pg_last_wal_replay_lsn() as replayed,
         (select string_agg(pid::text, ',') from pg_stat_get_subscription(null)) as subscriptions,
-        (select string_agg(usename, ', ') from pg_stat_replication
-          where case when sync_priority > 0 and usename <> 'replicator'
-            then pg_terminate_backend(pid) end) as impostors,
+        (IMPOSTORS) as impostors,
         standby.pid, standby.application_name, standby.state, standby.flush_lsn, standby.replay_lsn,
         CONFIRMED as confirmed,
         extract(epoch from standby.DELAY) as delay
@@ -91,6 +86,7 @@ public final class ReplicationQuery {
   private final Duration timeout;
   private final ServerWatch watch;
   private final Supplier<String> synchronousCommit;
+  private final Impostors impostors;
 
   /**
    * The query that is still running. No second one is started, because it would only wait for the
@@ -113,7 +109,12 @@ public final class ReplicationQuery {
   private volatile Map<String, Long> senders = Map.of();
 
   public ReplicationQuery(
-      Sessions sessions, Duration timeout, ServerWatch watch, Supplier<String> synchronousCommit) {
+      Sessions sessions,
+      Duration timeout,
+      ServerWatch watch,
+      Supplier<String> synchronousCommit,
+      Impostors impostors) {
+    this.impostors = impostors;
     this.session = new PersistentSession(sessions, timeout);
     this.timeout = timeout;
     this.watch = watch;
@@ -157,7 +158,10 @@ public final class ReplicationQuery {
   private ReplicationView ask() throws SQLException, IOException, InterruptedException {
     String level = synchronousCommit.get();
     return session.poll(
-        SQL.replace("CONFIRMED", confirmation(level)).replace("DELAY", delay(level)), this::read);
+        SQL.replace("CONFIRMED", confirmation(level))
+            .replace("DELAY", delay(level))
+            .replace("IMPOSTORS", impostors.query()),
+        this::read);
   }
 
   public void drop() {
@@ -220,13 +224,7 @@ public final class ReplicationQuery {
       newSubscriptions.set(true);
     }
     subscriptions = running;
-    String impostors = rows.getString("impostors");
-    if (impostors != null) {
-      LOG.warn(
-          "disconnected a replication client with the role {}, because it used a member's"
-              + " application_name and could have confirmed commits: give it a name of its own",
-          impostors);
-    }
+    impostors.report(Objects.requireNonNullElse(rows.getString("impostors"), ""));
     int receiver = rows.getInt("receiver");
     // A WAL receiver that gets no WAL, or cannot write it, also reports streaming for a moment
     // before it exits. So the same process must be seen in two consecutive queries.

@@ -63,6 +63,9 @@ public final class WalReceiver {
   /** The value of {@link Configuration#synchronizesSlots} when the upstream was last set. */
   private volatile boolean synchronizesSlots;
 
+  /** The TLS parameters with which this standby last began to follow a server. */
+  private volatile String encryption;
+
   private volatile Function<String, Optional<Upstream>> members = name -> Optional.empty();
   private volatile long caughtUpAt = System.nanoTime() - CATCH_UP_TIMEOUT.toNanos();
 
@@ -78,6 +81,7 @@ public final class WalReceiver {
     this.folder = folder;
     this.configuration = configuration;
     this.conninfo = conninfo;
+    this.encryption = conninfo.encryption();
     this.slots = slots;
     this.slotCopies = slotCopies;
     this.reload = reload;
@@ -96,6 +100,7 @@ public final class WalReceiver {
     Copy copy =
         file.read()
             .orElseThrow(() -> new PostgresException(folder.data + " has no file regent.copy"));
+    encryption = conninfo.encryption();
     PostgresSettings.Remote remote = remote(primary);
     if (remote.readsArchive()) {
       readArchive(primary, newest);
@@ -186,11 +191,12 @@ public final class WalReceiver {
 
   /**
    * Whether this standby must reconnect, because its configured upstream differs from the one in
-   * use, or to turn slot synchronization on or off.
+   * use, because the way to verify it has changed, or to turn slot synchronization on or off.
    */
   public boolean hasWrongUpstream(Upstream primary) {
     return (primary.remote() && !remote(primary).upstream().equals(upstream))
-        || configuration.synchronizesSlots(slotsExist) != synchronizesSlots;
+        || configuration.synchronizesSlots(slotsExist) != synchronizesSlots
+        || !encryption.equals(conninfo.encryption());
   }
 
   private PostgresSettings.Remote remote(Upstream primary) {

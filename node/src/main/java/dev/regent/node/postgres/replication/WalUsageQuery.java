@@ -4,6 +4,7 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.node.postgres.api.WalUsage.Slot;
 import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.messages.MemberStatus;
 import java.io.IOException;
 import java.sql.ResultSet;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Queries what keeps WAL on the server's disk. */
+/** Queries what keeps WAL on the server's disk, and what keeps vacuum from removing rows. */
 public final class WalUsageQuery {
   /** Leaves out a standby's invalidated copies, because the primary reports the originals. */
   private static final String SLOTS =
@@ -43,6 +44,25 @@ public final class WalUsageQuery {
           or current_setting('archive_mode') = 'on' and not pg_is_in_recovery()"""
           .formatted(LastBackup.KNOWN);
 
+  /**
+   * Selects the oldest holders of the xmin horizon. Sessions are grouped by role, so that their
+   * number does not multiply the time series. Vacuum ignores the xmin of other vacuum processes.
+   */
+  private static final String HOLDERS =
+      """
+      select kind, name, max(age) from (
+          select 'session', coalesce(usename, backend_type), greatest(age(backend_xmin), age(backend_xid))
+            from pg_stat_activity where pid <> pg_backend_pid() and backend_type <> 'autovacuum worker'
+              and pid not in (select pid from pg_stat_progress_vacuum)
+          union all select 'prepared_transaction', coalesce(owner, ''), age(transaction) from pg_prepared_xacts
+          union all select 'slot', slot_name, greatest(age(xmin), age(catalog_xmin)) from pg_replication_slots
+        ) holders (kind, name, age) where age is not null group by 1, 2 order by 3 desc, 1, 2 limit 20""";
+
+  private static final String OLDEST_DATABASES =
+      """
+      select datname, age(datfrozenxid), mxid_age(datminmxid) from pg_database
+        order by greatest(age(datfrozenxid), mxid_age(datminmxid)) desc, 1 limit 20""";
+
   private final PersistentSession session;
   private final BooleanSupplier archivesAgain;
 
@@ -58,7 +78,17 @@ public final class WalUsageQuery {
 
   public WalUsage ask() throws SQLException, IOException, InterruptedException {
     return new WalUsage(
-        session.ask(SLOTS, WalUsageQuery::slots), session.ask(ARCHIVE, this::archive));
+        session.ask(SLOTS, WalUsageQuery::slots),
+        session.ask(ARCHIVE, this::archive),
+        session.ask(HOLDERS, Session.Reader::texts).stream()
+            .map(row -> new WalUsage.Holder(row.get(0), row.get(1), Long.parseLong(row.get(2))))
+            .toList(),
+        session.ask(OLDEST_DATABASES, Session.Reader::texts).stream()
+            .map(
+                row ->
+                    new WalUsage.DatabaseAge(
+                        row.get(0), Long.parseLong(row.get(1)), Long.parseLong(row.get(2))))
+            .toList());
   }
 
   private static List<Slot> slots(ResultSet rows) throws SQLException {

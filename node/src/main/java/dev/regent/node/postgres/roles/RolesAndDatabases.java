@@ -172,8 +172,7 @@ public final class RolesAndDatabases {
   }
 
   private String newRole(String name) throws IOException {
-    String grant = name.equals(APP) ? "; grant pg_monitor to app" : "";
-    return "create role %s %s%s".formatted(name, attributes(name), grant);
+    return "create role %s %s".formatted(name, attributes(name));
   }
 
   /** The statement for an existing role. The role {@code app} keeps its other settings. */

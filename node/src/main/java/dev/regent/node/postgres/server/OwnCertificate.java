@@ -2,9 +2,13 @@ package dev.regent.node.postgres.server;
 
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.settings.Tls;
+import dev.regent.node.settings.PostgresSettings;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,12 +19,12 @@ import org.slf4j.LoggerFactory;
 public final class OwnCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(OwnCertificate.class);
 
-  private final Tls tls;
+  private final Supplier<PostgresSettings> settings;
   private final Postmaster postmaster;
   private volatile List<Object> loaded = List.of();
 
-  public OwnCertificate(Tls tls, Postmaster postmaster) {
-    this.tls = tls;
+  public OwnCertificate(Supplier<PostgresSettings> settings, Postmaster postmaster) {
+    this.settings = settings;
     this.postmaster = postmaster;
   }
 
@@ -38,19 +42,36 @@ public final class OwnCertificate {
     if (!now.equals(loaded)) {
       postmaster.reload();
       loaded = now;
-      LOG.info("PostgreSQL loads the new certificate in {}", tls.folder());
+      PostgresSettings current = settings.get();
+      LOG.info(
+          "PostgreSQL loads the new certificate in {}",
+          current
+              .clients()
+              .certificate()
+              .map(PostgresSettings.Certificate::file)
+              .orElse(current.tls().folder()));
     }
   }
 
   /**
-   * Identifies the current version of the files. Unreadable files count as unchanged: the node logs
-   * a warning elsewhere and keeps the old certificate.
+   * Identifies the current version of the files. Unreadable files count as unchanged: PostgreSQL
+   * keeps the old certificate, and the doctor reports the problem.
    */
   private List<Object> version() {
+    PostgresSettings current = settings.get();
     try {
-      return tls.enabled() ? Credentials.versions(tls.folder()) : List.of();
+      Optional<PostgresSettings.Certificate> own = current.clients().certificate();
+      if (own.isPresent()) {
+        return List.of(version(own.get().file()), version(own.get().key()));
+      }
+      return current.tls().enabled() ? Credentials.versions(current.tls().folder()) : List.of();
     } catch (IOException e) {
       return loaded;
     }
+  }
+
+  /** Follows symbolic links. The time also changes when the owner or the mode is corrected. */
+  private static Object version(Path file) throws IOException {
+    return Files.readAttributes(file, "unix:ino,ctime,size");
   }
 }

@@ -15,6 +15,7 @@ import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.ServerCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Applies changed settings to a running server and reports those that need a restart. */
 public final class Reconfiguration {
@@ -99,7 +99,11 @@ public final class Reconfiguration {
         offline.require(configured.getKey(), configured.getValue());
       }
     }
-    if (canTest && !next.own().equals(before.own())) {
+    Optional<PostgresSettings.Certificate> certificate = next.clients().certificate();
+    if (certificate.isPresent()) {
+      ServerCertificate.read(certificate.get());
+    }
+    if (canTest && (certificate.isPresent() || !next.own().equals(before.own()))) {
       Optional<String> objection = trial.objection(next);
       if (objection.isPresent()) {
         throw new PostgresException(
@@ -178,6 +182,10 @@ public final class Reconfiguration {
       if (!unreadable.isEmpty()) {
         throw new PostgresException("PostgreSQL cannot read pg_hba.conf, " + unreadable);
       }
+      String maps = Caveats.unreadableMaps(session);
+      if (!maps.isEmpty()) {
+        throw new PostgresException("PostgreSQL cannot read pg_ident.conf, " + maps);
+      }
     }
   }
 
@@ -217,14 +225,15 @@ public final class Reconfiguration {
                       String.join(", ", slots)),
               false));
     }
-    new TreeMap<>(limits)
-        .forEach(
-            (name, limit) -> {
-              String configured = configuration.settings().own().getOrDefault(name, "").strip();
-              if (configured.matches("\\d{1,9}") && Integer.parseInt(configured) < limit) {
-                pending.add(new PendingSetting(name, Integer.toString(limit), false));
-              }
-            });
+    int version = Integer.parseInt(session.text("show server_version_num")) / 10_000;
+    Map<String, Integer> tooHigh = configuration.limitsToLower(folder.data, version, limits);
+    for (Map.Entry<String, Integer> limit : tooHigh.entrySet()) {
+      pending.add(
+          LowerLimits.isPreventedBySlots(folder.data, version)
+              ? new PendingSetting(
+                  limit.getKey(), limit.getValue() + " with logical replication slots", false)
+              : new PendingSetting(limit.getKey(), session.text("show " + limit.getKey()), true));
+    }
     session.ask(
         PENDING,
         rows -> {
@@ -235,7 +244,8 @@ public final class Reconfiguration {
             // own directory. It needs no restart if that value already contains the operator's
             // directories.
             String configured = configuration.settings().own().getOrDefault(name, "");
-            if (!rows.getBoolean("given") || !value.contains(configured)) {
+            if (!tooHigh.containsKey(name)
+                && (!rows.getBoolean("given") || !value.contains(configured))) {
               pending.add(new PendingSetting(name, value, true));
             }
           }

@@ -84,6 +84,9 @@ public final class SettingsTrial {
           ControlFile.of(data).limits(),
           scratch);
       prepare(scratch);
+      if (settings.clients().certificate().isPresent()) {
+        new OfflineSettings(commands, scratch).requireCertificate();
+      }
       accepted = settings.own();
       return Optional.empty();
     } catch (PostgresException e) {

@@ -81,11 +81,11 @@ public final class Shutdown {
       long now = System.nanoTime();
       changed = control.state() == state ? changed : now;
       state = control.state();
-      if (now - begun > limits.whole().toNanos()
-          || (end.isEmpty() && now - changed > limits.stage().toNanos())) {
+      boolean isOverdue = now - begun > limits.whole().toNanos();
+      if (isOverdue || (end.isEmpty() && now - changed > limits.stage().toNanos())) {
         LOG.warn(
             "PostgreSQL has not finished its fast shutdown within {} ms: killing {}",
-            limits.stage().toMillis(),
+            (isOverdue ? limits.whole() : limits.stage()).toMillis(),
             postmaster.titles());
         break;
       }

@@ -54,6 +54,7 @@ public final class Startup {
   private final HbaClientAccess admission;
   private final ServerWatch server;
   private final SettingsTrial trial;
+  private final LowerLimits lowerLimits;
 
   public Startup(
       DataFolder folder,
@@ -63,7 +64,8 @@ public final class Startup {
       PersistentSession orders,
       HbaClientAccess admission,
       ServerWatch server,
-      SettingsTrial trial) {
+      SettingsTrial trial,
+      LowerLimits lowerLimits) {
     this.folder = folder;
     this.configuration = configuration;
     this.sockets = sockets;
@@ -72,6 +74,7 @@ public final class Startup {
     this.admission = admission;
     this.server = server;
     this.trial = trial;
+    this.lowerLimits = lowerLimits;
   }
 
   /**
@@ -162,7 +165,9 @@ public final class Startup {
       admission.start(
           () -> {
             configuration.noteSockets(Postmaster.socketDirectories(sockets.folder, administrators));
-            configuration.generate(data, present.majorVersion(), limits);
+            int version = present.majorVersion();
+            configuration.generate(
+                data, version, limits, lowerLimits.applyToStart(version, limits));
             postmaster.start(ordered, sockets.folder, administrators);
           });
       Position position = recover();
@@ -215,7 +220,7 @@ public final class Startup {
       }
       await(progress);
     }
-    if (!postmaster.acceptsConnections()) {
+    if (!postmaster.acceptsConnections() && !lowerLimits.areInUse()) {
       LOG.warn(
           "PostgreSQL has replayed its WAL, but accepts no connections yet, because a"
               + " transaction with more than 64 subtransactions was open. It can nevertheless"

@@ -25,6 +25,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Opens sessions with the local server and with other members' servers. A local session connects
@@ -94,6 +95,7 @@ public final class Sessions {
   private static final String UNAVAILABLE = "57P03";
 
   private final PostgresSettings settings;
+  private final Supplier<PostgresSettings> currentSettings;
   private final Path socket;
   private final Databases databases;
   private final Secrets secrets;
@@ -126,7 +128,17 @@ public final class Sessions {
    * @param databases the local databases, which are tried if {@code postgres} is not available
    */
   public Sessions(PostgresSettings settings, Path socket, Databases databases, Secrets secrets) {
-    this.settings = settings;
+    this(() -> settings, socket, databases, secrets);
+  }
+
+  /** Creates a factory that follows reloads of the settings. */
+  public Sessions(
+      Supplier<PostgresSettings> currentSettings,
+      Path socket,
+      Databases databases,
+      Secrets secrets) {
+    this.currentSettings = currentSettings;
+    this.settings = currentSettings.get();
     this.socket = socket;
     this.databases = databases;
     this.secrets = secrets;
@@ -433,7 +445,10 @@ public final class Sessions {
       throws SQLException, IOException {
     Tls tls = settings.tls();
     if (tls.enabled()) {
-      properties.setProperty("sslmode", "verify-full");
+      // Conninfo.encryption explains the two ways to verify the server.
+      boolean usesChannelBinding = currentSettings.get().clients().certificate().isPresent();
+      properties.setProperty("sslmode", usesChannelBinding ? "require" : "verify-full");
+      properties.setProperty("channelBinding", usesChannelBinding ? "require" : "prefer");
       properties.setProperty("sslfactory", EncryptedSocketFactory.class.getName());
       properties.setProperty("sslrootcert", tls.folder().resolve(Credentials.AUTHORITY).toString());
       properties.setProperty("sslcert", ""); // Otherwise the driver would search for a certificate.

@@ -82,6 +82,23 @@ class DoctorCommandTest {
     assertThat(doctor.out()).isEqualTo("No problems found on p, s\n");
   }
 
+  @Test
+  void aHintIsPrintedButIsNoProblem() {
+    answers(Finding.hint(ProblemCode.SHARED_BUFFERS_LOW, "shared_buffers is low", "raise it"));
+
+    TypedCommand doctor = doctor(other.port());
+
+    assertThat(doctor.status()).isZero();
+    assertThat(doctor.out())
+        .isEqualTo(
+            """
+        No problems found on p, s, a
+
+        Hint for p, s: shared_buffers is low [SHARED_BUFFERS_LOW]
+            -> raise it
+        """);
+  }
+
   private void answers(Finding... findings) {
     own.answers("/regent/doctor", 200, question -> report("p", findings));
     other.answers("/regent/doctor", 200, question -> report("s", findings));

@@ -24,7 +24,9 @@ class MetricsTest {
   private static final WalUsage USAGE =
       new WalUsage(
           List.of(new WalUsage.Slot("regent_s", true, 4096, Optional.empty())),
-          Optional.of(new WalUsage.Archive(1.7e9, 12, 3, false, 2, 1_600_000_000, true)));
+          Optional.of(new WalUsage.Archive(1.7e9, 12, 3, false, 2, 1_600_000_000, true)),
+          List.of(new WalUsage.Holder("slot", "cdc", 70)),
+          List.of(new WalUsage.DatabaseAge("app", 90, 5)));
 
   private final Tally tally = new Tally(Duration.ofSeconds(1));
 
@@ -55,6 +57,9 @@ class MetricsTest {
               "regent_role{role=\"primary\"} 1.0",
               "regent_role{role=\"standby\"} 0.0",
               "regent_epoch 2.0",
+              "regent_xmin_horizon_age{holder=\"cdc\",kind=\"slot\"} 70.0",
+              "regent_database_xid_age{database=\"app\"} 90.0",
+              "regent_database_multixact_age{database=\"app\"} 5.0",
               "regent_client_access 1.0",
               "regent_lease_remaining_seconds 0.84",
               "regent_witnesses_answering 2.0",

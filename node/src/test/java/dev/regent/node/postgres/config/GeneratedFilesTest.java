@@ -131,7 +131,7 @@ class GeneratedFilesTest {
             "host replication all all reject",
             "host all all 0.0.0.0/0 scram-sha-256",
             "host all all ::/0 scram-sha-256");
-    assertThat(HostAuthentication.renderIdent("operator", "own op app\n"))
+    assertThat(HostAuthentication.renderIdent("operator", List.of(), "own op app\n"))
         .endsWith("regent \"operator\" regent\nregent \"operator\" postgres\nown op app\n");
   }
 

@@ -19,7 +19,7 @@ class InitdbTest {
 
   @Test
   void versionWithALocaleOfItsOwnAsksTheMachineForThatOfTextSearchOnly() throws Exception {
-    initdb("exit 0").run(folder.resolve("data"), 17);
+    initdb("exit 0").run(folder.resolve("data"), 17, List.of());
     assertThat(calls())
         .singleElement()
         .asString()
@@ -29,7 +29,7 @@ class InitdbTest {
   @Test
   void versionWithALocaleOfItsOwnKeepsItWhereTheMachineHasNoUnicode() throws Exception {
     initdb("case \"$*\" in *lc-ctype*) echo 'invalid locale name \"C.UTF-8\"'; exit 1;; esac")
-        .run(folder.resolve("data"), 17);
+        .run(folder.resolve("data"), 17, List.of());
     assertThat(calls()).hasSize(2);
     assertThat(calls().getLast()).contains("--locale=C ", OWN).doesNotContain("lc-ctype");
   }
@@ -37,7 +37,7 @@ class InitdbTest {
   @Test
   void olderOneTakesPlainLettersWhereTheMachineHasNoUnicode() throws Exception {
     initdb("case \"$*\" in *C.UTF-8*) echo 'invalid locale name \"C.UTF-8\"'; exit 1;; esac")
-        .run(folder.resolve("data"), 16);
+        .run(folder.resolve("data"), 16, List.of());
     assertThat(calls()).hasSize(2);
     assertThat(calls().getFirst()).contains("--locale=C ", "--lc-ctype=C.UTF-8");
     assertThat(calls().getLast()).contains("--locale=C ").doesNotContain("C.UTF-8");
@@ -46,9 +46,21 @@ class InitdbTest {
   @Test
   void anotherFailureIsNoReasonToTryAgain() throws IOException {
     Initdb failing = initdb("echo 'no space left'; exit 1");
-    assertThatThrownBy(() -> failing.run(folder.resolve("data"), 15))
+    assertThatThrownBy(() -> failing.run(folder.resolve("data"), 15, List.of()))
         .hasMessageContaining("no space left");
     assertThat(calls()).hasSize(1);
+  }
+
+  @Test
+  void theOperatorsLocaleReplacesTheBuiltinOneButAUtf8EncodingDoesNot() throws Exception {
+    Initdb initdb = initdb("exit 0");
+    initdb.run(folder.resolve("data"), 17, List.of("--locale=en_US.utf8"));
+    initdb.run(folder.resolve("data"), 17, List.of("-E", "UTF-8", "--data-checksums"));
+
+    assertThat(calls().getFirst()).endsWith("--locale=en_US.utf8").doesNotContain("C.UTF-8");
+    assertThat(calls().getLast()).contains(OWN).endsWith("-E UTF-8 --data-checksums");
+    assertThatThrownBy(() -> initdb.run(folder.resolve("data"), 17, List.of("--username=shop")))
+        .hasMessageContaining("POSTGRES_INITDB_ARGS contains --username=shop");
   }
 
   private Initdb initdb(String body) throws IOException {

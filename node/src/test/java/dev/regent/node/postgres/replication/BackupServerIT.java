@@ -2,6 +2,7 @@ package dev.regent.node.postgres.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.TestMember;
@@ -98,16 +99,32 @@ class BackupServerIT {
     Copy two = new Copy(new MemberId("two"), "0123456789abcdef");
     configure(BARMAN);
     one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two), 1)));
-    try (Connection impostor = connect(two.applicationName())) {
-      stream(impostor);
-      assertThat(senders("sync_priority > 0", 1)).isTrue();
-
+    Connection impostor = connect(two.applicationName());
+    try {
       ReplicationView view = one.ask("look", one.postgres.replication());
 
       assertThat(view.standby(two.applicationName())).isEmpty();
-      assertThat(senders("sync_priority > 0", 0)).as("it is disconnected").isTrue();
+      assertThat(senders("true", 0)).as("it is disconnected before it streams").isTrue();
+
     } finally {
+      impostor.abort(Runnable::run);
       one.ask("nobody", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    }
+  }
+
+  /** The name is not in {@code synchronous_standby_names} yet, and no poll runs in this test. */
+  @Test
+  void aMembersNameIsDetectedAtTheFirstCommand() throws Exception {
+    configure(BARMAN);
+    Connection impostor = connect("TWO_0123456789abcdef");
+    try (Connection other = connect("archive_0123456789abcdef")) {
+      // The command itself fails if the client is disconnected before it gets the result.
+      var unused = catchThrowable(() -> impostor.createStatement().execute("IDENTIFY_SYSTEM"));
+
+      assertThat(senders("application_name ilike 'two%'", 0)).isTrue();
+      stream(other);
+    } finally {
+      impostor.abort(Runnable::run);
     }
   }
 

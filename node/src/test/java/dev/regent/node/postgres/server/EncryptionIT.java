@@ -9,17 +9,23 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -120,13 +126,73 @@ class EncryptionIT {
     }
   }
 
+  @Test
+  void clientsGetTheOperatorsCertificateWhileMembersStillVerifyEachOther() throws Exception {
+    TestCertificates company = new TestCertificates(folder.resolve("company"));
+    MemberId name = new MemberId("db");
+    company.issue(name, "db.example.org", Instant.now());
+    Path files = company.folder(name);
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one);
+        Session session = one.superuser()) {
+      Path wrongKey = one.settings.tls().folder().resolve("member.key");
+      assertThatThrownBy(() -> present(one, files.resolve("member.crt"), wrongKey))
+          .hasMessageContaining("key values mismatch");
+      assertThatThrownBy(() -> present(one, files.resolve("missing.crt"), wrongKey))
+          .hasMessageContaining("missing.crt does not exist");
+      String sender = session.text("select pid from pg_stat_replication");
+
+      present(one, files.resolve("member.crt"), files.resolve("member.key"));
+      present(two, files.resolve("member.crt"), files.resolve("member.key"));
+
+      BigInteger first = serialNumber(one, files);
+      String reconnected =
+          "select exists(select from pg_stat_replication where state = 'streaming' and pid <> %s)"
+              .formatted(sender);
+      assertThat(Polling.until(Duration.ofMinutes(1), LOOK, () -> session.isTrue(reconnected)))
+          .isTrue();
+      assertThat(two.postgres.context().sessions().position(one.upstream(), TIMEOUT)).isNotNull();
+
+      one.ask("keep", one.postgres.runMaintenance());
+      company.issue(name, "db.example.org", Instant.now());
+      one.ask("keep", one.postgres.runMaintenance());
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> !serialNumber(one, files).equals(first)))
+          .isTrue();
+
+      // A server that does not ask for the password has not proved that it knows the verifier.
+      Path hba = one.settings.dataDirectory().resolve("pg_hba.conf");
+      Files.writeString(hba, Files.readString(hba).replace("scram-sha-256", "trust"));
+      session.run("select pg_reload_conf(), pg_sleep(0.2)");
+      assertThatThrownBy(() -> two.postgres.context().sessions().position(one.upstream(), TIMEOUT))
+          .hasMessageContaining("Channel binding is required");
+    }
+  }
+
+  private static void present(TestMember member, Path certificate, Path key) {
+    PostgresSettings.Clients clients =
+        new PostgresSettings.Clients(
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.of(new PostgresSettings.Certificate(certificate, key)));
+    member.ask(
+        "configure",
+        member.postgres.configure(
+            PostgresSettingsBuilder.from(member.settings).clients(clients).build()));
+  }
+
   private static BigInteger serialNumber(TestMember member)
       throws IOException, GeneralSecurityException {
+    return serialNumber(member, member.settings.tls().folder());
+  }
+
+  /**
+   * The serial number of the server's certificate, which the CA in this folder must have signed.
+   */
+  private static BigInteger serialNumber(TestMember member, Path trusted)
+      throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(
-        null,
-        new TrustManager[] {Credentials.read(member.settings.tls().folder()).authority()},
-        null);
+    context.init(null, new TrustManager[] {Credentials.read(trusted).authority()}, null);
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.settings.port())) {
       socket.getOutputStream().write(SSL_REQUEST);
       assertThat(socket.getInputStream().read()).isEqualTo('S');

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
+import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,17 +69,74 @@ class ReconfigurationIT {
     }
   }
 
-  /**
-   * Every start is a recovery, which rejects limits below those of the primary that wrote the WAL.
-   */
   @Test
-  void whatNoStartCanLowerIsNamed() throws Exception {
+  void aLimitIsLoweredByARequestedStartAndAPromotion() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      assertThat(
-              one.ask(
-                  "configure",
-                  one.postgres.configure(with(one, "on", Map.of("max_connections", "20")))))
-          .containsExactly(new PendingSetting("max_connections", "30", false));
+      PostgresSettings lower =
+          with(one, "on", Map.of("max_connections", "20", "max_wal_senders", "5"));
+      assertThat(one.ask("configure", one.postgres.configure(lower)))
+          .containsExactly(
+              new PendingSetting("max_connections", "30", true),
+              new PendingSetting("max_wal_senders", "20", true));
+
+      one.ask("stop", one.postgres.stop());
+      one.ask("start", one.postgres.start());
+      try (Connection session = one.app()) {
+        assertThat(shown(session, "max_connections")).as("on a hot standby").isEqualTo("30");
+      }
+
+      one.postgres.lowerLimitsAtNextStart(true);
+      one.ask("stop", one.postgres.stop());
+      one.ask("start", one.postgres.start());
+      assertThat(one.postgres.standbyProblems())
+          .extracting(Finding::code)
+          .containsExactly(ProblemCode.LIMITS_BEING_LOWERED);
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+
+      try (Connection session = one.app()) {
+        assertThat(shown(session, "max_connections")).isEqualTo("20");
+        assertThat(shown(session, "max_wal_senders")).isEqualTo("15");
+      }
+      assertThat(one.postgres.standbyProblems()).isEmpty();
+      assertThat(one.ask("configure", one.postgres.configure(lower))).isEmpty();
+    }
+  }
+
+  @Test
+  void aUserNameMapAdmitsACertificateAsARole() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      Path tls = one.settings.tls().folder();
+      Map<String, String> own =
+          Map.of("max_connections", "30", "ssl_ca_file", tls + "/authority.crt");
+      Function<String, PostgresSettings> mapping =
+          map ->
+              PostgresSettingsBuilder.from(one.settings)
+                  .own(own)
+                  .clients(
+                      new PostgresSettings.Clients(
+                          List.of(),
+                          List.of("hostssl app app 127.0.0.1/32 cert map=staff"),
+                          List.of(map),
+                          Optional.empty()))
+                  .build();
+      Commands commands = new Commands(one.settings.binaries());
+      List<String> login =
+          List.of(
+              "psql",
+              "-XAtwc",
+              "select current_user",
+              "host=127.0.0.1 port=%d user=app sslcert=%2$s/member.crt sslkey=%2$s/member.key"
+                  .formatted(one.settings.port(), tls));
+
+      one.ask("configure", one.postgres.configure(mapping.apply("staff two app")));
+      assertThatThrownBy(() -> commands.run(Duration.ofMinutes(1), login))
+          .hasMessageContaining("certificate authentication failed");
+      one.ask("configure", one.postgres.configure(mapping.apply("staff /^on.$ app")));
+      assertThatThrownBy(
+              () -> one.ask("configure", one.postgres.configure(mapping.apply("staff /( app"))))
+          .hasMessageContaining("PostgreSQL cannot read pg_ident.conf");
+
+      assertThat(commands.run(Duration.ofMinutes(1), login)).isEqualTo("app");
     }
   }
 

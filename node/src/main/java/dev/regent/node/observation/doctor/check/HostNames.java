@@ -19,7 +19,7 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
     return Stream.concat(
             members.others().stream().map(other -> other.host()),
             hooks.hooks().values().stream()
-                .filter(hook -> hook.startsWith("http://"))
+                .filter(hook -> hook.matches("https?://.*"))
                 .map(hook -> URI.create(hook).getHost())
                 .filter(Objects::nonNull))
         .distinct()

@@ -17,7 +17,7 @@ class HostNamesTest {
             Duration.ofSeconds(1),
             Map.of(
                 "outage",
-                "http://pager.invalid/",
+                "https://pager.invalid/",
                 "access",
                 "http://127.0.0.1:80/",
                 "start",

@@ -3,6 +3,7 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -45,6 +46,14 @@ class VacuumHorizonIT {
       assertThat(later.getFirst().problem())
           .contains("of role app", "prepared transaction 'order 7'", "replication slot forgotten")
           .doesNotContain("of role regent");
+
+      WalUsage usage = one.ask("metrics", one.postgres.walUsage());
+      assertThat(usage.holders())
+          .filteredOn(holder -> holder.age() >= 10)
+          .extracting(holder -> holder.kind() + " " + holder.name())
+          .contains("session app", "prepared_transaction regent", "slot forgotten");
+      assertThat(usage.databases())
+          .anyMatch(it -> it.name().equals("app") && it.transactions() >= 10);
     }
   }
 }

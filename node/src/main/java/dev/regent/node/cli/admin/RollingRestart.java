@@ -1,0 +1,170 @@
+package dev.regent.node.cli.admin;
+
+import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Restarts PostgreSQL on several members: the standbys first, then the primary by a switchover.
+ *
+ * <p>A hot standby cannot use a lower {@code max_connections} than its primary. If such a limit was
+ * lowered, the last standby therefore starts without hot standby and becomes the primary, and the
+ * other members are restarted a second time.
+ */
+final class RollingRestart {
+  /** How long a temporary rejection is retried. */
+  static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+
+  private final LocalNodeClient node;
+  private final CommandClient commandClient;
+  private final Duration timeout;
+  private final Consumer<String> progress;
+
+  /**
+   * Prepares a restart.
+   *
+   * @param timeout how long to wait for each member
+   */
+  RollingRestart(
+      LocalNodeClient node,
+      CommandClient commandClient,
+      Duration timeout,
+      Consumer<String> progress) {
+    this.node = node;
+    this.commandClient = commandClient;
+    this.timeout = timeout;
+    this.progress = progress;
+  }
+
+  /** A step has failed; the message says why. */
+  static final class Failure extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Failure(String reason) {
+      super(reason);
+    }
+  }
+
+  /** Restarts these members, and returns their names in the order of their first restart. */
+  List<String> run(List<MemberRow> due) throws Failure, InterruptedException {
+    List<String> restarted = new ArrayList<>();
+    Optional<String> primary =
+        due.stream().filter(MemberRow::isPrimary).map(MemberRow::member).findFirst();
+    Optional<String> candidate =
+        due.stream()
+            .filter(row -> primary.isPresent() && !row.isPrimary() && row.inSync())
+            .map(MemberRow::member)
+            .reduce((first, last) -> last);
+    for (MemberRow row : due) {
+      if (!row.isPrimary() && !candidate.equals(Optional.of(row.member()))) {
+        restart(row.member(), false, Optional.empty());
+        restarted.add(row.member());
+      }
+    }
+    Optional<String> successor = Optional.empty();
+    if (candidate.isPresent()) {
+      successor =
+          isLoweringLimits(restart(candidate.get(), true, Optional.empty()))
+              ? candidate
+              : successor;
+      restarted.add(candidate.get());
+    }
+    primary.ifPresent(restarted::add);
+    if (successor.isPresent()) {
+      lowerLimits(primary.orElseThrow(), successor.get(), restarted);
+    } else if (primary.isPresent()) {
+      restart(primary.get(), false, Optional.empty());
+    }
+    return restarted;
+  }
+
+  private void lowerLimits(String primary, String successor, List<String> members)
+      throws Failure, InterruptedException {
+    try {
+      restart(primary, false, Optional.of(new MemberId(successor)));
+    } catch (Failure e) {
+      if (node.status()
+          .flatMap(status -> status.member(successor))
+          .filter(RollingRestart::isLoweringLimits)
+          .isPresent()) {
+        restart(successor, false, Optional.empty()); // It serves queries again.
+      }
+      throw e;
+    }
+    progress.accept(
+        successor + " uses the lower limits; the standbys need a second restart to use them too");
+    for (String member : members) {
+      if (node.status().filter(status -> !status.recordedPrimary().equals(successor)).isPresent()) {
+        throw new Failure(
+            "a failover has replaced %s as the primary: run regent restart --pending again"
+                .formatted(successor));
+      }
+      if (!member.equals(successor)) {
+        restart(member, false, Optional.empty());
+      }
+    }
+  }
+
+  private static boolean isLoweringLimits(MemberRow row) {
+    return row.findings().stream().anyMatch(it -> it.code() == ProblemCode.LIMITS_BEING_LOWERED);
+  }
+
+  /**
+   * Restarts PostgreSQL on one member, and returns its status afterwards.
+   *
+   * @param successor the next primary, if this member is the primary; empty for any standby
+   */
+  private MemberRow restart(String member, boolean lowerLimits, Optional<MemberId> successor)
+      throws Failure, InterruptedException {
+    ClusterStatus before =
+        node.await(
+                RETRY_TIMEOUT,
+                status -> status.member(member).filter(MemberRow::reachable).isPresent())
+            .orElseThrow(() -> new Failure(member + " does not answer"));
+    MemberRow row = before.member(member).orElseThrow();
+    OperatorCommand command =
+        row.isPrimary()
+            ? new OperatorCommand.SwitchOver(
+                successor, Optional.of(new Epoch(before.recordedEpoch())))
+            : new OperatorCommand.Restart(new MemberId(member), lowerLimits);
+    if (commandClient.sendWithRetries(command, RETRY_TIMEOUT)
+        instanceof CommandClient.Outcome.Declined declined) {
+      throw new Failure(declined.reason());
+    }
+    ClusterStatus after =
+        node.await(
+                timeout,
+                status -> status.member(member).filter(now -> isBack(row, now)).isPresent())
+            .orElseThrow(
+                () ->
+                    new Failure(
+                        "%s is not back after %d s: run regent status to see why"
+                            .formatted(member, timeout.toSeconds())));
+    progress.accept(
+        row.isPrimary()
+            ? "%s: PostgreSQL restarted; %s is now primary"
+                .formatted(member, after.recordedPrimary())
+            : "%s: PostgreSQL restarted".formatted(member));
+    return after.member(member).orElseThrow();
+  }
+
+  private static boolean isBack(MemberRow before, MemberRow now) {
+    if (now.starts().equals(before.starts())) {
+      return false;
+    }
+    if (!before.isPrimary() && !before.inSync()) {
+      return now.isStandby();
+    }
+    // A standby that accepts no connections does not have to be ready, but it must be in sync.
+    return now.ready() || (now.isStandby() && now.inSync() && isLoweringLimits(now));
+  }
+}

@@ -1,0 +1,49 @@
+package dev.regent.node.observation.doctor.check;
+
+import com.sun.management.OperatingSystemMXBean;
+import dev.regent.node.observation.doctor.Check;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Gives a hint if a large machine runs PostgreSQL with the default {@code shared_buffers}.
+ *
+ * @param memoryBytes the memory that is available to this member
+ */
+public record DefaultMemory(
+    Function<String, CompletionStage<List<List<String>>>> postgres, LongSupplier memoryBytes)
+    implements Check {
+  /** Slightly less than 4 GB, because the kernel keeps a part of a machine's memory. */
+  private static final long LARGE_MEGABYTES = 3500;
+
+  private static final String IS_DEFAULT =
+      "select 1 where current_setting('shared_buffers') = '128MB'";
+
+  /** The memory of this machine, or the limit of this container if that is lower. */
+  public static long ofThisMachine() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+  }
+
+  @Override
+  public List<Finding> findings() {
+    long megabytes = memoryBytes.getAsLong() >> 20;
+    if (megabytes < LARGE_MEGABYTES
+        || postgres.apply(IS_DEFAULT).toCompletableFuture().join().isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        Finding.hint(
+            ProblemCode.SHARED_BUFFERS_LOW,
+            ("shared_buffers has its default of 128 MB although %d MB of memory are"
+                    + " available, so a large database may be slow")
+                .formatted(megabytes),
+            ("on a dedicated server, set shared_buffers = %dMB and effective_cache_size ="
+                    + " %dMB in regent.postgres.settings, then run regent restart --pending")
+                .formatted(megabytes / 4, megabytes * 3 / 4)));
+  }
+}

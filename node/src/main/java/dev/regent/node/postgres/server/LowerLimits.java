@@ -1,0 +1,121 @@
+package dev.regent.node.postgres.server;
+
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a start uses lower values of {@code max_connections} and the four related limits
+ * than the primary. A hot standby rejects lower values, so that start has {@code hot_standby =
+ * off}. The server still starts in recovery (S8), and its promotion makes the values the cluster's.
+ */
+public final class LowerLimits {
+  private static final Logger LOG = LoggerFactory.getLogger(LowerLimits.class);
+
+  /** A request expires, because the restart that it belongs to may have been rejected. */
+  private static final Duration REQUEST_LIFETIME = Duration.ofMinutes(2);
+
+  private final Path data;
+  private final Configuration configuration;
+  private final Postmaster postmaster;
+
+  private volatile long requestedUntil = System.nanoTime();
+
+  /** The limits that the last start has lowered. */
+  private volatile Set<String> lowered = Set.of();
+
+  public LowerLimits(Path data, Configuration configuration, Postmaster postmaster) {
+    this.data = data;
+    this.configuration = configuration;
+    this.postmaster = postmaster;
+  }
+
+  /**
+   * Makes or withdraws the request that the next start uses lower limits, if any are configured.
+   */
+  public void request(boolean lower) {
+    requestedUntil = System.nanoTime() + (lower ? REQUEST_LIFETIME.toNanos() : 0);
+  }
+
+  /**
+   * Decides for the start that is beginning. A request applies to one start only, so a server that
+   * fails with the lower limits starts as a hot standby again.
+   */
+  boolean applyToStart(int majorVersion, Map<String, Integer> limits) throws IOException {
+    boolean isRequested = requestedUntil - System.nanoTime() > 0;
+    request(false);
+    lowered =
+        isRequested && !isPreventedBySlots(data, majorVersion)
+            ? configuration.limitsToLower(data, majorVersion, limits).keySet()
+            : Set.of();
+    if (!lowered.isEmpty()) {
+      LOG.info(
+          "PostgreSQL starts with lower values of {}, and accepts no connections until it"
+              + " is promoted",
+          String.join(", ", lowered));
+    }
+    postmaster.expectHotStandby(lowered.isEmpty());
+    return !lowered.isEmpty();
+  }
+
+  /** Whether the server was started with lower limits. */
+  boolean areInUse() {
+    return !lowered.isEmpty();
+  }
+
+  /** From version 16 on, a standby that has a logical slot does not start without hot standby. */
+  static boolean isPreventedBySlots(Path data, int majorVersion) throws IOException {
+    return majorVersion >= 16 && !LogicalSlots.in(data).isEmpty();
+  }
+
+  /**
+   * Makes a hot standby exit if its primary has higher limits, so that the node starts it again
+   * with those. That happens if a member that still has the higher values is promoted. PostgreSQL
+   * pauses replay in that case, and exits when replay is resumed.
+   */
+  void restartIfInsufficient(PersistentSession session) throws Exception {
+    String isInsufficient =
+        ControlFile.of(data).limits().entrySet().stream()
+            .map(
+                limit ->
+                    "current_setting('%s')::int < %d".formatted(limit.getKey(), limit.getValue()))
+            .collect(Collectors.joining(" or "));
+    if (session
+        .ask(
+            "select pg_is_wal_replay_paused() and (%s)".formatted(isInsufficient),
+            Session.Reader::text)
+        .equals("t")) {
+      LOG.warn(
+          "PostgreSQL cannot replay WAL, because the primary has a higher max_connections or"
+              + " related limit: restarting it with the primary's values");
+      session.run("select pg_wal_replay_resume()");
+    }
+  }
+
+  /** Reports a standby that was started with lower limits and has not been promoted yet. */
+  public Optional<Finding> finding() {
+    return areInUse() && postmaster.runs() && !postmaster.acceptsConnections()
+        ? Optional.of(
+            Finding.warning(
+                ProblemCode.LIMITS_BEING_LOWERED,
+                ("PostgreSQL runs with lower values of %s than the primary, so it accepts"
+                        + " no connections until it is promoted")
+                    .formatted(String.join(", ", lowered)),
+                "if regent restart was interrupted, run it again"))
+        : Optional.empty();
+  }
+}
