@@ -30,19 +30,12 @@ final class StartIT {
 
   /** The streaming standbys and their state, as PostgreSQL itself reports them. */
   private static String replication(Cluster cluster) {
-    try (Client client = cluster.clientOf(PG_MASTER)) {
-      return cluster
-          .waiting()
-          .present(
-              "an answer of pg-master",
-              Cluster.TIMEOUT,
-              () ->
-                  client.answer(
-                      """
-                      select concat_ws(' ', count(*), min(state),
-                          case when min(sync_state) in ('sync', 'quorum') then 'sync' end)
-                        from pg_stat_replication"""));
-    }
+    return cluster.ask(
+        PG_MASTER,
+        """
+        select concat_ws(' ', count(*), min(state),
+            case when min(sync_state) in ('sync', 'quorum') then 'sync' end)
+          from pg_stat_replication""");
   }
 
   @Test

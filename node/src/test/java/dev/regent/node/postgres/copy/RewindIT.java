@@ -133,9 +133,7 @@ class RewindIT {
     try (TestMember one =
             rewindable(TestMember.ofVersion(17, "one", folder, own).asFirstPrimary());
         TestMember two = TestMember.ofVersion(17, "two", folder, own).asStandbyOf(one)) {
-      long copying =
-          Long.parseLong(
-              text(two, "select pid from pg_stat_activity where backend_type = 'slotsync worker'"));
+      long copying = processOf(two, "slotsync worker");
       Processes.signal("STOP", copying);
       try (Session session = one.sessions().open("app", TIMEOUT)) {
         for (String slot :
@@ -203,9 +201,7 @@ class RewindIT {
       AtomicBoolean enough = new AtomicBoolean();
       String unconfirmed =
           "set synchronous_commit = off; update t set filler = 'later' where n = 200";
-      long walWriter =
-          Long.parseLong(
-              text(two, "select pid from pg_stat_activity where backend_type = 'walwriter'"));
+      long walWriter = processOf(two, "walwriter");
       Processes.signal("STOP", walWriter);
       try {
         CompletableFuture<Void> writer =
@@ -297,6 +293,13 @@ class RewindIT {
       trial.app(sql);
     } catch (SQLException e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  private static long processOf(TestMember member, String type) throws Exception {
+    try (Session session = member.superuser()) {
+      return Long.parseLong(
+          session.text("select pid from pg_stat_activity where backend_type = '" + type + "'"));
     }
   }
 
