@@ -98,7 +98,7 @@ final class ClusterPool
     }
 
     boolean suits(OnPlayground other) {
-      return wanted.equals(other) && !trial.isGrown();
+      return wanted.equals(other) && !wanted.fresh() && !trial.isGrown();
     }
 
     @Override

@@ -22,6 +22,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
   /** Whether its cluster is shared with the other classes that say so. */
   boolean shared() default false;
 
+  /** Whether each test gets a new cluster, because it changes the cluster permanently. */
+  boolean fresh() default false;
+
   /** The commit level, {@code synchronous_commit}. */
   String commit() default "remote_apply";
 

@@ -11,9 +11,11 @@ import dev.regent.node.simulation.member.Node;
 import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -171,7 +173,19 @@ final class Operators {
     order(new OperatorCommand.Restore(Long.toUnsignedString(scheduler.random().nextLong())));
   }
 
+  /** Like the command, this first checks that at most one of several kept copies is missing. */
   void undoRestore() {
+    List<Copy> holders =
+        world
+            .history()
+            .inForce()
+            .flatMap(ClusterState::formerSystem)
+            .map(former -> former.inSync().copies())
+            .orElse(List.of());
+    long missing = holders.stream().filter(copy -> !world.server(copy.member()).has(copy)).count();
+    if (missing > Math.min(1, holders.size() - 1)) {
+      return;
+    }
     allowReplacement();
     order(new OperatorCommand.UndoRestore());
   }

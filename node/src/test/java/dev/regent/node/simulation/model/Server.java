@@ -131,6 +131,12 @@ public final class Server {
     return former;
   }
 
+  /** Whether this copy is the data directory or the former one. */
+  public boolean has(Copy copy) {
+    return (directory != null && directory.copy().equals(copy))
+        || (former != null && former.copy().equals(copy));
+  }
+
   public void dropFormer() {
     former = null;
   }

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +28,7 @@ import picocli.CommandLine.ParameterException;
     name = "restore",
     description = {
       "Restores data as of an earlier time (point-in-time recovery).",
+      "With only --time, it restores the whole cluster: it restores beside the live data, shows the last commit, asks, and then switches.",
       "Regent chooses the backup, the timeline and the PostgreSQL version. The restore reaches the"
           + " time or fails, and it never deletes a backup. regent backup list shows the times that"
           + " can be restored."
@@ -74,6 +76,24 @@ public final class RestoreCommand extends RepositoryCommand {
           "Stop and delete the copy that --keep made for --time, or else all such copies.")
   private boolean remove;
 
+  @Option(
+      names = "--undo",
+      description = "Return to the data from before the restore of the whole cluster.")
+  private boolean undo;
+
+  @Option(
+      names = "--finish",
+      description = "Delete the data from before the restore. After that you cannot undo it.")
+  private boolean finish;
+
+  @Option(
+      names = "--cancel",
+      description = "Delete a restored database to which the cluster has not switched.")
+  private boolean cancel;
+
+  @Option(names = "--yes", description = "Switch the cluster, or undo the restore, without asking.")
+  private boolean yes;
+
   public RestoreCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -82,8 +102,16 @@ public final class RestoreCommand extends RepositoryCommand {
   public Integer call() throws Exception {
     require(tables.isEmpty() || database != null, "--table requires --database");
     require(
-        (keep ? 1 : 0) + (remove ? 1 : 0) + (database != null ? 1 : 0) <= 1,
-        "use only one of --database, --keep and --remove");
+        Stream.of(database != null, keep, remove, undo, finish, cancel)
+                .filter(given -> given)
+                .count()
+            <= 1,
+        "use only one of --database, --keep, --remove, --undo, --finish and --cancel");
+    if (undo || finish || cancel) {
+      require(time == null, "--undo, --finish and --cancel cannot be used with --time");
+      WholeCluster cluster = new WholeCluster(this, spec, json, yes);
+      return undo ? cluster.undo() : finish ? cluster.finish() : cluster.cancel();
+    }
     if (remove) {
       return remove();
     }
@@ -94,8 +122,7 @@ public final class RestoreCommand extends RepositoryCommand {
     if (database != null) {
       return dump(target, new Dump(database, tables));
     }
-    require(keep, "use --database or --keep");
-    return keep(target);
+    return keep ? keep(target) : new WholeCluster(this, spec, json, yes).restore(target);
   }
 
   private int dump(Instant target, Dump dump) throws Exception {

@@ -9,9 +9,11 @@ import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.rollback.UndoCheck;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
@@ -23,6 +25,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Connects the backup work to a running member. */
@@ -73,6 +77,18 @@ public final class BackupExtension implements MemberExtension {
         ConfigFactory.parseMap(values)
             .withFallback(ConfigFactory.parseString("regent.backup.options {}")),
         member.settings());
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> objection(OperatorCommand command) {
+    return command instanceof OperatorCommand.UndoRestore
+        ? member
+            .clusterStatus()
+            .get()
+            .thenApplyAsync(
+                status -> UndoCheck.objection(member.settings(), status),
+                Thread::startVirtualThread)
+        : CompletableFuture.completedStage(Optional.empty());
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.repository.Stanza;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.RestoreMark;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -28,9 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RepositoryWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RepositoryWatch.class);
-
-  /** The file with which a restore on new machines marks the data directory. */
-  private static final String RESTORED = "regent.restored";
 
   private static final Duration BACKUPS_INTERVAL = Duration.ofSeconds(30);
 
@@ -160,7 +158,7 @@ final class RepositoryWatch {
   private boolean isSuccessor(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {
     String current = stanza.current().orElseThrow().id();
-    Path mark = repository.settings().node().postgres().dataDirectory().resolve(RESTORED);
+    Path mark = repository.settings().node().postgres().dataDirectory().resolve(RestoreMark.NAME);
     return status.clusterState().filter(state -> state.hasHad(current)).isPresent()
         // If the stanza has had this system before, another cluster has taken over since.
         || (Files.exists(mark) && !stanza.systems().containsValue(own));

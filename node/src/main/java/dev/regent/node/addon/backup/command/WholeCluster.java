@@ -1,0 +1,110 @@
+package dev.regent.node.addon.backup.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.rollback.ClusterRestore;
+import dev.regent.node.addon.backup.rollback.Dialog;
+import dev.regent.node.addon.backup.rollback.NewClusterRestore;
+import dev.regent.node.addon.backup.rollback.RestoreEnding;
+import dev.regent.node.addon.backup.rollback.StagedRestore;
+import dev.regent.node.cli.command.CommandOutput;
+import dev.regent.node.cli.command.Confirmation;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.text.PlainJson;
+import java.io.IOException;
+import java.time.Instant;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Runs the forms of {@code regent restore} that change the cluster, and prints their results. */
+final class WholeCluster implements Dialog {
+  private final RepositoryCommand command;
+  private final CommandSpec spec;
+  private final boolean json;
+  private final boolean yes;
+
+  WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, boolean yes) {
+    this.command = command;
+    this.spec = spec;
+    this.json = json;
+    this.yes = yes;
+  }
+
+  @Override
+  public void tell(String sentence) {
+    command.progress(sentence);
+  }
+
+  /** With {@code --json}, nothing is asked, because standard output must have only the result. */
+  @Override
+  public boolean confirm(String question) {
+    return yes || (!json && Confirmation.ask(spec, question + " Type yes:").equals("yes"));
+  }
+
+  int restore(Instant time) throws IOException, InterruptedException {
+    BackupSettings settings = command.backupSettings();
+    NewClusterRestore newCluster = new NewClusterRestore(settings, this);
+    if (newCluster.applies()) {
+      newCluster.begin();
+      Repository repository = Repository.of(settings);
+      StagedRestore staged =
+          newCluster.run(repository, target -> repository.catalog().plan(target), time);
+      return done(
+          document(staged).put("switched", false),
+          "Start all members. They create the cluster with the data as of %s."
+              .formatted(staged.formattedTime()));
+    }
+    Repository repository = Repository.of(settings);
+    ClusterRestore.Result result =
+        new ClusterRestore(repository, target -> command.plan(repository, target), this).run(time);
+    int status =
+        done(
+            document(result.restore())
+                .put("switched", true)
+                .put("primary", result.primary())
+                .put("inSync", result.inSync())
+                .put("newBackup", result.newBackup().orElse(null)),
+            ("%s serves clients with the data as of %s.%nRun regent restore --finish to delete the"
+                    + " old data, or regent restore --undo to return to it.")
+                .formatted(result.primary(), result.restore().formattedTime()));
+    return result.problem().map(problem -> ExitStatus.notDone(spec, problem)).orElse(status);
+  }
+
+  private static ObjectNode document(StagedRestore staged) {
+    return PlainJson.mapper().valueToTree(staged);
+  }
+
+  int undo() throws IOException, InterruptedException {
+    MemberRow primary = ending().undo();
+    return done(
+        PlainJson.NODES.objectNode().put("undone", true).put("primary", primary.member()),
+        "%s serves clients with the data from before the restore.".formatted(primary.member()));
+  }
+
+  int finish() throws IOException, InterruptedException {
+    return done(
+        PlainJson.NODES.objectNode().put("finished", true),
+        ending().finish()
+            ? "The members delete the data from before the restore."
+            : "No data from before a restore is kept.");
+  }
+
+  int cancel() throws IOException, InterruptedException {
+    return ending().cancel()
+        ? done(PlainJson.NODES.objectNode().put("cancelled", true), "The restore is cancelled.")
+        : ExitStatus.notDone(
+            spec,
+            "no restore is waiting for a switch on this member: run the command where you started"
+                + " the restore, or use --undo after a switch");
+  }
+
+  private RestoreEnding ending() throws IOException {
+    return new RestoreEnding(command.backupSettings().node(), this);
+  }
+
+  private int done(ObjectNode document, String text) {
+    CommandOutput.line(spec, json ? document : text);
+    return ExitStatus.OK;
+  }
+}

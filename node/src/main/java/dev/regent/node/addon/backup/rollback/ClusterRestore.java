@@ -1,0 +1,188 @@
+package dev.regent.node.addon.backup.rollback;
+
+import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
+
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.cli.admin.Cancellation;
+import dev.regent.node.postgres.roles.Passwords;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.values.Epoch;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Restores a running cluster to an earlier time. It prepares the database beside the live data,
+ * asks the operator, and then has the primary switch to it. Each step can be repeated.
+ */
+public final class ClusterRestore {
+  /** The checkpoint before the switch may take long, but clients are served meanwhile. */
+  private static final Duration SWITCH_TIMEOUT = Duration.ofHours(1);
+
+  private final Repository repository;
+  private final NodeSettings settings;
+  private final Dialog dialog;
+  private final Staging staging;
+  private final ClusterWatch cluster;
+
+  /**
+   * The state of the cluster after the switch.
+   *
+   * @param inSync whether a standby has the restored database
+   * @param newBackup the label of the restored database's first backup
+   * @param problem what remains to be done, if the command could not complete it
+   */
+  public record Result(
+      StagedRestore restore,
+      String primary,
+      boolean inSync,
+      Optional<String> newBackup,
+      Optional<String> problem) {}
+
+  public ClusterRestore(Repository repository, Staging.Planner planner, Dialog dialog) {
+    this.repository = repository;
+    this.settings = repository.settings().node();
+    this.dialog = dialog;
+    this.staging = new Staging(repository, planner, dialog);
+    this.cluster = new ClusterWatch(settings, dialog);
+  }
+
+  /** Restores the cluster, and returns when it is redundant and has a backup again. */
+  public Result run(Instant time) throws IOException, InterruptedException {
+    ClusterStatus first = cluster.requireStatus();
+    try (Workspace workspace = new Workspace(settings)) {
+      Optional<StagedRestore> earlier = workspace.staged().filter(it -> it.isFor(time));
+      // An interrupted command may have started a switch that is still in progress.
+      ClusterStatus status =
+          earlier.isPresent()
+              ? cluster.awaitPrimary(ELECTION_TIMEOUT, any -> true).orElse(first)
+              : first;
+      StagedRestore staged;
+      if (earlier.filter(it -> isInUse(it, status)).isPresent()) {
+        staged = earlier.get();
+        dialog.tell("An earlier run of this command has switched the cluster already.");
+      } else {
+        requireNoObstacle(status);
+        staged = staging.run(workspace, time, new Passwords(settings.postgres()).matching());
+        confirm(staged);
+        switchTo(staged);
+      }
+      Result result = complete(staged);
+      if (result.problem().isEmpty()) {
+        workspace.clear();
+      }
+      return result;
+    }
+  }
+
+  private static boolean isInUse(StagedRestore staged, ClusterStatus status) {
+    return ClusterWatch.hasUnfinishedRestore(status)
+        && ClusterWatch.systemId(status).equals(staged.systemId());
+  }
+
+  private void requireNoObstacle(ClusterStatus status) throws BackupException {
+    Optional<String> obstacle = Obstacles.find(status, cluster.me());
+    if (obstacle.isPresent()) {
+      throw new BackupException("the cluster was not changed: " + obstacle.get());
+    }
+  }
+
+  private void confirm(StagedRestore staged) throws BackupException {
+    ClusterStatus status = cluster.requireStatus();
+    staged.describe(dialog);
+    dialog.tell(
+        ClusterWatch.hasUnfinishedRestore(status)
+            ? "The switch deletes the data of the previous restore, including the commits since"
+                + " then. regent restore --undo still returns to the data from before that restore."
+            : "The switch removes all later commits from the cluster. The current data is kept"
+                + " until regent restore --finish, and regent restore --undo returns to it.");
+    List<String> slots =
+        status.servingPrimary().flatMap(MemberRow::slots).orElse(List.of()).stream()
+            .map(MemberRow.Slot::slot)
+            .toList();
+    if (!slots.isEmpty()) {
+      dialog.tell(
+          "These logical replication slots are lost, and their consumers must start from scratch: %s."
+              .formatted(String.join(", ", slots)));
+    }
+    if (!isPrimary(status)) {
+      dialog.tell("%s becomes the primary.".formatted(cluster.me()));
+    }
+    if (!dialog.confirm("Disconnect all clients and switch to the restored database?")) {
+      throw new BackupException(
+          "not confirmed, so the cluster was not changed. The restored database is kept on this"
+              + " member: repeat the command with --yes to switch to it, or run regent restore"
+              + " --cancel to delete it");
+    }
+  }
+
+  private boolean isPrimary(ClusterStatus status) {
+    return status.servingPrimary().filter(row -> row.member().equals(cluster.me())).isPresent();
+  }
+
+  private void switchTo(StagedRestore staged) throws IOException, InterruptedException {
+    ClusterStatus status = cluster.requireStatus();
+    requireNoObstacle(status);
+    if (!isPrimary(status)) {
+      takeOver(status);
+    }
+    dialog.tell("Switching to the restored database.");
+    Cancellation cancellation = new Cancellation(settings);
+    cluster.send(new OperatorCommand.Restore(staged.systemId()));
+    ClusterStatus after =
+        cluster
+            .awaitPrimary(SWITCH_TIMEOUT, any -> true)
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "no primary accepts clients after the switch: see regent status"));
+    if (!isInUse(staged, after)) {
+      throw new BackupException(
+          "%s. The cluster serves its previous data: run the same command again"
+              .formatted(cancellation.reason().orElse("the switch was interrupted")));
+    }
+  }
+
+  /** Makes this member the primary, because only this member has the restored database. */
+  private void takeOver(ClusterStatus status) throws BackupException, InterruptedException {
+    dialog.tell("Switching over to %s.".formatted(cluster.me()));
+    cluster.send(
+        new OperatorCommand.SwitchOver(
+            Optional.of(settings.me().name()), Optional.of(new Epoch(status.recordedEpoch()))));
+    if (cluster.awaitPrimary(ELECTION_TIMEOUT, this::isPrimary).isEmpty()) {
+      throw new BackupException(
+          ("%s did not become the primary, and no data was changed: see regent history for the"
+                  + " reason, and run the same command again")
+              .formatted(cluster.me()));
+    }
+    // Only a synchronous standby counts as a second copy of the data from before the restore.
+    var unused = cluster.awaitStandby();
+  }
+
+  private Result complete(StagedRestore staged) throws IOException, InterruptedException {
+    dialog.tell(
+        "Clients are served with the data as of %s. Waiting for a standby and a new backup; both"
+                .formatted(staged.formattedTime())
+            + " continue if you interrupt this command.");
+    boolean inSync = cluster.awaitStandby();
+    if (!inSync) {
+      dialog.tell("No standby is in sync, so commits are only on the primary: see regent status.");
+    }
+    String primary = cluster.requireStatus().recordedPrimary();
+    try {
+      Optional<String> backup = new FirstBackup(repository, dialog).await(staged.systemId());
+      return new Result(staged, primary, inSync, backup, Optional.empty());
+    } catch (BackupException e) {
+      String problem =
+          "the cluster is restored, but has no backup of its new commits: %s. Run regent backup"
+              .formatted(e.getMessage());
+      return new Result(staged, primary, inSync, Optional.empty(), Optional.of(problem));
+    }
+  }
+}

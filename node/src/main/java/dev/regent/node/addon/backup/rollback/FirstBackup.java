@@ -1,0 +1,86 @@
+package dev.regent.node.addon.backup.rollback;
+
+import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.Stanza;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Makes sure that a restored database has a full backup. Older backups belong to another database
+ * system, so they cannot be replayed to any time after the switch.
+ */
+final class FirstBackup {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  /** How long the primary may take to run {@code pgbackrest stanza-upgrade}. */
+  private static final Duration STANZA_TIMEOUT = Duration.ofMinutes(2);
+
+  private final Repository repository;
+  private final Dialog dialog;
+
+  FirstBackup(Repository repository, Dialog dialog) {
+    this.repository = repository;
+    this.dialog = dialog;
+  }
+
+  /**
+   * Takes the backup, or waits for the scheduled one, and returns its label. Returns empty if
+   * Regent does not manage the repository.
+   */
+  Optional<String> await(String systemId) throws IOException, InterruptedException {
+    if (repository.settings().repository().isEmpty()) {
+      dialog.tell(
+          "The database has a new system identifier, so archiving fails until you run pgbackrest"
+              + " stanza-upgrade. Then take a full backup with --no-expire-auto.");
+      return Optional.empty();
+    }
+    long start = System.nanoTime();
+    while (true) {
+      Stanza stanza = repository.stanza();
+      Optional<Backup> backup =
+          stanza.backups().stream().filter(it -> it.system().id().equals(systemId)).findFirst();
+      if (backup.isPresent()) {
+        awaitRestorable(backup.get());
+        return Optional.of(backup.get().label());
+      }
+      if (stanza.current().filter(it -> it.id().equals(systemId)).isPresent()) {
+        backup = backUpUnlessLocked();
+        if (backup.isPresent()) {
+          return Optional.of(backup.get().label());
+        }
+      } else if (System.nanoTime() - start > STANZA_TIMEOUT.toNanos()) {
+        throw new BackupException(
+            "the repository does not accept the database (see regent status)");
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /** Returns empty if another backup is running. */
+  private Optional<Backup> backUpUnlessLocked() throws IOException, InterruptedException {
+    try {
+      return Optional.of(LiveCluster.of(repository).backUp("full", false, dialog::tell));
+    } catch (BackupException e) {
+      if (PgBackRest.isLocked(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Waits out the last second of the backup, so that every time after the command is restorable.
+   */
+  private static void awaitRestorable(Backup backup) throws InterruptedException {
+    Duration left = Duration.between(Instant.now(), backup.restorableFrom());
+    if (left.isPositive() && left.compareTo(POLL_INTERVAL) < 0) {
+      Thread.sleep(left);
+    }
+  }
+}

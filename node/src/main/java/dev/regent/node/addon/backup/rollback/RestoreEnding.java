@@ -1,0 +1,95 @@
+package dev.regent.node.addon.backup.rollback;
+
+import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
+
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.cli.admin.CommandClient;
+import dev.regent.node.cli.admin.RepeatedRequest;
+import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.postgres.directory.RestoreFolder.Founding;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Ends a restore of the whole cluster: undoes it, finishes it, or cancels it before the switch. */
+public final class RestoreEnding {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final NodeSettings settings;
+  private final Dialog dialog;
+  private final ClusterWatch cluster;
+
+  public RestoreEnding(NodeSettings settings, Dialog dialog) {
+    this.settings = settings;
+    this.dialog = dialog;
+    this.cluster = new ClusterWatch(settings, dialog);
+  }
+
+  /** Returns to the data from before the restore. Returns the primary that serves that data. */
+  public MemberRow undo() throws IOException, InterruptedException {
+    ClusterStatus before = cluster.requireStatus();
+    if (!ClusterWatch.hasUnfinishedRestore(before)) {
+      throw new BackupException(
+          "there is no restore to undo: it was undone or finished already, or the cluster never"
+              + " switched to it");
+    }
+    Optional<String> objection = UndoCheck.objection(settings, before);
+    if (objection.isPresent()) {
+      throw new BackupException(objection.get());
+    }
+    dialog.tell(
+        "An undo deletes the restored database, including all commits since the restore. It also"
+            + " drops all logical replication slots, and disables all subscriptions.");
+    if (!dialog.confirm("Disconnect all clients and return to the data from before the restore?")) {
+      throw new BackupException("not confirmed, so the cluster was not changed: add --yes to undo");
+    }
+    long epoch = cluster.requireStatus().recordedEpoch();
+    cluster.send(new OperatorCommand.UndoRestore());
+    ClusterStatus after =
+        cluster
+            .awaitPrimary(ELECTION_TIMEOUT.multipliedBy(5), it -> it.recordedEpoch() > epoch)
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "no primary accepts clients after the undo: see regent status"));
+    if (ClusterWatch.systemId(after).equals(ClusterWatch.systemId(before))) {
+      throw new BackupException(
+          "the undo was interrupted, and the cluster serves the restored data: run the same"
+              + " command again");
+    }
+    return after.servingPrimary().orElseThrow();
+  }
+
+  /** Deletes the data from before the restore. Returns false if no such data is kept. */
+  public boolean finish() throws IOException, InterruptedException {
+    boolean isKept = ClusterWatch.hasUnfinishedRestore(cluster.requireStatus());
+    Optional<String> failure =
+        new RepeatedRequest(new LocalNodeClient(settings), new CommandClient(settings))
+            .send(
+                new OperatorCommand.FinishRestore(),
+                it -> it.clusterState().isPresent() && !ClusterWatch.hasUnfinishedRestore(it),
+                TIMEOUT);
+    if (failure.isPresent()) {
+      throw new BackupException(failure.get());
+    }
+    return isKept;
+  }
+
+  /** Deletes this member's restored database before the switch. Returns false if there is none. */
+  public boolean cancel() throws IOException, InterruptedException {
+    try (Workspace workspace = new Workspace(settings)) {
+      boolean exists =
+          Files.exists(workspace.folder.work)
+              || Files.exists(workspace.folder.ready)
+              || workspace.folder.founding() != Founding.NONE;
+      workspace.clear();
+      workspace.folder.founding(Founding.NONE);
+      return exists;
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package dev.regent.node.addon.backup.rollback;
+
+import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.restore.Restore;
+import dev.regent.node.addon.backup.restore.Restored;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.config.OfflineSettings;
+import dev.regent.node.postgres.config.RuntimeSettings;
+import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.CopyFile;
+import dev.regent.node.postgres.directory.RestoreFolder;
+import dev.regent.node.postgres.directory.RestoreMark;
+import dev.regent.node.postgres.inspection.AdoptionMark;
+import dev.regent.node.postgres.inspection.PromotionMark;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.SingleUser;
+import dev.regent.node.postgres.roles.RolesAndDatabases;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Restores a backup beside the live data, and turns it into a new database system that the node can
+ * start. docs/design/restores.md explains why the database gets a new system identifier.
+ */
+public final class Staging {
+  private static final Duration RESET_TIMEOUT = Duration.ofMinutes(2);
+  private static final String RESET_PROGRAM = "pg_resetwal";
+  private static final String DATABASE = "template1";
+
+  /** The first major version that has the directory {@code pg_wal/summaries}. */
+  private static final int WITH_SUMMARIES = 17;
+
+  /** Regent's files that describe the member from which the backup was taken. */
+  private static final List<String> SOURCE_FILES =
+      List.of(PromotionMark.NAME, AdoptionMark.NAME, "regent.unwritten", "regent.started");
+
+  private final Repository repository;
+  private final Planner planner;
+  private final Dialog dialog;
+  private final MemberId me;
+  private final PostgresSettings postgres;
+
+  /** Chooses the backup and the timeline, and fails if the time cannot be restored. */
+  public interface Planner {
+    RestorePlan plan(Instant time) throws IOException, InterruptedException;
+  }
+
+  Staging(Repository repository, Planner planner, Dialog dialog) {
+    this.repository = repository;
+    this.planner = planner;
+    this.dialog = dialog;
+    this.me = repository.settings().node().me().name();
+    this.postgres = repository.settings().node().postgres();
+  }
+
+  /**
+   * Leaves the database as of this time in {@link RestoreFolder#ready}. Reuses the work of an
+   * earlier command for the same time.
+   *
+   * @param roles the roles that get their passwords from the secrets directory
+   */
+  StagedRestore run(Workspace workspace, Instant time, List<String> roles)
+      throws IOException, InterruptedException {
+    RestoreFolder folder = workspace.folder;
+    workspace.stopLeftovers();
+    Optional<StagedRestore> earlier = workspace.staged().filter(it -> it.isFor(time));
+    if (earlier.isPresent() && Files.isDirectory(folder.ready)) {
+      return earlier.get();
+    }
+    StagedRestore recovered =
+        earlier.isPresent() && isShutDown(folder.work) ? earlier.get() : recover(workspace, time);
+    try {
+      StagedRestore staged = adapt(folder, recovered, roles);
+      workspace.record(staged);
+      Durable.rename(folder.work, folder.ready);
+      return staged;
+    } catch (PostgresException e) {
+      throw new BackupException(
+          ("the restored database cannot be used with this member's configuration, and the cluster"
+                  + " was not changed. Fix the cause, and run the command again: %s")
+              .formatted(e.getMessage()),
+          e);
+    }
+  }
+
+  private static boolean isShutDown(Path directory) throws InterruptedException {
+    return Files.exists(directory.resolve(ControlFile.PATH))
+        && ControlFile.of(directory).shutDown();
+  }
+
+  private StagedRestore recover(Workspace workspace, Instant time)
+      throws IOException, InterruptedException {
+    RestoreFolder folder = workspace.folder;
+    RestorePlan plan = planner.plan(time);
+    int major = plan.backup().system().major();
+    var unused = programs(major);
+    workspace.clear();
+    Restore engine = new Restore(repository, dialog::tell);
+    engine.check(plan, folder.work);
+    Restored restored;
+    try {
+      Map<String, Path> tablespaces =
+          folder.begin(repository.tablespaces(plan.backup()), CopyFile.fresh(me));
+      restored =
+          engine.run(
+              plan,
+              new Restore.Destination(
+                  folder.work, folder.root.resolve("unmapped"), 0, tablespaces));
+    } catch (IOException | PostgresException e) {
+      // The engine has deleted the directory, which tells clear() that the tablespaces are unused.
+      OwnerOnly.makeFolder(folder.work);
+      workspace.clear();
+      throw e;
+    }
+    StagedRestore recovered =
+        new StagedRestore(
+            time.toString(),
+            plan.backup().label(),
+            major,
+            restored.lastCommit().map(Instant::toString),
+            newSystemId(),
+            List.of(),
+            List.of());
+    workspace.record(recovered);
+    return recovered;
+  }
+
+  /** Generates an identifier as initdb does: from the time and the process ID. */
+  private static String newSystemId() {
+    Instant now = Instant.now();
+    long micros = now.getNano() / 1000;
+    return Long.toUnsignedString(
+        now.getEpochSecond() << 32 | micros << 12 | (ProcessHandle.current().pid() & 0xFFF));
+  }
+
+  /** Adapts the recovered database to this cluster. Can be repeated after an interruption. */
+  private StagedRestore adapt(RestoreFolder folder, StagedRestore recovered, List<String> roles)
+      throws IOException, InterruptedException {
+    Path work = folder.work;
+    Commands programs = programs(recovered.postgres());
+    Copy copy = CopyFile.fresh(me);
+    renewIdentity(folder, recovered, programs, copy);
+    for (String file : SOURCE_FILES) {
+      Durable.delete(work.resolve(file));
+    }
+    Configuration configuration = new Configuration(me, postgres, List.of());
+    configuration.changeRuntime(work, old -> RuntimeSettings.EMPTY);
+    configuration.generate(work, recovered.postgres(), Map.of());
+    // This loads the preloaded libraries, so a missing one is found before clients are blocked.
+    var unused = new OfflineSettings(programs, work).sharedMemory();
+    // The first start also replaces the limits and wal_level that pg_resetwal put into pg_control.
+    SingleUser server = new SingleUser(programs);
+    new RolesAndDatabases(new Secrets(postgres.secrets(), postgres.dataDirectory()), server)
+        .setPasswords(work, roles);
+    List<String> prepared = server.ask(work, DATABASE, "select gid from pg_prepared_xacts");
+    // A publisher does not send changes again that were confirmed after the target time.
+    List<String> subscriptions =
+        server.ask(
+            work,
+            DATABASE,
+            "update pg_subscription set subenabled = false where subenabled returning subname");
+    new RestoreMark(work).set("");
+    new CopyFile(me, work).write(copy);
+    return new StagedRestore(
+        recovered.time(),
+        recovered.backup(),
+        recovered.postgres(),
+        recovered.lastCommit(),
+        recovered.systemId(),
+        subscriptions,
+        prepared);
+  }
+
+  /** Discards the WAL and the timeline history, which a clean shutdown has made unnecessary. */
+  private static void renewIdentity(
+      RestoreFolder folder, StagedRestore recovered, Commands programs, Copy copy)
+      throws IOException, InterruptedException {
+    Path work = folder.work;
+    ControlFile.renewIdentity(work, Long.parseUnsignedLong(recovered.systemId()));
+    folder.emptyWal(copy);
+    OwnerOnly.makeFolder(work.resolve("pg_wal/archive_status"));
+    if (recovered.postgres() >= WITH_SUMMARIES) {
+      OwnerOnly.makeFolder(work.resolve("pg_wal/summaries"));
+    }
+    programs.run(RESET_TIMEOUT, List.of(RESET_PROGRAM, "-D", work.toString()));
+    Durable.syncFolder(work.resolve("pg_wal"));
+  }
+
+  private Commands programs(int major) throws BackupException {
+    return new InstalledVersions(postgres.binaries(), postgres.dataDirectory())
+        .folder(major)
+        .map(Commands::new)
+        .filter(programs -> programs.has(RESET_PROGRAM))
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    ("the database ran on PostgreSQL %d at that time, and this machine lacks that"
+                            + " version or its %s: install postgresql-%1$d on every data member")
+                        .formatted(major, RESET_PROGRAM)));
+  }
+}

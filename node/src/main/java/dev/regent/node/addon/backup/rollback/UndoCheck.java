@@ -1,0 +1,63 @@
+package dev.regent.node.addon.backup.rollback;
+
+import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.MemberClient;
+import dev.regent.protocol.MemberClient.Answer;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Checks that enough members still have their data from before a restore to elect one of them (S4).
+ * An undo without that data would leave the cluster without a primary.
+ */
+public final class UndoCheck {
+  /** A node must answer a command within 10 seconds. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  /** The part of {@code GET /regent/rollback} that an undo needs. */
+  record KeptData(Optional<String> obstacle) {}
+
+  private UndoCheck() {}
+
+  /** Asks the members, and returns why the undo must not start; empty if it may. Blocks briefly. */
+  public static Optional<String> objection(NodeSettings settings, ClusterStatus status) {
+    if (!ClusterWatch.hasUnfinishedRestore(status)) {
+      return Optional.empty(); // The primary rejects the undo.
+    }
+    List<String> holders = status.clusterState().orElseThrow().formerData();
+    List<CompletableFuture<Optional<String>>> answers =
+        holders.stream().map(member -> obstacle(member, settings, status)).toList();
+    List<String> obstacles = answers.stream().flatMap(answer -> answer.join().stream()).toList();
+    // Every commit is on the old primary and on a standby, so one of several copies may be missing.
+    return obstacles.size() > Math.min(1, holders.size() - 1)
+        ? Optional.of(
+            "too few members have the data from before the restore, so nothing was changed: "
+                + String.join("; ", obstacles))
+        : Optional.empty();
+  }
+
+  private static CompletableFuture<Optional<String>> obstacle(
+      String member, NodeSettings settings, ClusterStatus status) {
+    Optional<String> address =
+        member.equals(settings.me().name().name())
+            ? Optional.of(MemberHttp.ownAddress(settings))
+            : status.member(member).flatMap(MemberRow::managementAddress);
+    if (address.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.of(member + " is no longer a member"));
+    }
+    MemberClient<KeptData> client =
+        MemberHttp.of(settings).client("rollback", TIMEOUT, KeptData.class);
+    return client
+        .ask(address.get())
+        .thenApply(
+            answer ->
+                answer instanceof Answer.Received<KeptData> received
+                    ? received.document().obstacle().map(reason -> member + ": " + reason)
+                    : Optional.of(member + " does not answer"));
+  }
+}

@@ -1,0 +1,121 @@
+package dev.regent.node.addon.backup.rollback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.RestoreFolder.Founding;
+import dev.regent.node.postgres.roles.Passwords;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores a backup as a new database system, and switches a member to it and back. */
+@NeedsPostgres
+class StagingIT {
+  private static final String ROWS =
+      "select string_agg(id::text, ',' order by id) from public.sale";
+
+  private static final Dialog SILENT =
+      new Dialog() {
+        @Override
+        public void tell(String sentence) {}
+
+        @Override
+        public boolean confirm(String question) {
+          return true;
+        }
+      };
+
+  @TempDir Path folder;
+
+  @Test
+  void aMemberSwitchesToTheRestoredDatabaseAndBack() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary();
+        Workspace workspace = new Workspace(one.repository.settings().node())) {
+      TestMember member = one.member;
+      Path space = Files.createDirectory(folder.resolve("space"));
+      one.commit("create tablespace fast location '%s'".formatted(space));
+      one.commit("create table sale (id int) tablespace fast");
+      one.commit(
+          "create subscription feed connection 'host=/nonexistent' publication p with (connect = false)");
+      one.commit("alter subscription feed enable; alter role app password 'outdated'");
+      one.backUp();
+      Instant time = one.commit("insert into sale values (1)");
+      one.commit("insert into sale values (2)");
+      one.archiveNow();
+      String original = ControlFile.of(member.settings.dataDirectory()).systemId();
+
+      StagedRestore staged = stage(one, workspace, time);
+      assertThat(staged.subscriptions()).containsExactly("feed");
+      assertThat(stage(one, workspace, time)).as("a repeated command reuses it").isEqualTo(staged);
+      assertThatThrownBy(() -> member.ask("prepare", member.postgres.prepareRestore("1", original)))
+          .hasStackTraceContaining("does not have the restored database");
+
+      member.ask("prepare", member.postgres.prepareRestore(staged.systemId(), original));
+      member.ask("stop", member.postgres.stop());
+      assertThat(member.ask("use", member.postgres.useRestored()).systemId())
+          .isEqualTo(staged.systemId())
+          .isNotEqualTo(original);
+      workspace.clear();
+      promote(member, 2);
+      assertThat(text(member, ROWS)).isEqualTo("1");
+      assertThat(text(member, "select subenabled from pg_subscription")).isEqualTo("f");
+      assertThat(new Passwords(member.settings).matching()).isEqualTo(Passwords.ROLES);
+
+      member.ask("stop", member.postgres.stop());
+      assertThat(member.ask("undo", member.postgres.useFormer()).systemId()).isEqualTo(original);
+      promote(member, 3);
+      assertThat(text(member, ROWS)).isEqualTo("1,2");
+    }
+  }
+
+  @Test
+  void aNewMemberCreatesItsDatabaseOnlyFromAConfirmedRestore() throws Exception {
+    try (BackedUp lost = new BackedUp("one", folder).asFirstPrimary();
+        BackedUp fresh = new BackedUp("two", folder)) {
+      lost.backUp();
+      Instant time = lost.commit("create table sale as select 1 as id");
+      lost.archiveNow();
+      TestMember member = fresh.member;
+      try (Workspace workspace = new Workspace(fresh.repository.settings().node())) {
+        workspace.folder.founding(Founding.PENDING);
+        var unused = stage(fresh, workspace, time);
+        assertThat(member.ask("inspect", member.postgres.inspect()))
+            .isInstanceOf(DataDirectory.Alien.class);
+        workspace.folder.founding(Founding.CONFIRMED);
+      }
+      member.ask("initialize", member.postgres.initialize());
+      promote(member, 1);
+      assertThat(text(member, ROWS)).isEqualTo("1");
+    }
+  }
+
+  private static StagedRestore stage(BackedUp on, Workspace workspace, Instant time)
+      throws Exception {
+    return new Staging(on.repository, target -> on.repository.catalog().plan(target), SILENT)
+        .run(workspace, time, Passwords.ROLES);
+  }
+
+  private static void promote(TestMember member, int epoch) {
+    member.ask("start", member.postgres.start());
+    member.ask("list", member.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    member.ask("promote", member.postgres.promote(new Epoch(epoch)));
+  }
+
+  private static String text(TestMember member, String query) throws Exception {
+    try (Session session = member.sessions().open("app", Duration.ZERO)) {
+      return session.text(query);
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.Operator.Outcome;
+import dev.regent.playground.cluster.Member;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/** Restores a whole cluster to an earlier time, and undoes the restore. */
+@OnPlayground(started = false)
+final class ClusterRestoreIT {
+  private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
+
+  @Test
+  void aRestoreRemovesLaterCommitsAndAnUndoBringsThemBack(TestCluster trial) throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(trial);
+    archived.sql("create table sale (id int); insert into sale values (1)");
+    Instant time = ArchivedCluster.now();
+    archived.sql("insert into sale values (2)");
+    Member standby = trial.standby();
+
+    Outcome unconfirmed = archived.run(standby, "restore", "--time", time.toString(), "--json");
+    assertThat(unconfirmed.status()).isEqualTo(1);
+    assertThat(unconfirmed.err()).contains("Its last commit is from", "not confirmed");
+    assertThat(archived.query(ROWS)).isEqualTo("1,2");
+
+    Outcome restored = archived.restore(standby, time);
+    assertThat(restored.err()).as("the first command's work is reused").doesNotContain("Replaying");
+    assertThat(archived.query(ROWS)).isEqualTo("1");
+    assertThat(archived.backups()).as("one backup of each database system").isEqualTo(2);
+    for (Member member : trial.cluster().dataMembers()) {
+      assertThat(archived.file(member, "data.former")).isDirectory();
+    }
+
+    archived.sql("insert into sale values (3)");
+    archived.succeed(standby, "restore", "--undo", "--yes");
+    assertThat(archived.query(ROWS)).isEqualTo("1,2");
+  }
+}

@@ -1,0 +1,128 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.Operator.Outcome;
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Slow;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+/** Restores a cluster whose members fail, lose their data, or have changed since the backup. */
+@OnPlayground(started = false, fresh = true)
+@Slow
+final class RestoreFaultsIT {
+  private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+  /** Writes one row before the returned time, and one after it. */
+  private static Instant writeRows(ArchivedCluster archived) throws Exception {
+    archived.sql("create table sale (id int); insert into sale values (1)");
+    Instant time = ArchivedCluster.now();
+    archived.sql("insert into sale values (2)");
+    return time;
+  }
+
+  @Test
+  void theSameCommandContinuesAfterTheMachineDiesAtAnyStep(TestCluster trial) throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(trial);
+    Instant time = writeRows(archived);
+    Member member = trial.primary();
+    long logged = Files.readString(member.log()).length();
+    List<Callable<Boolean>> steps =
+        List.of(
+            () -> Files.exists(archived.file(member, "data.restore/work/recovery.signal")),
+            () ->
+                Files.readString(member.log())
+                        .indexOf("PostgreSQL has stopped: switching", (int) logged)
+                    >= 0,
+            () -> Files.exists(archived.file(member, "data/regent.restored")),
+            () -> isRestoredAndServing(archived, member));
+    for (Callable<Boolean> step : steps) {
+      if (archived.query(ROWS).equals("1,2")) {
+        killAt(archived, member, time, step);
+        assertThat(archived.query(ROWS)).isIn("1", "1,2");
+      }
+    }
+
+    archived.sql("insert into sale values (3)");
+    assertThat(archived.restore(member, time).err()).contains("has switched the cluster already");
+    assertThat(archived.query(ROWS)).as("the cluster is not switched twice").isEqualTo("1,3");
+
+    // The undo needs only one of the two copies of the old data.
+    Member other =
+        trial.cluster().dataMembers().stream().filter(it -> it != member).findFirst().orElseThrow();
+    member.stop();
+    trial.await("the other member serves", now -> now.serves(other.name()));
+    archived.succeed(other, "restore", "--undo", "--yes");
+    member.start();
+    assertThat(archived.query(ROWS)).isEqualTo("1,2");
+    trial.await(
+        "its old data is deleted", now -> !Files.exists(archived.file(member, "data.former")));
+  }
+
+  private static boolean isRestoredAndServing(ArchivedCluster archived, Member member) {
+    return Files.exists(archived.file(member, "data/regent.restored"))
+        && archived.cluster.status().serves(member.name());
+  }
+
+  /** Runs the restore, and kills the command and its member when the step begins. */
+  private static void killAt(
+      ArchivedCluster archived, Member member, Instant time, Callable<Boolean> step)
+      throws Exception {
+    FutureTask<Outcome> command =
+        new FutureTask<>(() -> archived.run(member, "restore", "--time", time.toString(), "--yes"));
+    Thread.ofVirtual().start(command);
+    while (!step.call()) {
+      assertThat(command.isDone()).as("the command has ended before the step").isFalse();
+      Pause.of(POLL_INTERVAL);
+    }
+    ProcessHandle.current()
+        .children()
+        .filter(
+            child ->
+                List.of(child.info().arguments().orElse(new String[0])).contains(time.toString()))
+        .forEach(ProcessHandle::destroyForcibly);
+    member.kill();
+    assertThat(command.get().status()).isNotZero();
+    member.start();
+    archived.trial.redundant();
+  }
+
+  @Test
+  void newMachinesRestoreTheBackupAndNeverCreateAnEmptyCluster(TestCluster trial) throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(trial);
+    Instant time = writeRows(archived);
+    trial.standby().stop();
+    for (Member member : trial.cluster().members()) {
+      if (member.runs()) {
+        member.stop(); // The primary archives its last WAL when it stops.
+      }
+      Path home = archived.file(member, "");
+      Files.move(home, home.resolveSibling(member.name() + ".lost"));
+      trial.cluster().plan().account().makeFolder(home);
+    }
+    Path secrets = trial.cluster().passwordFile();
+    Files.writeString(secrets, "another-password-of-app");
+    Files.writeString(secrets.resolveSibling("replicator"), "another-password-of-replicator");
+    Member founder = trial.cluster().dataMembers().getFirst();
+
+    Outcome tooEarly = archived.run(founder, "restore", "--time", "2001-01-01 00:00Z", "--yes");
+    assertThat(tooEarly.err()).contains("the earliest time that can be restored");
+    founder.start();
+    founder.processes().findFirst().orElseThrow().onExit().get();
+    assertThat(Files.readString(founder.log())).contains("does not create an empty cluster");
+
+    archived.restore(founder, time);
+    trial.cluster().start();
+    assertThat(archived.query(ROWS)).isEqualTo("1");
+    archived.awaitBackups(2);
+  }
+}
