@@ -60,6 +60,7 @@ create table typed of pair;
 create table no_columns ();
 
 create table embeddings (id int primary key, embedding vector(3));
+alter table embeddings alter column embedding set storage plain;
 insert into embeddings select n, array[n, n % 7, n % 11] from generate_series(1, 200) n;
 create index on embeddings using hnsw (embedding vector_l2_ops);
 
@@ -92,5 +93,5 @@ grant select on large object 424242 to legacy;
 comment on large object 424242 is 'shared';
 
 select cron.schedule('tick', '1 seconds', 'insert into public.outgoing (source) values (''cron'')');
-alter database app set statement_timeout = '20s';
-alter database app set idle_in_transaction_session_timeout = '20s';
+alter database app set statement_timeout = '1min';
+alter database app set idle_in_transaction_session_timeout = '1min';

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ final class UpgradeRoundTripIT {
   private static final String SETTINGS =
       """
       regent.timing.lease = 5s
+      regent.postgres.hba = ["host app legacy 127.0.0.1/32 md5"]
       regent.postgres.settings {
         wal_level = logical
         shared_preload_libraries = pg_cron
@@ -75,14 +77,15 @@ final class UpgradeRoundTripIT {
       int from, TestCluster trial, PartnerServer partner, TwoWayReplication replication)
       throws Exception {
     boolean failoverSlot = from >= 17;
-    try (Client client = replication.superuser()) {
-      client.run(Files.readString(Path.of("src/test/resources/awkward.sql")));
-    }
+    Path script = trial.cluster().folder().resolve("awkward.sql");
+    Files.copy(Path.of("src/test/resources/awkward.sql"), script);
+    partner.run("psql", "-X", "--set=ON_ERROR_STOP=1", "--file=" + script, asSuperuser(trial));
     replication.start(failoverSlot);
     List<String> original = dump(trial, partner);
+    List<List<String>> dumps = new ArrayList<>();
 
     upgrade(trial, replication);
-    assertThat(dump(trial, partner)).containsExactlyElementsOf(original);
+    dumps.add(dump(trial, partner));
 
     Operator operator = new Operator(trial.cluster(), "arbiter");
     assertThat(operator.types("upgrade", "--back").err())
@@ -92,16 +95,19 @@ final class UpgradeRoundTripIT {
     replication.awaitSubscriberError();
     trial.await("the status lists it", now -> lists(now, ProblemCode.UPGRADE_SUBSCRIPTIONS));
     replication.resynchronize(failoverSlot);
-    assertThat(dump(trial, partner)).containsExactlyElementsOf(original);
+    dumps.add(dump(trial, partner));
 
     upgrade(trial, replication);
-    assertThat(dump(trial, partner)).containsExactlyElementsOf(original);
+    dumps.add(dump(trial, partner));
+    assertThat(dumps).allSatisfy(dump -> assertSameLines(dump, original));
     assertThat(operator.types("doctor").out()).doesNotContain("version differs");
     try (Client legacy = Client.of(trial.primary(), "app", "legacy", "legacy");
         Client client = replication.superuser()) {
       assertThat(legacy.text("show statement_timeout")).isEqualTo("2s");
       client.run("set enable_seqscan = off");
-      assertThat(client.text("select id from awkward.embeddings order by embedding <-> '[9,2,9]'"))
+      assertThat(
+              client.text(
+                  "select id from awkward.embeddings order by embedding <-> '[9,2,9]' limit 1"))
           .isEqualTo("9");
     }
   }
@@ -149,12 +155,16 @@ final class UpgradeRoundTripIT {
         .anyMatch(finding -> finding.code() == code);
   }
 
+  /** Reports the differing lines first, because the dumps are long. */
+  private static void assertSameLines(List<String> dump, List<String> original) {
+    assertThat(dump.stream().filter(line -> !original.contains(line))).as("new lines").isEmpty();
+    assertThat(original.stream().filter(line -> !dump.contains(line))).as("lost lines").isEmpty();
+    assertThat(dump).isEqualTo(original);
+  }
+
   /** Dumps roles, tablespaces and the database, without the rows that the load changes. */
   private static List<String> dump(TestCluster trial, PartnerServer partner) throws IOException {
-    String password = Files.readString(trial.cluster().passwordFile().resolveSibling("superuser"));
-    String uri =
-        "--dbname=postgresql://%s/app?user=postgres&password=%s"
-            .formatted(trial.primary().postgresAddress(), password.strip());
+    String uri = asSuperuser(trial);
     String globals = partner.run("pg_dumpall", "--globals-only", uri);
     String database =
         partner.run(
@@ -167,8 +177,19 @@ final class UpgradeRoundTripIT {
     return (globals + database)
         .lines()
         .filter(line -> !line.isEmpty() && !line.matches("--.*|\\\\(un)?restrict .*"))
+        // Regent maintains its own roles.
+        .filter(line -> !line.matches("(ALTER ROLE|GRANT .* TO) (regent|replicator|rewind)\\b.*"))
+        // From version 16 on, grants have more options, and views omit needless table names.
+        .map(line -> line.replace(" WITH INHERIT TRUE GRANTED BY postgres", ""))
+        .map(line -> line.replaceAll("\\b(kinds|measurements)\\.", ""))
         // Each clone has its own subdirectory in a tablespace.
         .map(line -> line.replaceFirst("/far/regent\\.\\w+", "/far"))
         .toList();
+  }
+
+  private static String asSuperuser(TestCluster trial) throws IOException {
+    String password = Files.readString(trial.cluster().passwordFile().resolveSibling("superuser"));
+    return "--dbname=postgresql://%s/app?user=postgres&password=%s"
+        .formatted(trial.primary().postgresAddress(), password.strip());
   }
 }

@@ -175,7 +175,7 @@ final class PostgresComponents {
 
     memberRoles =
         new MemberRoles(secrets, rolesAndDatabases, maintenanceSession, sessions, ownTransactions);
-    lastBackup = new LastBackup(maintenanceSession);
+    lastBackup = new LastBackup(maintenanceSession, sessions, ownTransactions);
     subscriptions = new Subscriptions(maintenanceSession, this::synchronousCommit);
     textIndexes =
         new TextIndexes(data, sessions, maintenanceSession, new FormerConfiguration(data)::isKept);

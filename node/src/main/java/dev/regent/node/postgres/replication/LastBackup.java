@@ -1,9 +1,13 @@
 package dev.regent.node.postgres.replication;
 
+import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * Records when the last base backup ended. PostgreSQL records that only in a backup history file on
@@ -32,17 +36,27 @@ public final class LastBackup {
         having max(extract(epoch from modification)::bigint) > coalesce(%s, 0)"""
           .formatted(KNOWN);
 
-  private final PersistentSession session;
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  public LastBackup(PersistentSession session) {
+  private final PersistentSession session;
+  private final Sessions sessions;
+  private final OwnTransactions ownTransactions;
+
+  public LastBackup(PersistentSession session, Sessions sessions, OwnTransactions ownTransactions) {
     this.session = session;
+    this.sessions = sessions;
+    this.ownTransactions = ownTransactions;
   }
 
   /** Records a backup of this primary that has ended since the last call. */
   public void keep() throws SQLException, IOException, InterruptedException {
     String ended = session.ask(NEWER, Session.Reader::text);
     if (!ended.isEmpty()) {
-      session.run("alter role regent set %s = '%s'".formatted(SETTING, ended));
+      // The backup after an upgrade must not count as a client write, which a rollback would lose.
+      try (Session writer = sessions.open(TIMEOUT)) {
+        ownTransactions.run(
+            writer, List.of("alter role regent set %s = '%s'".formatted(SETTING, ended)));
+      }
     }
   }
 }

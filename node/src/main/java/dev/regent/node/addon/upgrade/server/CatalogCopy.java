@@ -57,7 +57,7 @@ final class CatalogCopy {
   /** Matches the files that a base backup leaves out, and the state of this node. */
   private static final Pattern OMITTED =
       Pattern.compile(
-          "pg_(wal|replslot|dynshmem|notify|serial|snapshots|stat_tmp|subtrans)/.*"
+          "pg_(wal|log|replslot|dynshmem|notify|serial|snapshots|stat_tmp|subtrans)/.*"
               + "|.*/(pgsql_tmp[^/]*|pg_internal\\.init[^/]*|t\\d+_[^/]*)|global/pg_control"
               + "|postmaster\\..*|.*\\.signal|backup_label.*|tablespace_map.*");
 
