@@ -95,7 +95,8 @@ final class TwoSitesIT {
             cluster.type(
                 Output.folder("site"), PAGE.lines("Site failover"), "pg-master pg-slave arbiter\n"))
         .containsPattern(
-            "\\d+ bytes are missing, or more; this copy was last known to be up to date \\d+\\.\\d s ago")
+            "(amount is unknown|bytes are missing); this copy was last known to be up to date \\d+\\.\\d s ago")
+        .contains("pg-slave-new has replayed all WAL within reach")
         .contains("pg-slave-new is now primary and accepts clients");
     Output.measured(
         "from an order until another site serves", Duration.between(begin, Instant.now()));

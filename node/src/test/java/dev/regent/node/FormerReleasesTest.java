@@ -77,7 +77,7 @@ class FormerReleasesTest {
       textBlock =
           """
           history.jsonl | regent-format 2 0.3
-          record.json   | {"format" : 9, "version" : "0.3"}
+          record.json   | {"format" : 10, "version" : "0.3"}
           """)
   void whatALaterVersionLeftKeepsTheNodeFromStartingAndStaysAsItIs(
       String file, String text, @TempDir Path folder) throws IOException {

@@ -26,7 +26,9 @@ final class SiteIT {
     List<Member> here = List.copyOf(trial.cluster().members());
     adds(trial, trial.grow(THERE));
     try (Load load = trial.write()) {
-      types(trial, "arbiter", "switchover", "--site", "b");
+      assertThat(types(trial, "arbiter", "switchover", "--site", "b").out())
+          .contains("the old site may be switched off now");
+      assertThat(trial.cluster().status().witnesses()).containsExactly(THERE);
       trial.goesOn(load);
       trial.await("the first site follows", now -> follow(now, here));
       types(trial, "arbiter", "switchover", "--to", first.name());
@@ -41,7 +43,11 @@ final class SiteIT {
     String off = here.stream().map(Member::name).collect(Collectors.joining(","));
     Outcome promoted =
         types(trial, THERE, "promote", "--site", "b", "--accept-data-loss", "--off", off);
-    assertThat(promoted.out()).contains("bytes are missing", "is now primary and accepts clients");
+    assertThat(promoted.out())
+        .contains(
+            "has replayed all WAL within reach",
+            "the last contact with the primary was",
+            "is now primary and accepts clients");
     here.forEach(Member::start);
     for (Member member : here.stream().filter(Member::holdsData).toList()) {
       // Whether a member has WAL that never left its site depends on the moment of the kill.

@@ -6,6 +6,7 @@ import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.cli.admin.AddCommand;
 import dev.regent.node.cli.admin.PauseCommand;
 import dev.regent.node.cli.admin.PromoteCommand;
+import dev.regent.node.cli.admin.ReaddressCommand;
 import dev.regent.node.cli.admin.ReinitCommand;
 import dev.regent.node.cli.admin.ReloadCommand;
 import dev.regent.node.cli.admin.RemoveCommand;
@@ -81,6 +82,7 @@ public final class Regent {
       }
     }
     commands.put("adopt", () -> new AdoptCommand(configuration));
+    commands.put("readdress", () -> new ReaddressCommand(configuration));
     commands.put("passwords", () -> new PasswordsCommand(configuration));
     commands.put("certificates", CertificatesCommand::new);
 

@@ -33,10 +33,11 @@ final class Diagnostics {
         "looking for settings under which commits may be lost",
         Timeouts.SHORT,
         () -> {
+          List<Finding> all = new ArrayList<>(components.savedWal.caveats());
           if (!components.postmaster.runs()) {
-            return List.of();
+            return all;
           }
-          List<Finding> all = new ArrayList<>(components.damagedFiles.caveats(components.sessions));
+          all.addAll(components.damagedFiles.caveats(components.sessions));
           all.addAll(components.caveats.now());
           all.addAll(components.archiveCheck.caveats());
           all.addAll(components.missingLocales.caveats());

@@ -3,7 +3,9 @@ package dev.regent.node.postgres;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.protocol.values.Lsn;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -162,5 +164,9 @@ final class DirectoryOperations {
 
   CompletionStage<Optional<String>> shortage() {
     return Calls.call("checking free disk space", Timeouts.SHORT, components.diskSpace::shortage);
+  }
+
+  CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason) {
+    return Calls.run("saving WAL", Timeouts.LONG, () -> components.savedWal.save(recorded, reason));
   }
 }

@@ -169,6 +169,31 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
+  public Optional<Finding> cloneProblem() {
+    return components.newStandby.problem();
+  }
+
+  @Override
+  public CompletionStage<Position> fetchWal(List<Upstream> members) {
+    return server.fetchWal(members);
+  }
+
+  @Override
+  public CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason) {
+    return directory.saveWal(recorded, reason);
+  }
+
+  @Override
+  public void recordConfirmed(Position position) {
+    server.recordConfirmed(position);
+  }
+
+  @Override
+  public Position confirmed() {
+    return server.confirmed();
+  }
+
+  @Override
   public CompletionStage<Position> start() {
     return server.start();
   }

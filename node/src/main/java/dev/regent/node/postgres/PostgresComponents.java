@@ -22,6 +22,7 @@ import dev.regent.node.postgres.copy.ProgramBaseBackup;
 import dev.regent.node.postgres.copy.RestoreSwitch;
 import dev.regent.node.postgres.copy.Rewinding;
 import dev.regent.node.postgres.copy.SqlBaseBackup;
+import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.DiskSpace;
 import dev.regent.node.postgres.health.Probes;
@@ -52,6 +53,7 @@ import dev.regent.node.postgres.roles.MemberRoles;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.roles.SupervisorRole;
 import dev.regent.node.postgres.server.Checkpointer;
+import dev.regent.node.postgres.server.FullReplay;
 import dev.regent.node.postgres.server.HbaClientAccess;
 import dev.regent.node.postgres.server.LowerLimits;
 import dev.regent.node.postgres.server.OwnCertificate;
@@ -72,9 +74,10 @@ import dev.regent.node.postgres.sql.Checkpoints;
 import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.postgres.wal.ArchiveTail;
 import dev.regent.node.postgres.wal.ArchivedWal;
 import dev.regent.node.postgres.wal.Replay;
+import dev.regent.node.postgres.wal.SavedWal;
+import dev.regent.node.postgres.wal.WalFetch;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
@@ -123,6 +126,9 @@ final class PostgresComponents {
   final SlotRecord slotRecord;
   final FailoverSlots failoverSlots;
   final Promotion promotion;
+  final FullReplay fullReplay;
+  final SavedWal savedWal;
+  final ConfirmedWal confirmedWal;
   final Checkpointer checkpointer;
   final HbaClientAccess admission;
   final Checkpoints checkpoints;
@@ -243,15 +249,12 @@ final class PostgresComponents {
         new SynchronousStandbys(
             folder, configuration, reload, watch, orders, checkpointer, walsenders);
     TriggerFile trigger = new TriggerFile(settings.triggerFile());
-    promotion =
-        new Promotion(
-            me,
-            data,
-            trigger,
-            postmaster,
-            watch,
-            configuration,
-            new ArchiveTail(data, commands, configuration::restoreCommand));
+    promotion = new Promotion(me, data, trigger, postmaster, watch, configuration);
+    fullReplay =
+        new FullReplay(
+            new WalFetch(data, commands, configuration, sessions), watch, postmaster, orders);
+    savedWal = new SavedWal(data);
+    confirmedWal = new ConfirmedWal(me, data);
     checkpoints = new Checkpoints(sessions);
     walUsage = new WalUsageQuery(questions, configuration::archivesAgain);
     probes = new Probes(postmaster, connection, sessions, data, settings.probeDeadline());

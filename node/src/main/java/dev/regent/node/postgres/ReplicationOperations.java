@@ -108,9 +108,15 @@ final class ReplicationOperations {
     upstreamLackingWalAtKill = upstreamLackingWal;
   }
 
-  CompletionStage<Position> detach() {
-    upstreamRequests.next();
+  /** Cancels earlier requests. The result is true until the next request to change the upstream. */
+  BooleanSupplier forgetUpstream() {
+    BooleanSupplier isCurrent = upstreamRequests.next();
     changeUpstream(Optional.empty());
+    return isCurrent;
+  }
+
+  CompletionStage<Position> detach() {
+    forgetUpstream();
     return Calls.call(
         "disconnecting from the old primary", Timeouts.SHORT, components.walReceiver::detach);
   }
@@ -154,20 +160,20 @@ final class ReplicationOperations {
           boolean fed =
               found.inRecovery() && from.filter(components.walReceiver::readsArchive).isPresent();
           ReplicationView seen = fed ? found.asReceiving() : found;
-          components.streamCheck.seen(seen, from);
+          ReplicationView.Remote remote = components.walReceiver.state(seen, from);
+          components.streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
           components.failoverSlots.poll(from, this::correctUpstream);
           components.replayConflicts.seen(seen);
-          if (from.isEmpty() || !seen.inRecovery()) {
-            return seen;
+          if (from.isPresent() && seen.inRecovery()) {
+            holdBack(from.get());
           }
-          holdBack(seen.receiving(), from.get());
-          return seen.following(components.walReceiver.state(from.get()));
+          return seen.following(remote);
         });
   }
 
-  private void holdBack(boolean receiving, Upstream from) throws IOException {
+  private void holdBack(Upstream from) throws IOException {
     BooleanSupplier isCurrent = upstreamRequests.current();
-    if (components.walReceiver.isHoldBackDue(receiving, from)) {
+    if (components.walReceiver.isHoldBackDue(from)) {
       var unused =
           Calls.run(
               "delaying replay",

@@ -14,6 +14,7 @@ import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +47,7 @@ final class ServerOperations {
   private volatile BooleanSupplier promoted = () -> false;
 
   private volatile Running running = new Running("", 0);
+  private volatile Position confirmed = Position.NONE;
 
   ServerOperations(
       PostgresSettings settings,
@@ -74,7 +76,8 @@ final class ServerOperations {
             requireWal();
           }
           Position position = components.startup.run(isCurrent);
-          components.replication.timeline(position.timeline());
+          components.replication.reached(position);
+          confirmed = components.confirmedWal.read();
           running = new Running(components.folder.binariesVersion(), running.starts() + 1);
           return position;
         });
@@ -191,5 +194,30 @@ final class ServerOperations {
 
   Running running() {
     return running;
+  }
+
+  CompletionStage<Position> fetchWal(List<Upstream> members) {
+    BooleanSupplier isSameRun = runs.current();
+    BooleanSupplier isDetached = replication.forgetUpstream();
+    return Calls.call(
+        "fetching WAL",
+        Timeouts.LONG,
+        () -> {
+          Position end =
+              components.fullReplay.run(
+                  components.walReceiver.detach(),
+                  members,
+                  () -> isSameRun.getAsBoolean() && isDetached.getAsBoolean());
+          components.replication.reached(end);
+          return end;
+        });
+  }
+
+  void recordConfirmed(Position position) {
+    Thread.ofVirtual().name("confirmed-wal").start(() -> components.confirmedWal.write(position));
+  }
+
+  Position confirmed() {
+    return confirmed;
   }
 }

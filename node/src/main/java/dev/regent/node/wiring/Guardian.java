@@ -196,7 +196,12 @@ final class Guardian {
         RequestRouter.create(
             peers,
             new RequestRouter.Recipients(
-                (from, request, reply) -> witness.tell(new Witness.Asked(from, request, reply)),
+                (from, request, reply) ->
+                    witness.tell(
+                        new Witness.Asked(
+                            from,
+                            request,
+                            answer -> reply.accept(observers.state().complete(answer)))),
                 events,
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),

@@ -220,6 +220,7 @@ record LocalDatabase(
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.settingsProblem().stream().toList())
         .withFindings(postgres.standbyProblems())
+        .withFindings(postgres.cloneProblem().stream().toList())
         .withFindings(Objects.requireNonNull(caveats.get()));
   }
 
@@ -364,7 +365,7 @@ record LocalDatabase(
           case Effect.ToFence it -> fencing.tell(new Fencing.Execute(it));
           case Effect.ToServer it -> {
             server.tell(new ServerActuator.Execute(it));
-            if (it instanceof Effect.Promote) {
+            if (it instanceof Effect.Promote || it instanceof Effect.SaveWal) {
               caveatProbe.tell(new Poller.Within(DELAY_AFTER_PROMOTION));
             }
           }

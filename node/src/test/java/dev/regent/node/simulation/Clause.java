@@ -113,6 +113,22 @@ enum Clause {
       core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.SNAPSHOT),
   S16_A_FORCED_PROMOTION_PROVES_NOTHING(
       core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.SITE_LOST_WITH_COMMITS),
+  S16_A_RESTARTED_PRIMARY_COMPARES(
+      core(lying(AlteredSnapshotChecks::primaryDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
+  S16_A_RESTARTED_STANDBY_COMPARES(
+      core(lying(AlteredSnapshotChecks::standbyDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
+  S16_A_RESTARTED_STANDBY_PROVES_NOTHING(
+      core(AlteredSnapshotChecks.trustingAfterAStart()), Scenario.SNAPSHOT_OF_STANDBY),
+  S16_A_RESTARTED_VOTER_PROVES_NOTHING(
+      core(lying(AlteredSnapshotChecks::noVoterRestarted)), Scenario.SNAPSHOT_OF_VOTER),
+  S16_THE_CONFIRMED_POSITION_BINDS(
+      core(lying(AlteredSnapshotChecks::nothingConfirmed)), Scenario.SNAPSHOT_OF_STANDBY),
+  S16_SAVED_BEFORE_REPLACED(
+      shell(ShellClause.S16_SAVED_BEFORE_REPLACED), Scenario.SNAPSHOT_OF_STANDBY),
+  S16_ASYNCHRONOUS_COMMITS_ARE_SAVED(
+      shell(ShellClause.S16_SAVED_BEFORE_REPLACED), Scenario.ISOLATED_AHEAD),
+  S16_A_SECOND_PRIMARY_KEEPS_ITS_DATA(
+      core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.DECLARED_OFF),
   S16_A_RESTARTED_SITE_WAITS(
       core(lying(AlteredEvents::everybodyHeardAPrimary)), Scenario.SITE_LOST_WITH_COMMITS);
 

@@ -247,6 +247,34 @@ final class FaultInjection implements ScenarioCluster {
     return may;
   }
 
+  @Override
+  public void revert(Snapshot snapshot, boolean data, boolean record) {
+    Member victim = snapshot.of();
+    down(victim);
+    world.trace(
+        victim.me(),
+        () ->
+            "FAULT back in time: %s %s"
+                .formatted(
+                    data ? snapshot.data().map(DataDirectory::flushed) : "",
+                    record ? snapshot.record() : ""));
+    if (data) {
+      snapshot.data().ifPresent(it -> victim.server().replaceDirectory(it.snapshot()));
+    }
+    if (record) {
+      victim.record(snapshot.record());
+      world.laws().diskLost(victim.me());
+    }
+    if (record && world.laws().isBeyondGuarantees()) {
+      world.history().reverted(world.members());
+    }
+  }
+
+  @Override
+  public void leaveGuarantees() {
+    world.laws().leaveGuarantees();
+  }
+
   private Copy anotherCopy(Member member) {
     return new Copy(member.me(), "%016x".formatted(scheduler.random().nextLong()));
   }

@@ -73,6 +73,7 @@ final class Faults {
         || instruction instanceof Effect.PrepareRestore
         || instruction instanceof Effect.DrainConsumers
         || instruction instanceof Effect.DropFormer
+        || instruction instanceof Effect.RecordConfirmed
         || instruction instanceof Effect.Follow);
   }
 
@@ -264,6 +265,7 @@ final class Faults {
       scheduler.after(duration(), () -> operators.mend(member));
     }
     scheduler.after(15 * Scheduler.SECOND, operators::addAll);
+    scheduler.after(15 * Scheduler.SECOND, operators::forceIfNobodyServes);
     scheduler.after(25 * Scheduler.SECOND, operators::returnToFirstSite);
     scheduler.after(20 * Scheduler.SECOND, operators::resume);
     // A pause command may still arrive late.

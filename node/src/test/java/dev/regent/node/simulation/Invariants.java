@@ -23,12 +23,14 @@ import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Passes every event to all invariants. */
 final class Invariants {
   private final PromisesNeverFall promises = new PromisesNeverFall();
   private final NoStandbyWithAnotherPast pasts = new NoStandbyWithAnotherPast();
   private final LastCopyIsKept lastCopy = new LastCopyIsKept();
+  private boolean beyondGuarantees;
   private final List<Invariant> all =
       List.of(
           new OnePrimaryPerEpoch(),
@@ -46,29 +48,53 @@ final class Invariants {
           pasts);
 
   void afterEvent(Overview overview) {
+    if (!beyondGuarantees) {
+      for (Invariant each : all) {
+        each.afterEvent(overview);
+      }
+    }
+  }
+
+  /** From now on only S16 must hold, because a fault has broken what the other rules assume. */
+  void leaveGuarantees() {
+    beyondGuarantees = true;
+  }
+
+  boolean isBeyondGuarantees() {
+    return beyondGuarantees;
+  }
+
+  /** The invariants run in any case, because they also keep the records that S16 needs. */
+  private void check(Consumer<Invariant> check) {
     for (Invariant each : all) {
-      each.afterEvent(overview);
+      try {
+        check.accept(each);
+      } catch (Violation violation) {
+        if (!beyondGuarantees) {
+          throw violation;
+        }
+      }
     }
   }
 
   void acknowledged(Server by, Point end, Overview overview) {
-    all.forEach(each -> each.acknowledged(by, end, overview));
+    check(each -> each.acknowledged(by, end, overview));
   }
 
   void read(Server from, Point seen, Overview overview) {
-    all.forEach(each -> each.read(from, seen, overview));
+    check(each -> each.read(from, seen, overview));
   }
 
   void started(Server server, Overview overview) {
-    all.forEach(each -> each.started(server, overview));
+    check(each -> each.started(server, overview));
   }
 
   void promoted(Server server, Epoch epoch, Overview overview) {
-    all.forEach(each -> each.promoted(server, epoch, overview));
+    check(each -> each.promoted(server, epoch, overview));
   }
 
   void recorded(Member member, Overview overview) {
-    all.forEach(each -> each.recorded(member, overview));
+    check(each -> each.recorded(member, overview));
   }
 
   Violation divergent(MemberId standby, MemberId upstream, Point has, Point streams) {

@@ -14,6 +14,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +104,27 @@ final class Operators {
     tell(
         standby,
         new Event.CommandReceived(new OperatorCommand.ForcePromotion(standby.me(), off, 1), -1));
+  }
+
+  /**
+   * Promotes the member with the most WAL by force if restored disks have left no electable copy.
+   * No fault within the guarantees may need that.
+   */
+  void forceIfNobodyServes() {
+    if (!world.laws().isBeyondGuarantees()
+        || world.members().stream().anyMatch(it -> it.server().serves())) {
+      return;
+    }
+    Member best =
+        world.members().stream()
+            .filter(it -> it.server().hasDirectory())
+            .max(Comparator.comparing(it -> it.server().directory().written().position()))
+            .orElseThrow();
+    List<Member> others = world.members().stream().filter(it -> it != best).toList();
+    others.forEach(world::crash);
+    scheduler.after(2 * Scheduler.SECOND, () -> force(best));
+    scheduler.after(4 * Scheduler.SECOND, () -> others.forEach(world::bootIfDown));
+    scheduler.after(10 * Scheduler.SECOND, this::forceIfNobodyServes);
   }
 
   void restart(Member standby) {

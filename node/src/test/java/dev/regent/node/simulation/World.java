@@ -2,6 +2,7 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Clock;
@@ -230,7 +231,12 @@ final class World implements Environment, Overview, Watch {
   public void decided(Node node, Event event, Transition transition) {
     for (Effect effect : transition.effects()) {
       if (effect instanceof Effect.Rewind || effect instanceof Effect.Clone) {
-        laws.lastCopy().replacing(node.member().server(), this);
+        Facts facts = transition.next().facts();
+        laws.lastCopy()
+            .replacing(
+                node.member().server(),
+                server(facts.clusterState().orElseThrow().primary()),
+                facts.commits().orElse(node.member().rules().commits()).asynchronous());
       }
     }
     faults.onDecision(node.member(), transition);

@@ -58,10 +58,21 @@ public sealed interface Answer {
   /**
    * The witness granted its vote and recorded the promise. In reply to a pre-vote, it means that
    * the witness would grant its vote.
+   *
+   * @param restarted whether the witness has acknowledged no heartbeat since its node started, so
+   *     that its record may come from a snapshot (S16); versions before 0.4.0 do not send this
    */
   record VoteGranted(
-      Epoch epoch, Optional<ClusterState> clusterState, Optional<Resignation> resignation)
-      implements WithRecord {}
+      Epoch epoch,
+      Optional<ClusterState> clusterState,
+      Optional<Resignation> resignation,
+      boolean restarted)
+      implements WithRecord {
+    public VoteGranted(
+        Epoch epoch, Optional<ClusterState> clusterState, Optional<Resignation> resignation) {
+      this(epoch, clusterState, resignation, false);
+    }
+  }
 
   /** The witness has recorded the cluster state. */
   record ClusterStateRecorded(Epoch epoch, long revision) implements Confirmation {}
@@ -106,6 +117,9 @@ public sealed interface Answer {
    * @param leaseNanos the lease that its witness last granted; 0 if there was none
    * @param heardPrimary whether its witness has acknowledged a heartbeat since its node started;
    *     versions before 0.4.0 do not send this
+   * @param walEnd the end of a complete record in the WAL of its server in recovery, at or shortly
+   *     before the end of that WAL (S16); empty if unknown, and in versions before 0.4.0
+   * @param starting whether its PostgreSQL is starting, so that {@code walEnd} will soon be known
    */
   @RecordBuilder
   record Known(
@@ -119,10 +133,13 @@ public sealed interface Answer {
       Optional<String> toAdopt,
       List<MemberId> configured,
       long leaseNanos,
-      boolean heardPrimary)
+      boolean heardPrimary,
+      Optional<Position> walEnd,
+      boolean starting)
       implements WithRecord {
     public Known {
       configured = List.copyOf(configured);
+      walEnd = walEnd == null ? Optional.empty() : walEnd;
     }
 
     /**
@@ -148,6 +165,8 @@ public sealed interface Answer {
           Optional.empty(),
           List.of(),
           0,
+          false,
+          Optional.empty(),
           false);
     }
 
@@ -159,6 +178,11 @@ public sealed interface Answer {
     /** Adds the members in the sender's configuration. */
     public Known configured(List<MemberId> members) {
       return KnownBuilder.from(this).configured(members).build();
+    }
+
+    /** Adds how far the sender's WAL reaches. */
+    public Known withWal(Optional<Position> end, boolean isStarting) {
+      return KnownBuilder.from(this).walEnd(end).starting(isStarting).build();
     }
 
     /** Adds the lease that the witness last granted. */

@@ -41,6 +41,11 @@ public record ClusterState(
   private static final String NO_COPY = "0".repeat(16);
 
   /**
+   * How many promotions of the former system are kept, for members that return after a rollback.
+   */
+  private static final int FORMER_PROMOTIONS = 10;
+
+  /**
    * Copies the history.
    *
    * @throws IllegalArgumentException if the primary's copy belongs to another member
@@ -118,6 +123,11 @@ public record ClusterState(
   /** Returns the next revision, with new voters. */
   public ClusterState withVoters(Voters next) {
     return revised().voters(next).build();
+  }
+
+  /** Returns this state with the same members at other addresses. The revision does not change. */
+  public ClusterState readdressed(MemberList moved) {
+    return ClusterStateBuilder.from(this).memberList(Optional.of(moved)).build();
   }
 
   /** Returns the next revision, with a new member list. */
@@ -215,7 +225,7 @@ public record ClusterState(
             systemId.orElseThrow(),
             primaryCopy,
             inSync,
-            history.isEmpty() ? history : List.of(history.getLast()));
+            history.subList(Math.max(0, history.size() - FORMER_PROMOTIONS), history.size()));
     // A repeated restore keeps the data from before the first attempt.
     DatabaseSystem wayBack =
         isRestoring() ? formerSystem().orElseGet(present::keptByPrimary) : present;

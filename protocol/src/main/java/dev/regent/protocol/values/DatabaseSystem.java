@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param id PostgreSQL's system identifier
  * @param primaryCopy the primary's data directory in this system
  * @param inSync the standbys' data directories that have every acknowledged commit of this system
- * @param history the latest promotion in this system; empty if there was none
+ * @param history the latest promotions in this system, oldest first
  */
 public record DatabaseSystem(
     String id, Optional<Copy> primaryCopy, InSyncSet inSync, List<PromotionRecord> history) {

@@ -86,6 +86,22 @@ public record Member(
         && managementPort == other.managementPort;
   }
 
+  /** Returns this member with the other's host and ports. */
+  public Member withAddressOf(Member other) {
+    return new Member(
+        name,
+        role,
+        other.host,
+        other.port,
+        other.ringPort,
+        other.postgresPort,
+        other.managementPort,
+        priority,
+        promotable,
+        leaving,
+        site);
+  }
+
   /** Whether both members would use the same port of the same host. */
   public boolean sharesPortWith(Member other) {
     return host.equalsIgnoreCase(other.host) && !Collections.disjoint(ports(), other.ports());

@@ -1,7 +1,28 @@
 package dev.regent.protocol.values;
 
-/** A promotion: which member begins which timeline, and at which LSN (S13). */
-public record PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn switchLsn) {
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+/**
+ * A promotion: which member begins which timeline, and at which LSN (S13).
+ *
+ * @param unverified whether this was a failover in which the elected member or one of its voters
+ *     had restarted since the old primary was last heard. A restore from a snapshot would then not
+ *     have been noticed, so the failover does not prove that no commit was left behind (S16)
+ */
+public record PromotionRecord(
+    Epoch epoch,
+    MemberId primary,
+    int timeline,
+    Lsn switchLsn,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unverified) {
+  public PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn switchLsn) {
+    this(epoch, primary, timeline, switchLsn, false);
+  }
+
+  public PromotionRecord asUnverified() {
+    return new PromotionRecord(epoch, primary, timeline, switchLsn, true);
+  }
+
   @Override
   public String toString() {
     return "epoch %s: %s began timeline %d at %s".formatted(epoch, primary, timeline, switchLsn);

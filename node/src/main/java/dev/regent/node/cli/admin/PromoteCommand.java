@@ -11,6 +11,7 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -208,9 +210,13 @@ public final class PromoteCommand extends ResultCommand {
   }
 
   private int await(LocalNodeClient node, boolean strict) throws InterruptedException {
-    Optional<ClusterStatus> done =
-        node.await(
-            TIMEOUT, told -> isPrimary(told) && (strict || told.servingPrimary().isPresent()));
+    Predicate<ClusterStatus> ready =
+        told -> isPrimary(told) && (strict || told.servingPrimary().isPresent());
+    Optional<ClusterStatus> done = node.await(TIMEOUT, ready);
+    while (done.isEmpty() && node.status().filter(this::isPromoting).isPresent()) {
+      say("%s is still replaying WAL; its log shows the progress".formatted(name));
+      done = node.await(TIMEOUT, ready);
+    }
     if (done.isEmpty()) {
       return notDone(
           ("accepted, but %s does not accept clients after %d s: check regent status"
@@ -218,10 +224,16 @@ public final class PromoteCommand extends ResultCommand {
               .formatted(name, TIMEOUT.toSeconds()));
     }
     boolean serves = done.filter(told -> told.servingPrimary().isPresent()).isPresent();
+    Optional<String> loss = done.get().member(name).flatMap(MemberRow::loss);
     if (json) {
       print(
-          JsonNodeFactory.instance.objectNode().put("primary", name).put("acceptsClients", serves));
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("primary", name)
+              .put("acceptsClients", serves)
+              .put("loss", loss.orElse(null)));
     }
+    loss.ifPresent(it -> say("%s has replayed all WAL within reach: %s".formatted(name, it)));
     say(
         serves
             ? "%s is now primary and accepts clients".formatted(name)
@@ -229,6 +241,10 @@ public final class PromoteCommand extends ResultCommand {
                     + " (replication.strict): start another member, or add one with regent add")
                 .formatted(name));
     return ExitStatus.OK;
+  }
+
+  private boolean isPromoting(ClusterStatus status) {
+    return status.member(name).filter(row -> row.phaseCode() == PhaseCode.PROMOTING).isPresent();
   }
 
   private boolean isPrimary(ClusterStatus status) {

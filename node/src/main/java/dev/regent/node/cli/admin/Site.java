@@ -4,6 +4,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.Lsn;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** The site that {@code --site} names. One of its standbys is to become the primary. */
@@ -18,6 +19,20 @@ record Site(String name) {
             Comparator.comparing((MemberRow member) -> member.timeline().orElse(0))
                 .thenComparing(member -> member.lsn().map(Lsn::parse).orElse(Lsn.ZERO)))
         .map(MemberRow::member);
+  }
+
+  /**
+   * Whether all voters are in the primary's site. Those voters can record their own list without
+   * the old site, so it does not matter whether the list is already in force.
+   */
+  static boolean isIndependent(ClusterStatus status) {
+    List<String> voters =
+        status.clusterState().map(ClusterStatus.RecordedState::witnesses).orElse(List.of());
+    return status.servingPrimary().isPresent()
+        && voters.stream()
+            .map(status::member)
+            .flatMap(Optional::stream)
+            .noneMatch(status::isRemote);
   }
 
   /** Returns the error message for a site that has no such standby. */

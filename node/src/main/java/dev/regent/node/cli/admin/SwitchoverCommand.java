@@ -37,6 +37,7 @@ import picocli.CommandLine.ParameterException;
     footer = {
       "",
       "Run this command on any member.",
+      "After a change of site, the command returns when the old site may be switched off.",
       "With --at, the command itself waits and then requests the switchover. If"
           + " you interrupt it before then, nothing changes.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time."
@@ -123,6 +124,7 @@ public final class SwitchoverCommand extends ResultCommand {
       }
     }
     CommandClient client = new CommandClient(settings);
+    Cancellation cancellation = new Cancellation(settings);
     Optional<MemberRow> delayed =
         Optional.ofNullable(to)
             .flatMap(status.get()::member)
@@ -135,7 +137,7 @@ public final class SwitchoverCommand extends ResultCommand {
       case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
       case CommandClient.Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
-        yield await(node, before.get(), settings);
+        yield await(node, before.get(), cancellation);
       }
     };
   }
@@ -170,9 +172,8 @@ public final class SwitchoverCommand extends ResultCommand {
     return client.sendWithRetries(new OperatorCommand.SwitchOver(successor, during), retryFor);
   }
 
-  private int await(LocalNodeClient node, PrimaryTerm before, NodeSettings settings)
+  private int await(LocalNodeClient node, PrimaryTerm before, Cancellation cancellation)
       throws InterruptedException {
-    Cancellation cancellation = new Cancellation(settings);
     Thread.sleep(FIRST_POLL_DELAY);
     Optional<ClusterStatus> told =
         node.await(
@@ -184,14 +185,31 @@ public final class SwitchoverCommand extends ResultCommand {
                   + " status to see why")
               .formatted(timeout));
     }
-    return promotion(told.get()).epoch() > before.epoch()
-        ? printResult(told.get(), before)
-        : notDone(
-            cancellation
-                .reason()
-                .orElse(
-                    "the switchover was cancelled: see the log of %s for the reason"
-                        .formatted(before.primary())));
+    if (promotion(told.get()).epoch() <= before.epoch()) {
+      return notDone(
+          cancellation
+              .reason()
+              .orElse(
+                  "the switchover was cancelled: see the log of %s for the reason"
+                      .formatted(before.primary())));
+    }
+    int result = printResult(told.get(), before);
+    boolean changedSite =
+        told.get().member(before.primary()).filter(told.get()::isRemote).isPresent();
+    return result == ExitStatus.OK && changedSite ? awaitVoters(node) : result;
+  }
+
+  /** Until the votes have moved, the new primary cannot do without the old site. */
+  private int awaitVoters(LocalNodeClient node) throws InterruptedException {
+    say("waiting for the members of the new site to become the voters");
+    if (node.await(Duration.ofSeconds(timeout), Site::isIndependent).isEmpty()) {
+      return notDone(
+          ("the old site still has voters after %d s: keep it running until regent status lists"
+                  + " none of its members as a voter")
+              .formatted(timeout));
+    }
+    say("the old site may be switched off now");
+    return ExitStatus.OK;
   }
 
   private static boolean isHandingOver(ClusterStatus status, PrimaryTerm before) {

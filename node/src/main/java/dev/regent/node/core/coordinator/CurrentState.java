@@ -1,11 +1,13 @@
 package dev.regent.node.core.coordinator;
 
+import dev.regent.node.core.decision.SnapshotPolicy;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.observation.report.Observation;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 
 /** The coordinator's newest state, for health checks and metrics. Thread-safe and never blocks. */
@@ -29,6 +31,11 @@ public final class CurrentState implements Coordinator.Observer {
   public boolean admitsPoolers() {
     boolean pause = state.phase() instanceof HandingOver handover && handover.asksPoolersToPause();
     return !pause && observe().serves();
+  }
+
+  /** Adds this member's WAL position to its witness's answer to an inquiry (S16). */
+  public Answer complete(Answer answer) {
+    return answer instanceof Answer.Known known ? SnapshotPolicy.describe(known, state) : answer;
   }
 
   /** Whether the primary is upgrading PostgreSQL, as far as this member knows. */

@@ -298,14 +298,15 @@ final class CommandPolicy {
       return pause(phase, false, replyId, context);
     }
     ClusterState clusterState = context.facts().clusterState().get();
-    if (SiteRestartPolicy.isWaiting(context) && !force) {
+    boolean waiting = SiteRestartPolicy.isWaiting(context);
+    if (waiting && !force) {
       String sentence =
           ("%s is waiting for another site, which may have been promoted. If you are sure that it"
                   + " was not, run regent resume --ignore-other-site")
               .formatted(context.me());
       return context.decline(replyId, sentence, true).to(phase);
     }
-    if (SiteRestartPolicy.isWaiting(context)) {
+    if (waiting) {
       SiteRestartPolicy.waive(context);
       // Reject the command as temporary, so that it is also sent to the other members. The next
       // attempt here is accepted.

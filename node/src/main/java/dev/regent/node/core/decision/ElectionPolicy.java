@@ -53,6 +53,9 @@ final class ElectionPolicy {
           case Event.FromDatabase other -> phase.base();
           case Event.FromOperator other -> phase.base();
         };
+    if (SnapshotPolicy.mustWait(base, context.facts().clusterState().orElseThrow(), context)) {
+      return base;
+    }
     VoteRound voteRound =
         event instanceof Event.Answered answer
             ? phase.voteRound().answered(answer, context)
@@ -110,6 +113,7 @@ final class ElectionPolicy {
           voteRound.epoch(), bound.version());
       return backOff(base, context.rules().lease(), context);
     }
+    SnapshotPolicy.checkVoters(voteRound, context);
     if (PrimaryCopy.isHere(bound, context)) {
       // The in-sync set stays as it is, and no standby has to detach.
       context.log(

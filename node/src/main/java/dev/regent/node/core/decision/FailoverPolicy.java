@@ -59,6 +59,7 @@ public final class FailoverPolicy {
       context.emit(new Effect.DropFormer());
     }
     SiteRestartPolicy.learn(state.phase(), event, context);
+    SnapshotPolicy.learn(state, event, context);
     Phase next = next(state, event, context);
     return new Transition(new State(context.facts(), next), context.effects());
   }
@@ -126,11 +127,26 @@ public final class FailoverPolicy {
         && !view.inRecovery();
   }
 
+  /** The successor may name this same member, if its own record was restored from a snapshot. */
   private static Optional<ClusterState> successorOf(ClusterState own, DecisionContext context) {
     return context
         .facts()
         .clusterState()
-        .filter(newest -> newest.epoch().isAfter(own.epoch()))
-        .filter(newest -> !newest.primary().equals(context.me()));
+        .filter(newest -> newest.isNewerThan(own))
+        .filter(newest -> newest.epoch().isAfter(own.epoch()) || isRival(newest, own));
+  }
+
+  /**
+   * Whether another promotion was recorded for the same epoch. That happens only if a majority of
+   * the witness records has gone back in time (S16).
+   */
+  private static boolean isRival(ClusterState newest, ClusterState own) {
+    return !newest.primary().equals(own.primary())
+        || (!own.history().isEmpty()
+            && own.history().getLast().epoch().equals(own.epoch())
+            && newest.systemId().equals(own.systemId())
+            // A witness of release 0.3.0 drops the mark, so the comparison ignores it.
+            && newest.history().stream()
+                .noneMatch(it -> it.asUnverified().equals(own.history().getLast().asUnverified())));
   }
 }

@@ -2,8 +2,7 @@ package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Facts;
-import dev.regent.node.core.decision.state.Moment;
+import dev.regent.node.core.decision.state.ForcedPromotion;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Candidate;
 import dev.regent.node.core.decision.state.Phase.Demoting;
@@ -12,20 +11,12 @@ import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.core.decision.state.Phase.Writable;
-import dev.regent.node.core.decision.state.Rules;
-import dev.regent.node.core.decision.state.State;
-import dev.regent.node.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
-import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.Resignation;
 import dev.regent.protocol.values.TimelineNumbers;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,10 +24,8 @@ import java.util.Set;
  * Promotes a standby without an election, for a cluster that has permanently lost a majority of its
  * voters. The operator takes responsibility for the checks that an election would have made.
  */
-public final class ForcedPromotionPolicy {
+final class ForcedPromotionPolicy {
   private ForcedPromotionPolicy() {}
-
-  private static final double NANOS_PER_SECOND = 1e9;
 
   static Phase onCommand(
       Phase phase, OperatorCommand.ForcePromotion command, long replyId, DecisionContext context) {
@@ -70,7 +59,10 @@ public final class ForcedPromotionPolicy {
     Epoch epoch =
         TimelineNumbers.forcedEpoch(
             last, context.facts().witnesses().promise(), command.generation());
-    String possibleLoss = possibleLoss(last, context);
+    String possibleLoss = PossibleLoss.beforeFetching(last, context);
+    context.recordForcedPromotion(
+        new ForcedPromotion(
+            epoch, last, context.facts().witnesses(), command.off(), Optional.empty()));
     context.warn(
         "promoted by force for epoch %s, without a majority of votes: %s", epoch, possibleLoss);
     context.emit(
@@ -155,7 +147,8 @@ public final class ForcedPromotionPolicy {
         last.inSync().copies().stream().filter(copy -> on.contains(copy.member())).count();
     boolean electable =
         // If the primary is another member, it is listed in --off (checked above).
-        PrimaryCopy.isHere(last, context)
+        (PrimaryCopy.isHere(last, context)
+                && SnapshotPolicy.problem(context.facts(), context.me()).isEmpty())
             || (!last.inSync().isEmpty() && holders >= last.inSync().votersNeeded());
     return last.voters().hasMajority(on) && electable
         ? Optional.of(
@@ -170,102 +163,5 @@ public final class ForcedPromotionPolicy {
     return context.rules().commits().strict()
         ? ". Clients stay blocked until a standby has confirmed (replication.strict)"
         : "";
-  }
-
-  /**
-   * Describes which commits would be lost if this standby were promoted by force now. Returns empty
-   * while the primary's heartbeats arrive.
-   */
-  public static Optional<String> possibleLoss(Rules rules, State state, Moment now) {
-    DecisionContext context = new DecisionContext(rules, state.facts(), now);
-    return state
-        .facts()
-        .clusterState()
-        .filter(last -> !state.facts().witnesses().hears(last, now))
-        .filter(last -> standby(state.phase()).isPresent() && state.facts().copy().isPresent())
-        .filter(last -> !last.primary().equals(context.me()) || last.primaryCopy().isPresent())
-        .map(last -> possibleLoss(last, context));
-  }
-
-  /** Describes which commits may be lost, as far as this member knows. */
-  private static String possibleLoss(ClusterState last, DecisionContext context) {
-    Facts.Data data = context.facts().data();
-    InSyncSet set = last.inSync();
-    Optional<Copy> mine = context.facts().copy().filter(set::contains);
-    boolean wasPrimary = PrimaryCopy.isHere(last, context);
-    boolean whole = wasPrimary || (set.votersNeeded() == 1 && mine.isPresent());
-    String has = "its WAL ends at %s".formatted(data.position());
-    if (whole && !context.rules().commits().asynchronous()) {
-      return "%s, and lacks no acknowledged commit, judging by the newest known cluster state, %s"
-          .formatted(has, last.version());
-    }
-    if (wasPrimary) {
-      return "%s, and is the primary's own WAL: commits that were not on its disk when it crashed are lost"
-          .formatted(has);
-    }
-    if (last.primary().equals(context.me())) {
-      return "%s; commits that %s acknowledged after that are lost (%s)"
-          .formatted(has, last.primaryCopy().orElseThrow(), missingWal(last, context));
-    }
-    return ("%s; commits that %s acknowledged after that are lost (%s), unless the WAL archive has them. If"
-            + " that member returns with more WAL, it keeps its data until you run regent reinit")
-        .formatted(has, last.primary(), missingWal(last, context));
-  }
-
-  /**
-   * How much WAL this copy lacks: an exact number if the end of the primary's WAL is known,
-   * otherwise a minimum.
-   */
-  private static String missingWal(ClusterState last, DecisionContext context) {
-    Facts facts = context.facts();
-    Position mine = facts.data().position();
-    Optional<Position> ended = facts.resignation(last.epoch()).flatMap(Resignation::finalPosition);
-    Optional<Position> end =
-        ended
-            .or(
-                () ->
-                    facts
-                        .data()
-                        .source()
-                        .filter(it -> it.epoch().equals(last.epoch()))
-                        .map(Facts.Source::end))
-            .filter(it -> it.timeline() == mine.timeline());
-    if (end.isEmpty()) { // LSNs of different timelines cannot be compared.
-      return "the amount is unknown" + missingTime(last, context);
-    }
-    long bytes = Math.max(0, end.get().lsn().bytesAfter(mine.lsn()));
-    return ended.isPresent()
-        ? "its WAL ended at %s: %d bytes are missing".formatted(end.get(), bytes)
-        : "its WAL reached %s at the last contact: %d bytes are missing, or more%s"
-            .formatted(end.get(), bytes, missingTime(last, context));
-  }
-
-  /**
-   * Describes how long ago this standby was last known to be up to date, and when the last
-   * heartbeat arrived. A WAL receiver is slow to notice a broken link, so the standby counts as up
-   * to date no later than the primary's last heartbeat.
-   */
-  private static String missingTime(ClusterState last, DecisionContext context) {
-    WitnessKnowledge witnesses = context.facts().witnesses();
-    if (!witnesses.heardUnder().equals(last.epoch())) {
-      return "; this member has not heard from the primary since it started or learned of its election";
-    }
-    String upToDate =
-        context
-            .facts()
-            .data()
-            .source()
-            .filter(source -> source.epoch().equals(last.epoch()))
-            .flatMap(Facts.Source::completeAt)
-            .map(at -> ago(at.isBefore(witnesses.heardAt()) ? at : witnesses.heardAt(), context))
-            .map(age -> "this copy was last known to be up to date %s, and ".formatted(age))
-            .orElse("");
-    return "; %sthe last contact with the primary was %s"
-        .formatted(upToDate, ago(witnesses.heardAt(), context));
-  }
-
-  private static String ago(Moment time, DecisionContext context) {
-    return String.format(
-        Locale.ROOT, "%.1f s ago", context.now().since(time).toNanos() / NANOS_PER_SECOND);
   }
 }

@@ -1,10 +1,13 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.RejoinPolicy.Mismatch;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event.Directory;
 import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.decision.state.SnapshotCheck;
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -21,13 +24,16 @@ import java.util.stream.IntStream;
  *
  * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
  * only proof of that is a regular failover, in which another member of the in-sync set was elected
- * (S4). Each {@code doubt} method returns empty if that proof exists. Otherwise it returns the
- * reason to keep the data, as a clause for a message to the operator.
+ * (S4) and neither that member nor its voters can have been restored from a snapshot. Each {@code
+ * doubt} method returns empty if that proof exists. Otherwise it returns the reason to keep the
+ * data, as a clause for a message to the operator.
  */
 final class KeptDataPolicy {
   private KeptDataPolicy() {}
 
   private static final String FORCED = "a promotion was forced since";
+
+  static final String RIVAL_TIMELINE = "another primary may have served clients on it";
 
   /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
   private static Optional<String> reasonToKeepWal(List<PromotionRecord> history, int index) {
@@ -45,13 +51,73 @@ final class KeptDataPolicy {
    * The doubt about a copy that reaches beyond the promotion at this index. A later promotion can
    * branch off at an even earlier LSN, and then leaves more of the copy's WAL behind.
    */
-  static Optional<String> reasonToKeepExtraWal(List<PromotionRecord> history, int first) {
+  static Optional<String> reasonToKeepExtraWal(
+      List<PromotionRecord> history, int first, Position confirmed) {
     Lsn branch = history.get(first).switchLsn();
     return IntStream.range(first, history.size())
         .filter(index -> index == first || branch.isAfter(history.get(index).switchLsn()))
         .mapToObj(index -> reasonToKeepWal(history, index))
         .flatMap(Optional::stream)
-        .findFirst();
+        .findFirst()
+        .or(
+            () ->
+                history.stream()
+                    .skip(first)
+                    .filter(it -> confirmed.lsn().isAfter(it.switchLsn()))
+                    .findFirst()
+                    .map(
+                        it ->
+                            "%s was elected without WAL that had been confirmed up to %s, as after a restore from a snapshot"
+                                .formatted(it.primary(), confirmed.lsn())));
+  }
+
+  /**
+   * Whether the data may be replaced now, as far as its extra WAL is concerned. If a failover
+   * neither proves that this WAL was unacknowledged nor shows the opposite, the WAL is saved first,
+   * so that the member can rejoin without an operator.
+   */
+  static boolean isWalSafe(
+      Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
+    SnapshotCheck check = context.facts().snapshotCheck();
+    Optional<Position> end = Optional.of(context.facts().data().position());
+    Optional<String> reason = reasonToSaveWal(mismatch, state, context);
+    if (reason.isEmpty() || (!check.busy() && check.saved().equals(end))) {
+      return true;
+    }
+    if (check.mayWork(context.now())) {
+      context
+          .emit(new Effect.SaveWal(state.history(), reason.get()))
+          .recordSnapshotCheck(check.working(end));
+    }
+    return false;
+  }
+
+  /** If it is not known where the local WAL branches off, every recorded promotion counts. */
+  private static Optional<String> reasonToSaveWal(
+      Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    List<PromotionRecord> history = state.history();
+    if (RejoinPolicy.isOfAnotherSystem(data, state)) {
+      return Optional.empty();
+    }
+    if (context.rules().commits().asynchronous()) {
+      return Optional.of("commits do not wait for a standby (synchronous_commit is off or local)");
+    }
+    boolean located = mismatch.filter(Mismatch::rewindable).isPresent();
+    Position end = data.position();
+    return IntStream.range(0, history.size())
+        .filter(
+            index ->
+                history.get(index).unverified()
+                    || (mismatch.isPresent() && !located && isReelection(history, index)))
+        .mapToObj(history::get)
+        .filter(
+            it -> !located || (it.timeline() > end.timeline() && end.lsn().isAfter(it.switchLsn())))
+        .findFirst()
+        .map(
+            it ->
+                "%s was elected after members had restarted, possibly from snapshots"
+                    .formatted(it.primary()));
   }
 
   private static boolean isForced(List<PromotionRecord> history, int index) {
@@ -85,11 +151,14 @@ final class KeptDataPolicy {
    * epoch, and its data may be discarded.
    */
   static Optional<String> reasonToKeepOwnPromotion(
-      Epoch epoch, MemberId me, List<PromotionRecord> history) {
+      BegunPromotion begun, Position confirmed, MemberId me, List<PromotionRecord> history) {
+    Epoch epoch = begun.epoch();
+    // A position is confirmed only after the promotion was recorded, so the record has been lost.
+    boolean served = !confirmed.equals(Position.NONE) && confirmed.timeline() == begun.timeline();
     boolean usedByAnother =
         history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));
     int next = (int) history.stream().filter(it -> !it.epoch().isAfter(epoch)).count();
-    if (usedByAnother || (next < history.size() && isReelection(history, next))) {
+    if (served || usedByAnother || (next < history.size() && isReelection(history, next))) {
       return Optional.of("the other members may have been restored from snapshots");
     }
     return history.stream().skip(next).anyMatch(it -> it.epoch().generation() != epoch.generation())

@@ -7,6 +7,7 @@ import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
 import dev.regent.node.core.decision.state.Event.Operation;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.ForcedPromotion;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.DemotionReason;
 import dev.regent.node.core.decision.state.Phase.Promoting;
@@ -15,10 +16,12 @@ import dev.regent.node.core.decision.state.VoteRound;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +74,12 @@ final class PromotionPolicy {
           phase.clusterState().nextSystem().isPresent()
               ? context.emit(new Effect.Start()).to(phase.at(PromotionStep.STARTING))
               : recordSystem(phase, made, context);
+      case Event.WalFetched e when phase.step() == PromotionStep.FETCHING_WAL ->
+          fetched(phase, context);
+      case Event.Failed(Operation operation, String reason)
+          when operation == Operation.FETCH_WAL && phase.step() == PromotionStep.FETCHING_WAL ->
+          fetched(
+              phase, context.warn("fetching WAL failed, and the promotion continues: %s", reason));
       case Event.Started e when phase.step() == PromotionStep.STARTING ->
           setSyncStandbys(phase, context);
       case Event.SyncStandbysSet(var list, var after)
@@ -128,7 +137,7 @@ final class PromotionPolicy {
       case STARTING -> Operation.START;
       case SETTING_SYNC_STANDBYS -> Operation.SET_SYNC_STANDBYS;
       case PROMOTING -> Operation.PROMOTE;
-      case RECORDING_ELECTION, RECORDING_SYSTEM, RECORDING_PROMOTION -> null;
+      case RECORDING_ELECTION, RECORDING_SYSTEM, FETCHING_WAL, RECORDING_PROMOTION -> null;
     };
   }
 
@@ -174,6 +183,11 @@ final class PromotionPolicy {
               clusterState.isRestoring() ? new Effect.UseRestored() : new Effect.UseUpgraded();
           yield context.emit(use).to(phase.at(PromotionStep.INITIALIZING));
         }
+        if (clusterState.isForcedPromotionPending()) {
+          yield context
+              .emit(fetchWal(clusterState, context))
+              .to(phase.at(PromotionStep.FETCHING_WAL));
+        }
         if (clusterState.systemId().isPresent()) {
           yield setSyncStandbys(phase, context);
         }
@@ -186,8 +200,13 @@ final class PromotionPolicy {
           context.emit(new Effect.Start()).to(phase.at(PromotionStep.STARTING));
       case RECORDING_PROMOTION ->
           PrimaryPolicy.begin(clusterState, phase.promotion().orElseThrow(), context);
-      case INITIALIZING, STARTING, SETTING_SYNC_STANDBYS, PROMOTING -> phase;
+      case INITIALIZING, STARTING, FETCHING_WAL, SETTING_SYNC_STANDBYS, PROMOTING -> phase;
     };
+  }
+
+  private static Phase fetched(Promoting phase, DecisionContext context) {
+    PossibleLoss.conclude(phase.clusterState(), context);
+    return setSyncStandbys(phase, context);
   }
 
   private static boolean areSyncStandbysSet(Promoting phase, DecisionContext context) {
@@ -200,6 +219,9 @@ final class PromotionPolicy {
       return phase.at(PromotionStep.SETTING_SYNC_STANDBYS);
     }
     context.promote(phase.clusterState());
+    if (expectedPromotion(context).isPresent()) { // This copy has all of the old primary's WAL.
+      context.recordSnapshotCheck(context.facts().snapshotCheck().withPassed(true));
+    }
     ClusterStateUpdate update =
         expectedPromotion(context)
             .filter(promotion -> phase.clusterState().nextSystem().isEmpty())
@@ -218,7 +240,9 @@ final class PromotionPolicy {
       PromotionRecord promotion, ClusterState clusterState, DecisionContext context) {
     return clusterState.nextSystem().isPresent()
         ? clusterState.upgraded(promotion)
-        : clusterState.withPromotion(promotion, context.rules().promotions());
+        : clusterState.withPromotion(
+            SnapshotPolicy.marked(promotion, clusterState, context.facts()),
+            context.rules().promotions());
   }
 
   /**
@@ -258,5 +282,22 @@ final class PromotionPolicy {
     return context
         .emit(new Effect.SetSyncStandbys(phase.clusterState().inSync()))
         .to(phase.at(PromotionStep.SETTING_SYNC_STANDBYS));
+  }
+
+  /**
+   * Fetches the WAL of every data member that may be running. If this node has restarted since the
+   * command, it no longer knows which members are off, and asks those of its own site.
+   */
+  private static Effect fetchWal(ClusterState state, DecisionContext context) {
+    Optional<Set<MemberId>> off = context.facts().forced().map(ForcedPromotion::off);
+    MemberId oldPrimary = state.history().getLast().primary();
+    return new Effect.FetchWal(
+        context.rules().data().stream()
+            .filter(member -> !member.equals(context.me()))
+            .filter(
+                member ->
+                    off.map(it -> !it.contains(member))
+                        .orElse(!context.rules().isRemote(member) && !member.equals(oldPrimary)))
+            .toList());
   }
 }

@@ -11,9 +11,9 @@ import dev.regent.node.core.decision.state.Phase.RejoinStep;
 import dev.regent.node.core.decision.state.Phase.Rejoining;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
-import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -50,7 +50,9 @@ final class RejoinPolicy {
    * Compares the local data directory with the history of promotions (S13). Returns empty if they
    * match.
    */
-  static Optional<Mismatch> mismatch(Facts.Data data, ClusterState clusterState, MemberId me) {
+  static Optional<Mismatch> mismatch(Facts facts, ClusterState clusterState, MemberId me) {
+    Facts.Data data = facts.data();
+    Position confirmed = facts.snapshotCheck().confirmed();
     List<PromotionRecord> history = clusterState.history();
     if (isOfAnotherSystem(data, clusterState)) {
       return Mismatch.needingClone(
@@ -58,10 +60,10 @@ final class RejoinPolicy {
           KeptDataPolicy.reasonToKeepIfForcedAfter(0, history));
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
-      Epoch begun = data.directory().flatMap(Directory::promotion).orElseThrow().epoch();
+      BegunPromotion begun = data.directory().flatMap(Directory::promotion).orElseThrow();
       return Mismatch.needingClone(
           "the data here had a promotion that the cluster never recorded",
-          KeptDataPolicy.reasonToKeepOwnPromotion(begun, me, history));
+          KeptDataPolicy.reasonToKeepOwnPromotion(begun, confirmed, me, history));
     }
     Optional<Mismatch> another = divergedTimeline(data, clusterState);
     if (another.isPresent()) {
@@ -76,14 +78,15 @@ final class RejoinPolicy {
           unrecordedTimeline(end.timeline(), clusterState),
           KeptDataPolicy.reasonToKeepTimeline(end.timeline(), clusterState));
     }
-    return surplus(end, history);
+    return surplus(end, confirmed, history);
   }
 
   /**
    * Finds the first promotion to a later timeline that branched off before the end of the local
    * WAL.
    */
-  private static Optional<Mismatch> surplus(Position end, List<PromotionRecord> history) {
+  private static Optional<Mismatch> surplus(
+      Position end, Position confirmed, List<PromotionRecord> history) {
     for (int index = 0; index < history.size(); index++) {
       PromotionRecord promotion = history.get(index);
       if (promotion.timeline() > end.timeline() && end.lsn().isAfter(promotion.switchLsn())) {
@@ -93,13 +96,16 @@ final class RejoinPolicy {
                 .formatted(end, excess, promotion.timeline());
         return Optional.of(
             new Mismatch(
-                reason, true, excess, KeptDataPolicy.reasonToKeepExtraWal(history, index)));
+                reason,
+                true,
+                excess,
+                KeptDataPolicy.reasonToKeepExtraWal(history, index, confirmed)));
       }
     }
     return Optional.empty();
   }
 
-  private static boolean isOfAnotherSystem(Facts.Data data, ClusterState clusterState) {
+  static boolean isOfAnotherSystem(Facts.Data data, ClusterState clusterState) {
     return data.directory()
         .flatMap(Directory::systemId)
         .filter(here -> clusterState.systemId().filter(system -> !system.equals(here)).isPresent())
@@ -164,9 +170,7 @@ final class RejoinPolicy {
                         past.get(promotion.timeline()),
                         promotion.switchLsn()))
         .flatMap(
-            reason ->
-                Mismatch.needingClone(
-                    reason, Optional.of("another primary may have served clients on it")));
+            reason -> Mismatch.needingClone(reason, Optional.of(KeptDataPolicy.RIVAL_TIMELINE)));
   }
 
   /**

@@ -61,10 +61,14 @@ final class ServingPolicy {
     SyncReplication replication = phase.replication();
     return switch (event) {
       case Event.Answered answer -> answered(phase, answer, context);
-      case Event.ReplicationSeen(ReplicationView view) when !view.inRecovery() ->
-          phase.replication(
-              replication.standbys(
-                  replication.standbys().seen(view, context.rules(), context.now())));
+      case Event.ReplicationSeen(ReplicationView view) when !view.inRecovery() -> {
+        Primary seen =
+            phase.replication(
+                replication.standbys(
+                    replication.standbys().seen(view, context.rules(), context.now())));
+        SnapshotPolicy.recordConfirmed(phase, seen, context);
+        yield seen;
+      }
       case Event.SyncStandbysSet(InSyncSet list, Lsn after)
           when replication.pending().equals(Optional.of(list)) ->
           phase.replication(

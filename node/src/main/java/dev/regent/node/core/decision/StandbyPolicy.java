@@ -107,6 +107,10 @@ public final class StandbyPolicy {
 
   private static Standby failed(
       Standby phase, Event.Operation operation, String reason, DecisionContext context) {
+    if (operation == Event.Operation.START && context.facts().copy().isEmpty()) {
+      context.warn("PostgreSQL does not start, because its data directory has disappeared");
+      return phase.server(ServerState.ABSENT, context.now());
+    }
     if (operation == Event.Operation.START) {
       context.warn(
           "PostgreSQL does not start, next attempt in %d s: %s",
@@ -116,7 +120,23 @@ public final class StandbyPolicy {
     context.warn("%s failed: %s", operation.description(), reason);
     return switch (operation) {
       case FOLLOW -> phase.moved(false, context.now());
-      case INITIALIZE, START, DETACH, SET_SYNC_STANDBYS, PROMOTE, STOP, REWIND, CLONE, UPGRADE ->
+      case SAVE_WAL -> {
+        KeptDataPolicy.report(
+            "it has WAL that the primary lacks",
+            "that WAL cannot be saved yet: " + reason,
+            context);
+        yield phase;
+      }
+      case INITIALIZE,
+          START,
+          FETCH_WAL,
+          DETACH,
+          SET_SYNC_STANDBYS,
+          PROMOTE,
+          STOP,
+          REWIND,
+          CLONE,
+          UPGRADE ->
           phase;
     };
   }
@@ -201,9 +221,13 @@ public final class StandbyPolicy {
     Moment now = context.now();
     boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
     if (!waits && mayBeCandidate(phase, clusterState, context)) {
+      SnapshotPolicy.catchUp(clusterState, context);
       if (now.isBefore(phase.candidateAt())
-          || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)) {
-        return phase;
+          || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
+          || SnapshotPolicy.mustWait(phase, clusterState, context)) {
+        return context.facts().snapshotCheck().passed()
+            ? phase
+            : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
       }
       return new Candidate(phase, VoteRound.begin(clusterState, context));
     }
@@ -214,14 +238,19 @@ public final class StandbyPolicy {
           clusterState.version());
       idle = idle.withoutCandidacyRequest();
     }
-    if (idle.inquiredAt()
-        .isOlderThan(INQUIRY_INTERVAL, now)) { // This member's cluster state may be outdated.
-      context.ask(context.rules().others(), new Request.Inquire());
-      idle = idle.inquiredAt(now);
-    }
+    idle = inquire(idle, false, context);
     return clusterState.primary().equals(context.me())
         ? idle
         : StreamingPolicy.follow(idle, clusterState, context);
+  }
+
+  /** Asks the other members now and then, because this member's knowledge may be outdated. */
+  private static Standby inquire(Standby phase, boolean atOnce, DecisionContext context) {
+    if (!atOnce && !phase.inquiredAt().isOlderThan(INQUIRY_INTERVAL, context.now())) {
+      return phase;
+    }
+    context.ask(context.rules().others(), new Request.Inquire());
+    return phase.inquiredAt(context.now());
   }
 
   /**

@@ -26,7 +26,9 @@ final class StreamingPolicy {
 
   static Phase follow(Standby phase, ClusterState clusterState, DecisionContext context) {
     Facts.Data data = context.facts().data();
-    if (RejoinPolicy.confirmed(context).isEmpty() || phase.moving()) {
+    if (RejoinPolicy.confirmed(context).isEmpty()
+        || phase.moving()
+        || context.facts().snapshotCheck().busy()) {
       return phase;
     }
     boolean due =
@@ -45,16 +47,33 @@ final class StreamingPolicy {
         || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
       return phase;
     }
-    Optional<Mismatch> mismatch = RejoinPolicy.mismatch(data, clusterState, context.me());
+    Optional<Mismatch> mismatch =
+        RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
     Optional<String> doubt = mismatch.flatMap(Mismatch::doubt);
     if (doubt.isPresent() && hasDiverged(mismatch.orElseThrow(), named, data)) {
       return KeptDataPolicy.isolate(
           phase, mismatch.orElseThrow().reason(), doubt.get(), clusterState.epoch(), context);
     }
     if (mismatch.isPresent() && doubt.isEmpty() && !named) {
-      return due ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context) : phase;
+      return due
+              && !mayHaveDelayedWal(phase, context)
+              && KeptDataPolicy.isWalSafe(mismatch, clusterState, context)
+          ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context)
+          : phase;
     }
     return stream(phase, clusterState, due && !named, context);
+  }
+
+  /**
+   * Whether a rewind or a clone would skip the replay delay. After a start, that is known only once
+   * PostgreSQL has been polled.
+   */
+  private static boolean mayHaveDelayedWal(Standby phase, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    return data.remote().backlog()
+        || (context.rules().isRemote(context.me())
+            && data.replayed().equals(Lsn.ZERO)
+            && phase.since().isNewerThan(context.rules().timing().timeout(), context.now()));
   }
 
   /**
@@ -65,7 +84,7 @@ final class StreamingPolicy {
    */
   private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
     if (!mismatch.rewindable()) {
-      return !inSync;
+      return !inSync || mismatch.doubt().equals(Optional.of(KeptDataPolicy.RIVAL_TIMELINE));
     }
     boolean replayed =
         data.replayed().equals(Lsn.ZERO)
@@ -79,13 +98,15 @@ final class StreamingPolicy {
   private static Phase replaceBroken(
       Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
     Facts.Data data = context.facts().data();
+    Optional<Mismatch> mismatch =
+        RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
     Optional<String> doubt =
         KeptDataPolicy.reasonToKeepBrokenCopy(
-            data,
-            clusterState.history(),
-            RejoinPolicy.mismatch(data, clusterState, context.me()).flatMap(Mismatch::doubt));
+            data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
     if (doubt.isEmpty()) {
-      return RejoinPolicy.replace(problem, context);
+      return KeptDataPolicy.isWalSafe(mismatch, clusterState, context)
+          ? RejoinPolicy.replace(problem, context)
+          : phase;
     }
     KeptDataPolicy.report(problem, doubt.get(), context);
     return phase;
@@ -132,6 +153,10 @@ final class StreamingPolicy {
         context.emit(new Effect.AdmitReaders(false));
       }
       setSyncStandbysAhead(clusterState, context);
+      return phase.moved(true, now);
+    }
+    if (context.facts().data().remote().backlog()) {
+      // PostgreSQL reconnects automatically once it has replayed its delayed WAL.
       return phase.moved(true, now);
     }
     if (context.facts().data().shortage().isPresent()

@@ -48,9 +48,15 @@ public record ReplicationView(
    *
    * @param delay how long replay lags behind each commit on a delayed standby
    * @param upstream the source of WAL if it is not the primary: a member name or {@code archive}
+   * @param backlog whether a delayed standby has WAL whose replay is not due yet. PostgreSQL opens
+   *     no new stream until it has replayed that WAL
    */
-  public record Remote(Duration delay, String upstream) {
-    public static final Remote NONE = new Remote(Duration.ZERO, "");
+  public record Remote(Duration delay, String upstream, boolean backlog) {
+    public static final Remote NONE = new Remote(Duration.ZERO, "", false);
+
+    public Remote(Duration delay, String upstream) {
+      this(delay, upstream, false);
+    }
   }
 
   /** Returns this view with the settings of a remote standby. */

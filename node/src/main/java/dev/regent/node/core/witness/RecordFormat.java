@@ -4,15 +4,19 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The file format of the witness record: a JSON object that starts with its format number, followed
@@ -32,9 +36,17 @@ public final class RecordFormat {
 
   /**
    * The format that adds a journal bookmark. It has its own number, because a version that ignored
-   * the bookmark would read an outdated record. The next new format is 9.
+   * the bookmark would read an outdated record.
    */
   private static final int BOOKMARK_FORMAT = 8;
+
+  /**
+   * The format that adds unverified promotions, with or without a bookmark. It is written only if
+   * the record has such a promotion. The next new format is 10.
+   */
+  private static final int UNVERIFIED_FORMAT = 9;
+
+  private static final String UNVERIFIED = "unverified";
 
   private static final String BOOKMARK = "bookmark";
   private static final String CLUSTER_STATE = "clusterState";
@@ -64,7 +76,8 @@ public final class RecordFormat {
 
   public static byte[] render(Content content) {
     ObjectNode json = fields(content.record());
-    content.bookmark().ifPresent(it -> json.put(FORMAT, BOOKMARK_FORMAT).putPOJO(BOOKMARK, it));
+    int format = Math.max(json.path(FORMAT).asInt(), BOOKMARK_FORMAT);
+    content.bookmark().ifPresent(it -> json.put(FORMAT, format).putPOJO(BOOKMARK, it));
     return Checksum.add(bytes(JSON.writerWithDefaultPrettyPrinter(), json));
   }
 
@@ -88,6 +101,12 @@ public final class RecordFormat {
       state.remove(UPGRADE); // Omit the field, so that earlier versions can read the record.
     }
     boolean isNew = MemberSites.omitEmpty(fields) || hasUpgrade;
+    if (fields.findValue(UNVERIFIED) != null) {
+      return JSON.createObjectNode()
+          .put(FORMAT, UNVERIFIED_FORMAT)
+          .put(VERSION, "0.4.0")
+          .setAll(fields);
+    }
     return JSON.createObjectNode()
         .put(FORMAT, isNew ? EXTENDED_FORMAT : BASIC_FORMAT)
         .setAll(fields);
@@ -111,18 +130,24 @@ public final class RecordFormat {
       int format = fields.path(FORMAT).asInt();
       if (FormerRecord.isOne(format)) {
         FormerRecord.translate(fields);
-      } else if (format != BASIC_FORMAT && format != EXTENDED_FORMAT && format != BOOKMARK_FORMAT) {
+      } else if (!Set.of(BASIC_FORMAT, EXTENDED_FORMAT, BOOKMARK_FORMAT, UNVERIFIED_FORMAT)
+          .contains(format)) {
         throw new UnusableException(
             "has format %d, which this version does not read: run %s here. Nothing was changed"
                 .formatted(format, reader(fields)));
       }
       MemberSites.addMissing(fields);
-      fields.remove(FORMAT);
+      fields.remove(List.of(FORMAT, VERSION));
+      for (JsonNode promotion : fields.findParents("switchLsn")) {
+        ((ObjectNode) promotion).putIfAbsent(UNVERIFIED, BooleanNode.FALSE);
+      }
       if (fields.path(CLUSTER_STATE) instanceof ObjectNode state && !state.has(UPGRADE)) {
         state.putNull(UPGRADE);
       }
       Optional<Bookmark> bookmark =
-          format == BOOKMARK_FORMAT ? Optional.of(bookmark(fields)) : Optional.empty();
+          format == BOOKMARK_FORMAT || (format == UNVERIFIED_FORMAT && fields.has(BOOKMARK))
+              ? Optional.of(bookmark(fields))
+              : Optional.empty();
       return new Content(JSON.treeToValue(fields, WitnessRecord.class), bookmark);
     } catch (JsonProcessingException e) {
       throw damaged(e.getOriginalMessage());

@@ -68,6 +68,8 @@ final class StartWithoutRecord {
             identity.toAdopt(),
             identity.configured(),
             0,
+            false,
+            Optional.empty(),
             false)
         : new Answer.Refused(Epoch.NONE, Optional.empty(), Optional.empty(), Refusal.NO_RECORD);
   }

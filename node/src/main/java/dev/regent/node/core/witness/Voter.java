@@ -208,7 +208,10 @@ public final class Voter {
 
   private static Result grant(WitnessRecord record, Memory memory, Epoch epoch) {
     return new Result(
-        record, memory, new Answer.VoteGranted(epoch, record.clusterState(), record.resignation()));
+        record,
+        memory,
+        new Answer.VoteGranted(
+            epoch, record.clusterState(), record.resignation(), memory.heldFor().isEmpty()));
   }
 
   private static Result refuse(WitnessRecord record, Memory memory, Refusal reason) {

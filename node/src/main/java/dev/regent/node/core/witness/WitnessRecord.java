@@ -78,6 +78,10 @@ public record WitnessRecord(
         .build();
   }
 
+  WitnessRecord withClusterState(ClusterState next) {
+    return WitnessRecordBuilder.from(this).clusterState(Optional.of(next)).build();
+  }
+
   public WitnessRecord resigned(Resignation next) {
     return WitnessRecordBuilder.from(this).resignation(Optional.of(next)).build();
   }

@@ -50,7 +50,10 @@ public final class CurrentMembers {
   }
 
   private void remember(MemberList memberList) {
-    memberList.members().forEach(member -> ever.put(member.name(), member));
+    for (Member member : memberList.members()) {
+      // This node listens on its configured address, even if another one is recorded.
+      ever.put(member.name(), member.name().equals(me.name()) ? member.withAddressOf(me) : member);
+    }
   }
 
   /** This node's name, whether or not it is a member. */

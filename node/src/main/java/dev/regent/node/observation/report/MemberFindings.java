@@ -40,6 +40,14 @@ public final class MemberFindings {
         "check that this member's data disk is mounted, then restart its node");
   }
 
+  static Finding primaryDataOutdated(String message) {
+    return warning(
+        ProblemCode.PRIMARY_DATA_OUTDATED,
+        message,
+        "this member is not re-elected until it has fetched the missing WAL",
+        "start the member that has more WAL; if the WAL cannot be fetched, choose the primary with regent promote --accept-data-loss");
+  }
+
   static Finding dataDiverged(MemberId member, String reason) {
     return warning(
             ProblemCode.DATA_DIVERGED,
@@ -57,6 +65,15 @@ public final class MemberFindings {
             "this site was down as a whole, and the other site may have been promoted meanwhile",
             "restore the network link; or, if you are sure that no other site was promoted, allow an election")
         .withCommand("regent resume --ignore-other-site");
+  }
+
+  static Finding addressNotRecorded(String configured, String recorded) {
+    return warning(
+        ProblemCode.ADDRESS_NOT_RECORDED,
+        "is configured with the address %s, but the cluster has recorded %s"
+            .formatted(configured, recorded),
+        "the other members send their messages to the recorded address",
+        "if the whole cluster has moved, stop all members and run regent readdress on each; otherwise correct the configuration");
   }
 
   static Finding startFailed(String reason) {

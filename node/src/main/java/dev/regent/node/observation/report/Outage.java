@@ -123,7 +123,8 @@ final class Outage {
           switch (promoting.step()) {
             case RECORDING_ELECTION, RECORDING_SYSTEM, RECORDING_PROMOTION ->
                 Optional.of(Reason.RECORDING);
-            case INITIALIZING, STARTING, SETTING_SYNC_STANDBYS, PROMOTING -> Optional.empty();
+            case INITIALIZING, STARTING, FETCHING_WAL, SETTING_SYNC_STANDBYS, PROMOTING ->
+                Optional.empty();
           };
       case Phase.Serving p -> Optional.empty();
       case Phase.WithoutServer p -> Optional.empty();

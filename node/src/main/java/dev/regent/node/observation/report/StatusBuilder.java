@@ -1,8 +1,9 @@
 package dev.regent.node.observation.report;
 
-import dev.regent.node.core.decision.ForcedPromotionPolicy;
+import dev.regent.node.core.decision.PossibleLoss;
 import dev.regent.node.core.decision.PrimaryCopy;
 import dev.regent.node.core.decision.SiteRestartPolicy;
+import dev.regent.node.core.decision.SnapshotPolicy;
 import dev.regent.node.core.decision.state.ClientAccess;
 import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Moment;
@@ -21,6 +22,8 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import java.time.Duration;
@@ -76,8 +79,7 @@ public final class StatusBuilder {
             "",
             List.of(),
             "",
-            ForcedPromotionPolicy.possibleLoss(rules.of(facts.clusterState()), state, now)
-                .orElse(""),
+            PossibleLoss.of(rules.of(facts.clusterState()), state, now).orElse(""),
             state.phase() instanceof Phase.Standby ? facts.data().remote().delay().toMillis() : 0,
             state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "",
             phase.code(),
@@ -106,6 +108,11 @@ public final class StatusBuilder {
         .shortage()
         .map(MemberFindings::diskAlmostFull)
         .or(() -> PrimaryCopy.problem(facts, me).map(MemberFindings::primaryDataMissing))
+        .or(
+            () ->
+                SnapshotPolicy.problem(facts, me)
+                    .filter(it -> state.phase() instanceof Phase.Standby)
+                    .map(it -> MemberFindings.primaryDataOutdated(it)))
         .or(() -> attempts.kept().map(reason -> MemberFindings.dataDiverged(me, reason)))
         .or(
             () ->
@@ -119,7 +126,8 @@ public final class StatusBuilder {
                     .filter(complaint -> attempts.failedStarts() > 0)
                     .map(complaint -> MemberFindings.startFailed(complaint.sentence())))
         .or(() -> attempts.failure().map(reason -> withoutData(facts, reason)))
-        .or(() -> notStreaming(state));
+        .or(() -> notStreaming(state))
+        .or(() -> unrecordedAddress(rules, facts));
   }
 
   /**
@@ -130,6 +138,20 @@ public final class StatusBuilder {
     return facts.clusterState().filter(known -> known.systemId().isEmpty()).isPresent()
         ? MemberFindings.initdbFailed(reason)
         : MemberFindings.cloneFailed(reason);
+  }
+
+  /** Two names may mean the same machine, so a difference counts only until a primary is heard. */
+  private static Optional<Finding> unrecordedAddress(Rules configured, Facts facts) {
+    Optional<Member> own = configured.memberList().member(configured.me());
+    return facts
+        .clusterState()
+        .filter(known -> facts.witnesses().heardUnder().equals(Epoch.NONE))
+        .flatMap(ClusterState::memberList)
+        .flatMap(members -> members.member(configured.me()))
+        .flatMap(
+            recorded ->
+                own.filter(it -> !it.host().equals(recorded.host()))
+                    .map(it -> MemberFindings.addressNotRecorded(it.host(), recorded.host())));
   }
 
   /** Returns why a standby receives no WAL, once PostgreSQL has logged a reason. */
@@ -311,6 +333,7 @@ public final class StatusBuilder {
       case RECORDING_ELECTION, RECORDING_SYSTEM, RECORDING_PROMOTION -> "recording the promotion";
       case INITIALIZING -> "initdb";
       case STARTING -> "PostgreSQL starts";
+      case FETCHING_WAL -> "fetching and replaying WAL";
       case SETTING_SYNC_STANDBYS -> "setting synchronous_standby_names";
       case PROMOTING -> "promoting PostgreSQL";
     };

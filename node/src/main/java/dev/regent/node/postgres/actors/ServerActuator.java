@@ -9,9 +9,14 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -154,6 +159,10 @@ public final class ServerActuator {
                 rejoin(effect);
                 yield Behaviors.same();
               }
+              case Execute(Effect.ToWal effect) -> {
+                keepWal(effect);
+                yield Behaviors.same();
+              }
               case Exited exited -> {
                 if (!stage.asked()) {
                   coordinator.tell(new Event.Exited());
@@ -181,12 +190,45 @@ public final class ServerActuator {
     if (stage.ends() > 0 || !stage.starts()) {
       return in(stage);
     }
-    report(Operation.START, postgres.start(), Event.Started::new);
+    report(
+        Operation.START,
+        postgres.start().exceptionallyCompose(this::startFailed),
+        end -> new Event.Started(end, postgres.confirmed()));
     return in(new Stage(0, false, false));
   }
 
   private <T> void report(Operation operation, CompletionStage<T> stage, Function<T, Event> event) {
     OperationResults.to(coordinator, operation, stage, event);
+  }
+
+  /** Reports a data directory that has disappeared, before it passes on the failure. */
+  private CompletionStage<Position> startFailed(Throwable failure) {
+    return postgres
+        .inspect()
+        .handle(
+            (found, another) -> {
+              if (found instanceof DataDirectory.Absent) {
+                coordinator.tell(new Event.DirectoryFound(Event.Directory.ABSENT));
+              }
+              return CompletableFuture.<Position>failedStage(failure);
+            })
+        .thenCompose(Function.identity());
+  }
+
+  private void keepWal(Effect.ToWal effect) {
+    switch (effect) {
+      case Effect.FetchWal(List<MemberId> members) ->
+          report(
+              Operation.FETCH_WAL,
+              postgres.fetchWal(members.stream().map(upstreams).toList()),
+              Event.WalFetched::new);
+      case Effect.SaveWal(List<PromotionRecord> history, String reason) -> {
+        Map<Integer, Lsn> starts = new HashMap<>();
+        history.forEach(promotion -> starts.put(promotion.timeline(), promotion.switchLsn()));
+        report(Operation.SAVE_WAL, postgres.saveWal(starts, reason), done -> new Event.WalSaved());
+      }
+      case Effect.RecordConfirmed(Position position) -> postgres.recordConfirmed(position);
+    }
   }
 
   private void replicate(Effect.ToReplication effect) {

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.copy.Cloning;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.inspection.Inspection;
+import dev.regent.protocol.status.Finding;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -57,5 +58,10 @@ public final class NewStandby {
   public void cancel() {
     adoption.cancel();
     cloning.cancel();
+  }
+
+  /** Reports a clone that has made no progress for some minutes. */
+  public Optional<Finding> problem() {
+    return cloning.problem();
   }
 }

@@ -129,6 +129,29 @@ public interface Postgres {
    */
   String cloneProgress();
 
+  /** Reports a clone that has made no progress for some minutes. */
+  Optional<Finding> cloneProblem();
+
+  /**
+   * Detaches, then fetches and replays all further WAL that the archive and these members have
+   * (S16). Any replay delay ends. Returns the new end of the WAL.
+   */
+  CompletionStage<Position> fetchWal(List<Upstream> members);
+
+  /**
+   * Saves the WAL that the cluster's history lacks, if it contains a commit (S16).
+   *
+   * @param recorded the LSN at which each timeline in the cluster state begins
+   * @param reason why the commits may have been acknowledged, as a clause
+   */
+  CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason);
+
+  /** Records in the background that every possible successor has the WAL up to here (S16). */
+  void recordConfirmed(Position confirmed);
+
+  /** The position that {@link #recordConfirmed} had recorded at the last start. */
+  Position confirmed();
+
   /**
    * Starts the server in recovery (S8) and without an upstream (S5). The result completes when the
    * server accepts connections and has replayed all local WAL. Its value is the end of that WAL.

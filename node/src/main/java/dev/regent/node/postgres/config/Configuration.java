@@ -401,7 +401,7 @@ public final class Configuration {
   public synchronized RuntimeSettings endStreaming(Path directory, BooleanSupplier ordered)
       throws IOException {
     RuntimeSettings before = runtime(directory);
-    if (before.streams()) {
+    if (before.streams() || !before.replayDelay().isEmpty()) {
       changeRuntime(directory, ordered, RuntimeSettings::detached);
     }
     return before;

@@ -1,8 +1,12 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Describes the progress of a clone, and cancels a clone that makes none. The size is measured at
@@ -27,6 +31,7 @@ final class CloneProgress implements AutoCloseable {
   private final Thread watch;
   private volatile String words = "";
   private volatile boolean stalled;
+  private volatile Duration idleFor = Duration.ZERO;
   private long most;
   private Duration lastGrowth = Duration.ZERO;
 
@@ -53,6 +58,22 @@ final class CloneProgress implements AutoCloseable {
     return words;
   }
 
+  /** Reports that no data has arrived for some minutes. */
+  Optional<Finding> problem() {
+    Duration idle = idleFor;
+    return idle.compareTo(STALL_NOTICE) < 0
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(
+                    ProblemCode.CLONE_STALLED,
+                    ClusterStatus.Tone.WARNING,
+                    "its clone makes no progress",
+                    "this member cannot take over; Regent starts another attempt after an hour",
+                    "check the network link and the disks of this member and of the source, and"
+                        + " whether a checkpoint is running on the source")
+                .since(Optional.of(idle.toMillis())));
+  }
+
   /** Whether the clone was cancelled because it made no progress. */
   boolean hasStalled() {
     return stalled;
@@ -65,6 +86,7 @@ final class CloneProgress implements AutoCloseable {
       lastGrowth = elapsed;
     }
     Duration idle = elapsed.minus(lastGrowth);
+    idleFor = idle;
     words =
         idle.compareTo(STALL_NOTICE) < 0
             ? describe(bytes, all, elapsed)

@@ -12,6 +12,7 @@ import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -217,5 +218,10 @@ public final class Cloning {
   public void cancel() {
     backup.cancel();
     completion.cancel();
+  }
+
+  /** Reports a clone that has made no progress for some minutes. */
+  public Optional<Finding> problem() {
+    return progress.flatMap(CloneProgress::problem);
   }
 }

@@ -3,15 +3,20 @@ package dev.regent.node.postgres.health;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.ConnectionCheck.Outcome;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.sql.Sessions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Distinguishes a server that has exited or is suspended from a server that is only slow.
@@ -36,11 +41,14 @@ public final class Probes {
           "postgres: (.*: )?(%s) .* \\[local] .* waiting"
               .formatted(String.join("|", HostAuthentication.SUPERVISORS)));
 
+  private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
+
   private final Postmaster postmaster;
   private final ConnectionCheck connection;
   private final Sessions sessions;
   private final DiskCheck disk;
   private final Duration deadline;
+  private final List<Path> essentialFiles;
 
   private final ReentrantLock lock = new ReentrantLock();
   private SessionCheck current;
@@ -60,6 +68,7 @@ public final class Probes {
     this.sessions = sessions;
     this.disk = new DiskCheck(data.resolve("pg_wal"));
     this.deadline = deadline;
+    this.essentialFiles = List.of(data.resolve(ControlFile.PATH), data.resolve("pg_wal"));
     this.current = new SessionCheck(sessions);
     this.secondSession = new SessionCheck(sessions);
   }
@@ -68,6 +77,9 @@ public final class Probes {
   public Health probe() throws InterruptedException {
     lock.lockInterruptibly();
     try {
+      if (postmaster.runs() && essentialFiles.stream().anyMatch(Files::notExists)) {
+        return killWithoutData();
+      }
       boolean stopped = postmaster.isStopped();
       if (healthy && !stopped && !isDue(askedAt, SESSION_INTERVAL)) {
         return new Health.Well();
@@ -78,6 +90,18 @@ public final class Probes {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Kills a server whose data directory was deleted, moved or unmounted (S16), even in a paused
+   * cluster. PostgreSQL would keep acknowledging commits into open files for up to a minute.
+   */
+  private Health killWithoutData() {
+    String reason = "its data directory or its pg_wal has disappeared";
+    LOG.error("killing PostgreSQL, because {}: check this member's disks", reason);
+    healthy = false;
+    postmaster.killWithChildren();
+    return new Health.Unresponsive(reason);
   }
 
   /** Closes the sessions unless a probe is using them. */

@@ -305,6 +305,16 @@ public final class Postmaster {
     }
   }
 
+  /** Kills the server without looking at the data directory, which may no longer exist. */
+  public void killWithChildren() {
+    Process current = forked();
+    if (current != null) {
+      List<ProcessHandle> children = current.descendants().toList();
+      current.toHandle().destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
   /** Kills the server that an earlier run of this node left behind. */
   public void endOrphans() throws Exception {
     if (!runs() && Processes.any(data)) {

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -97,6 +98,9 @@ public final class ReplicationQuery {
   /** The newest timeline that this server has replayed. It never decreases. */
   private volatile int timelineFloor;
 
+  /** The end of the WAL that was last read from disk. */
+  private volatile Position known = Position.NONE;
+
   /** Process id of the WAL receiver at the last query; 0 when there was none. */
   private volatile int lastReceiver;
 
@@ -122,11 +126,13 @@ public final class ReplicationQuery {
   }
 
   /**
-   * Sets the current timeline after a start or after detaching, because the query may still return
-   * an older timeline for a while.
+   * Sets the end of the WAL after a start or after fetching WAL. The query returns an older
+   * timeline for a while, and an older position for as long as a delayed standby has not replayed
+   * its WAL.
    */
-  public void timeline(int timeline) {
-    timelineFloor = timeline;
+  public void reached(Position end) {
+    timelineFloor = end.timeline();
+    known = end;
   }
 
   /**
@@ -217,6 +223,9 @@ public final class ReplicationQuery {
     int timeline = Math.max(rows.getInt("timeline"), timelineFloor);
     timelineFloor = timeline;
     Lsn lsn = lsn(rows.getString("lsn"));
+    if (inRecovery && timeline == known.timeline()) {
+      lsn = Lsn.max(lsn, known.lsn());
+    }
     Lsn sourceEnd = lsn(rows.getString("source_end"));
     Lsn replayed = lsn(rows.getString("replayed"));
     String running = Objects.requireNonNullElse(rows.getString("subscriptions"), "");

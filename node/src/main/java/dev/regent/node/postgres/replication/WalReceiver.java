@@ -13,11 +13,13 @@ import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -35,6 +37,10 @@ public final class WalReceiver {
 
   private static final String RESUME =
       "select pg_wal_replay_resume() where pg_is_in_recovery() and pg_is_wal_replay_paused()";
+
+  private static final String IS_HELD_BACK =
+      "select pg_is_wal_replay_paused() or exists(select from pg_stat_activity"
+          + " where backend_type = 'startup' and wait_event = 'RecoveryApplyDelay')";
 
   private final DataFolder folder;
   private final Configuration configuration;
@@ -144,10 +150,7 @@ public final class WalReceiver {
           file.follows(copy, fromMemory, CopyFile.boot());
           confirmsFromMemory = fromMemory;
           upstream = source.member().equals(primary.member()) ? "" : source.member().name();
-          // The replay delay is removed for now, because PostgreSQL opens a new stream only after
-          // it has replayed all the WAL that it already has.
-          boolean isDue = terms.reached() || !primary.remote();
-          return old.streaming(server, slot).delayed(isDue ? "" : old.replayDelay());
+          return old.streaming(server, slot).delayed(millis(delay(primary)));
         });
     reload.until("primary_conninfo", server);
   }
@@ -170,9 +173,38 @@ public final class WalReceiver {
     reload.until("restore_command", command);
   }
 
-  /** The current replay delay and upstream of this standby, for the status. */
-  public ReplicationView.Remote state(Upstream primary) {
-    return new ReplicationView.Remote(delay(primary), primary.remote() ? upstream : "");
+  /**
+   * The current replay delay and upstream of this server. Until a standby follows a primary after
+   * its start, it keeps the delay that it had before.
+   */
+  public ReplicationView.Remote state(ReplicationView view, Optional<Upstream> primary)
+      throws IOException, InterruptedException {
+    if (!view.inRecovery()) {
+      return ReplicationView.Remote.NONE;
+    }
+    Duration configured = configuration.settings().remote().delay();
+    Duration delay;
+    if (primary.isPresent()) {
+      delay = delay(primary.get());
+    } else {
+      boolean kept =
+          !configured.isZero() && !configuration.runtime(folder.data).replayDelay().isEmpty();
+      delay = kept ? configured : Duration.ZERO;
+    }
+    String source = primary.filter(Upstream::remote).isPresent() ? upstream : "";
+    return new ReplicationView.Remote(delay, source, !delay.isZero() && hasBacklog(view));
+  }
+
+  private boolean hasBacklog(ReplicationView view) throws InterruptedException {
+    if (view.receiving()) {
+      return view.lsn().isAfter(view.replayed());
+    }
+    try {
+      // The positions cannot tell, because a broken stream may end with a part of a record.
+      return orders.ask(IS_HELD_BACK, Session.Reader::text).equals("t");
+    } catch (SQLException | IOException | PostgresException e) {
+      return true; // In doubt the delayed data must not be replaced.
+    }
   }
 
   /** Whether WAL comes from the archive rather than from a server. */
@@ -217,13 +249,11 @@ public final class WalReceiver {
   }
 
   /** Whether {@link #holdBack} would change something. */
-  public boolean isHoldBackDue(boolean receiving, Upstream primary) throws IOException {
+  public boolean isHoldBackDue(Upstream primary) throws IOException {
     if (!primary.remote()) { // Called several times a second, so avoid reading the file.
       return false;
     }
-    String now = configuration.runtime(folder.data).replayDelay();
-    return !now.equals(millis(delay(primary)))
-        && (receiving || !now.isEmpty()); // A lost stream reconnects sooner without the delay.
+    return !configuration.runtime(folder.data).replayDelay().equals(millis(delay(primary)));
   }
 
   /**

@@ -10,7 +10,6 @@ import dev.regent.node.postgres.inspection.PromotionMark;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.wal.ArchiveStatus;
-import dev.regent.node.postgres.wal.ArchiveTail;
 import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -37,7 +36,6 @@ public final class Promotion {
   private final Postmaster postmaster;
   private final ServerWatch server;
   private final Configuration configuration;
-  private final ArchiveTail archive;
 
   public Promotion(
       MemberId me,
@@ -45,9 +43,7 @@ public final class Promotion {
       TriggerFile trigger,
       Postmaster postmaster,
       ServerWatch server,
-      Configuration configuration,
-      ArchiveTail archive) {
-    this.archive = archive;
+      Configuration configuration) {
     this.me = me;
     this.data = data;
     this.trigger = trigger;
@@ -73,9 +69,7 @@ public final class Promotion {
         // Otherwise the promotion would wait for a WAL receiver that is resolving a host name.
         postmaster.reload();
       }
-      if (wanted > epoch.place() + 1 && epoch.place() == 1) {
-        archive.fetch(server.end(), ordered);
-      }
+
       reached = server.end();
       prepare(epoch, wanted, reached);
       server.endSlotCopying();

@@ -6,6 +6,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.LastStart;
+import dev.regent.node.postgres.config.RuntimeSettings;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.inspection.Inspection;
@@ -44,7 +45,8 @@ public final class Startup {
 
   private static final String WAITS_FOR_WAL =
       "select exists(select from pg_stat_activity where backend_type = 'startup'"
-          + " and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval'))";
+          + " and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval',"
+          + " 'RecoveryApplyDelay'))";
 
   private final DataFolder folder;
   private final Configuration configuration;
@@ -155,7 +157,7 @@ public final class Startup {
     Durable.delete(data.resolve("recovery.signal"));
     Durable.write(data.resolve("standby.signal"), "");
     Map<String, Integer> limits = ControlFile.of(data).limits();
-    configuration.changeRuntime(data, old -> old.detached().admitting(""));
+    configuration.changeRuntime(data, old -> old.detached().admitting("").delayed(keptDelay(old)));
     Timelines timelines = new Timelines(data);
     timelines.release();
     timelines.complete();
@@ -265,5 +267,11 @@ public final class Startup {
       }
     }
     return free;
+  }
+
+  /** A delayed standby keeps its delay across a restart, or it would replay all its WAL at once. */
+  private String keptDelay(RuntimeSettings before) {
+    Duration delay = configuration.settings().remote().delay();
+    return before.replayDelay().isEmpty() || delay.isZero() ? "" : Long.toString(delay.toMillis());
   }
 }

@@ -88,6 +88,19 @@ public final class Timelines {
     }
   }
 
+  /**
+   * Writes the history file of a timeline, and the missing ones below it.
+   *
+   * @param newest that timeline or one of its descendants
+   * @param history the content of the history file of {@code newest}
+   */
+  void add(int timeline, int newest, String history) throws IOException {
+    List<String> lines = history.lines().filter(line -> !lines(line).isEmpty()).toList();
+    Durable.write(
+        wal.resolve(nameOf(timeline)), timeline == newest ? history : until(timeline, lines));
+    complete();
+  }
+
   /** Whether any timeline below the given one has no history file in this data directory. */
   public boolean lacksBefore(int timeline) throws IOException {
     // Timeline 1 has no history file.

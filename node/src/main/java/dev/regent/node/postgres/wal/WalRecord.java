@@ -43,6 +43,7 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
 
   private static final byte ORIGIN = (byte) 253;
   private static final byte SHORT_DATA = (byte) 255;
+  private static final Set<Integer> COMMITS = Set.of(0x00, 0x10, 0x30);
   private static final int TRUNCATE = 0x20;
   private static final int TRUNCATE_MULTIXACTS = 0x30;
   private static final int IN_PLACE = 0x70;
@@ -85,6 +86,11 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
       case MESSAGE -> isOwnMessage();
       default -> WITHOUT_DATA.contains(manager);
     };
+  }
+
+  /** Whether the record commits or prepares a transaction. */
+  boolean isCommit() {
+    return manager == TRANSACTION && COMMITS.contains(operation & WITHOUT_FLAG);
   }
 
   /** The relation file number in the record's first block reference; 0 if it has none. */

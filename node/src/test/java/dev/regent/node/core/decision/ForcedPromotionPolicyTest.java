@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase.Promoting;
+import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
@@ -92,7 +93,7 @@ class ForcedPromotionPolicyTest {
     Event detached = Fixtures.standbySees(at(2, "0/6000080"), false);
     assertThat(accepted(unnamed().knows(streams, detached)))
         .contains(
-            "its WAL reached 0/6000100 on timeline 2 at the last contact: 128 bytes are missing");
+            "its WAL had reached 0/6000100 on timeline 2 when this copy last streamed: at least 128 bytes are missing");
   }
 
   @Test
@@ -103,7 +104,30 @@ class ForcedPromotionPolicyTest {
     node.knows(lags, Fixtures.heartbeat(MASTER, epoch(1)));
     assertThat(accepted(node))
         .contains(
-            "256 bytes are missing, or more; this copy was last known to be up to date 3.7 s ago, and the last contact with the primary was 3.0 s ago");
+            "at least 256 bytes are missing; this copy was last known to be up to date 3.7 s ago, and the last contact with the primary was 3.0 s ago");
+  }
+
+  @Test
+  void aCopyThatWasUpToDateLongAgoDoesNotClaimThatNothingIsMissing() {
+    Event has = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000000"), lsn("0/6000000"));
+    TestNode node = unnamed().knows(has).later(Duration.ofSeconds(60));
+    assertThat(accepted(node.knows(Fixtures.heartbeat(MASTER, epoch(1)))))
+        .contains("(the amount is unknown; this copy was last known to be up to date 63.0 s ago");
+  }
+
+  @Test
+  void s16TheLossIsStatedAgainAfterAllWalWithinReachWasReplayed() {
+    Event lags = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
+    TestNode node = unnamed().knows(lags);
+    accepted(node);
+    assertThat(node.recordedBy(SLAVE).effects()).contains(new Effect.FetchWal(List.of()));
+    assertThat(node.effects(Effect.Promote.class)).isEmpty();
+
+    node.later(Duration.ofSeconds(2)).on(new Event.WalFetched(at(2, "0/60000C0")));
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).loss())
+        .contains(
+            "at least 64 bytes are missing", "the last contact with the primary was 5.0 s ago")
+        .doesNotContain("unless");
   }
 
   @Test

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.observation.report.StatusBuilder;
@@ -20,6 +21,7 @@ import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.TimelineNumbers;
 import java.time.Duration;
@@ -161,8 +163,19 @@ class KeptDataPolicyTest {
   })
   void s16AnUnrecordedPromotionServedNoClientIfAFailoverReplacedIt(String then, boolean proven) {
     assertThat(
-            KeptDataPolicy.reasonToKeepOwnPromotion(epoch(2), SLAVE, after(then).history())
+            KeptDataPolicy.reasonToKeepOwnPromotion(
+                    new BegunPromotion(epoch(2), 3), Position.NONE, SLAVE, after(then).history())
                 .isEmpty())
         .isEqualTo(proven);
+  }
+
+  @Test
+  void s16APromotionUnderWhichWalWasConfirmedHasBeenRecordedAndForgotten() {
+    List<PromotionRecord> history = after("3 pg-third 0/5000000").history();
+    Position confirmed = new Position(3, lsn("0/6000000"));
+    assertThat(
+            KeptDataPolicy.reasonToKeepOwnPromotion(
+                new BegunPromotion(epoch(2), 3), confirmed, SLAVE, history))
+        .isPresent();
   }
 }

@@ -22,10 +22,13 @@ import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.node.core.decision.state.Phase.ServerState;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.core.decision.state.Phase.Starting;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
@@ -241,5 +244,23 @@ class StartPolicyTest {
     TestNode node = started(SLAVE).on(new Event.StopRequested());
     assertThat(node.effects(Effect.Exit.class)).hasSize(1);
     assertThat(node.state().facts().witnesses().promise()).isEqualTo(epoch(0));
+  }
+
+  @Test
+  void aMemberWhoseAddressIsNotTheRecordedOneSaysSoUntilItHearsAPrimary() {
+    Rules rules = Fixtures.pair(Fixtures.ARBITER);
+    Member own = rules.memberList().member(rules.me()).orElseThrow();
+    Member former =
+        own.withAddressOf(
+            new Member(own.name(), own.role(), "former", 1, 2, 3, 4, 0, false, false));
+    ClusterState state =
+        Fixtures.clusterState(1, 4, Fixtures.MASTER, Fixtures.ONLY_SLAVE)
+            .withMemberList(rules.memberList().with(former));
+    TestNode node = TestNode.started(rules).on(TestNode.witnessed(state));
+    assertThat(StatusBuilder.of(rules, node.state(), node.now()).trouble())
+        .contains("the cluster has recorded former");
+
+    node.on(Fixtures.heartbeat(Fixtures.MASTER, state.epoch()));
+    assertThat(StatusBuilder.of(rules, node.state(), node.now()).findings()).isEmpty();
   }
 }

@@ -6,6 +6,7 @@ import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Pace;
 import dev.regent.node.core.decision.state.Phase;
@@ -61,6 +62,7 @@ public final class TestNode {
         new Event.DirectoryFound(Fixtures.directory(copy)),
         Fixtures.standbySees(
             new Position(clusterState.timeline(), Fixtures.lsn("0/6000000")), true));
+    node.snapshotCheckPassed(true);
     return node.in(
         new Standby(
             ServerState.RUNNING,
@@ -130,6 +132,14 @@ public final class TestNode {
   static Event.WitnessReported detached(long epoch, ClusterState clusterState) {
     return new Event.WitnessReported(
         new Epoch(epoch), Optional.of(clusterState), Optional.empty(), new Epoch(epoch));
+  }
+
+  /** Whether its data directory is known not to have gone back in time (S16). */
+  TestNode snapshotCheckPassed(boolean passed) {
+    Facts facts = state.facts();
+    state =
+        new State(facts.withSnapshotCheck(facts.snapshotCheck().withPassed(passed)), state.phase());
+    return this;
   }
 
   TestNode in(Phase phase) {
@@ -267,7 +277,10 @@ public final class TestNode {
 
   /** The effects of the last step, without log lines. */
   List<Effect> effects() {
-    return effects.stream().filter(effect -> !(effect instanceof Effect.Log)).toList();
+    return effects.stream()
+        .filter(
+            effect -> !(effect instanceof Effect.Log || effect instanceof Effect.RecordConfirmed))
+        .toList();
   }
 
   <T> List<T> effects(Class<T> kind) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -127,7 +129,7 @@ class RecordFormatTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'{\"format\" : 9, \"version\" : \"0.3\", \"new\" : 1}', has format 9, run Regent 0.3 or later here",
+    "'{\"format\" : 10, \"version\" : \"0.3\", \"new\" : 1}', has format 10, run Regent 0.3 or later here",
     "'{\"format\" : 2}', has format 2, run the version of Regent that wrote it here"
   })
   void aFormatThatIsNotKnownIsRefusedWithTheVersionThatReadsIt(
@@ -139,6 +141,22 @@ class RecordFormatTest {
     assertThatThrownBy(() -> parse(other))
         .isInstanceOf(RecordFormat.UnusableException.class)
         .hasMessageContainingAll(format, remedy);
+  }
+
+  @Test
+  void onlyARecordWithAnUnverifiedPromotionNeedsTheNewestFormat() throws Exception {
+    ClusterState state = Records.full().clusterState().orElseThrow();
+    PromotionRecord promotion = new PromotionRecord(state.epoch(), state.primary(), 99, Lsn.ZERO);
+    WitnessRecord verified = Records.full().recording(state.withPromotion(promotion, 200));
+    WitnessRecord unverified =
+        Records.full().recording(state.withPromotion(promotion.asUnverified(), 200));
+    assertThat(Records.render(verified))
+        .asString(StandardCharsets.UTF_8)
+        .doesNotContain("unverified");
+    assertThat(Records.render(unverified))
+        .asString(StandardCharsets.UTF_8)
+        .contains("\"format\" : 9");
+    assertThat(parse(Records.render(unverified))).isEqualTo(unverified);
   }
 
   private static byte[] written() throws IOException {

@@ -159,7 +159,8 @@ class VoterTest {
     ClusterState known = clusterState(1, 4, MASTER);
     WitnessFixture witness = witness().hasRecorded(known);
     assertThat(witness.asks(SLAVE, vote(2)))
-        .isEqualTo(new Answer.VoteGranted(new Epoch(2), Optional.of(known), Optional.empty()));
+        .isEqualTo(
+            new Answer.VoteGranted(new Epoch(2), Optional.of(known), Optional.empty(), true));
     assertThat(witness.asks(THIRD, vote(2)))
         .isEqualTo(
             new Answer.Refused(

@@ -52,6 +52,9 @@ class ServerActuatorTest {
             Postgres.class.getClassLoader(),
             new Class<?>[] {Postgres.class},
             (self, method, arguments) -> {
+              if (method.getName().equals("confirmed")) {
+                return Position.NONE;
+              }
               calls.add(method.getName());
               return switch (method.getName()) {
                 case "stop" -> stop;

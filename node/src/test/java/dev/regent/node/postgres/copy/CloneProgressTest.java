@@ -2,6 +2,8 @@ package dev.regent.node.postgres.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -29,8 +31,10 @@ class CloneProgressTest {
     AtomicBoolean cancelled = new AtomicBoolean();
     CloneProgress progress = new CloneProgress(500 * MB, () -> 0, () -> cancelled.set(true));
     progress.measured(100 * MB, Duration.ofHours(13));
+    assertThat(progress.problem()).isEmpty();
     progress.measured(100 * MB, Duration.ofHours(13).plusMinutes(59));
     assertThat(progress.describe()).isEqualTo("100 MB, no progress for 59 min");
+    assertThat(progress.problem().map(Finding::code)).contains(ProblemCode.CLONE_STALLED);
     assertThat(cancelled).isFalse();
 
     progress.measured(100 * MB, Duration.ofHours(14));

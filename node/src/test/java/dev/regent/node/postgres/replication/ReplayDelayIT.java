@@ -11,6 +11,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Position;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -28,7 +29,7 @@ class ReplayDelayIT {
   @TempDir Path folder;
 
   @Test
-  void replaysLaterButAllOfItWhenItTakesOverOrHasLostItsStream() throws Exception {
+  void keepsItsDelayAcrossABrokenLinkAndARestartUntilItMustCatchUp() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       one.app("create table t (n int)");
@@ -45,16 +46,26 @@ class ReplayDelayIT {
       write(one, two);
       assertThat(rows(two)).isEqualTo("0");
 
+      try (Session session = one.superuser()) {
+        session.run("select pg_terminate_backend(pid) from pg_stat_replication");
+      }
       two.ask("follow nobody", two.postgres.follow(at(one, FreePorts.choose())));
       assertThat(isDelayed(two)).as("delayed while the primary cannot be reached").isTrue();
       assertThat(rows(two)).isEqualTo("0");
 
       two.ask("follow", two.postgres.follow(there));
-      await(() -> rows(two).equals("1"));
-      await(() -> isDelayed(two));
-      write(one, two);
-      assertThat(rows(two)).isEqualTo("1");
+      await(() -> !look(two).receiving() && look(two).remote().backlog());
+      assertThat(rows(two)).as("after a broken link").isEqualTo("0");
 
+      two.ask("stop", two.postgres.stop());
+      Position end = two.ask("start", two.postgres.start());
+      await(() -> look(two).remote().backlog());
+      assertThat(look(two).position()).as("the unreplayed WAL counts").isEqualTo(end);
+      two.ask("follow", two.postgres.follow(there));
+      assertThat(isDelayed(two)).isTrue();
+      assertThat(rows(two)).as("after a restart").isEqualTo("0");
+
+      one.app("insert into t values (1)");
       two.postgres.catchUp();
       await(() -> !isDelayed(two) && rows(two).equals("2"));
       two.ask("follow as before", two.postgres.follow(one.upstream()));

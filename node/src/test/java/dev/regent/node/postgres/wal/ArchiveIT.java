@@ -9,6 +9,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,20 +144,37 @@ class ArchiveIT {
     }
   }
 
+  /** The standby has missed a failover, and only another member has the end of the WAL. */
   @Test
-  void aForcedPromotionFirstReplaysTheArchive() throws Exception {
+  void s16AForcedPromotionFirstReplaysTheArchiveAndTheOtherMembersWal() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
-        TestMember two = member("two").asStandbyOf(one)) {
+        TestMember two = member("two").asStandbyOf(one);
+        TestMember three = member("three").asStandbyOf(one)) {
       archiveIs(true);
       one.app("create table t (n int)");
       awaitReplayed(one, two);
       two.ask("detach", two.postgres.detach());
-      String last = segments(one, 3);
+      segments(one, 2);
+      one.ask("kill", one.postgres.kill());
+      one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(4)));
+      String last = segments(one, 1);
       await("one archives", () -> archived().contains(last));
+      one.app("insert into t values (1)");
+      awaitReplayed(one, three);
       one.ask("kill", one.postgres.kill());
 
-      two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10), 53));
+      Position archived = two.ask("fetch", two.postgres.fetchWal(List.of(one.upstream())));
+      assertThat(archived.timeline()).isEqualTo(5);
       assertThat(rows(two)).isEqualTo(3);
+
+      Position end = two.ask("fetch", two.postgres.fetchWal(List.of(three.upstream())));
+      PromotionRecord promotion =
+          two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10), 56));
+      assertThat(promotion.switchLsn()).isEqualTo(end.lsn());
+      assertThat(rows(two)).isEqualTo(4);
+      three.ask("follow", three.postgres.follow(two.upstream()));
+      two.awaitStreaming(three);
     }
   }
 

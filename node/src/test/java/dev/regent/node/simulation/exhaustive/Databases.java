@@ -51,6 +51,7 @@ final class Databases {
       case Effect.SetSyncStandbys list -> Turn.LIST;
       case Effect.Promote promote -> Turn.PROMOTION;
       case Effect.ToRejoin directory -> Turn.FOLDER;
+      case Effect.ToWal wal -> Turn.FOLDER;
       case Effect.ToLifecycle life -> Turn.LIFE;
     };
   }
@@ -103,6 +104,7 @@ final class Databases {
       case Effect.CheckForWrites look -> true;
       case Effect.DropFormer drop -> true;
       case Effect.ToReplication replication -> true;
+      case Effect.ToWal wal -> true;
       case Effect.Promote promote -> true;
     };
   }
@@ -135,6 +137,7 @@ final class Databases {
       case Effect.Rewind(MemberId primary) -> copy(who, primary);
       case Effect.Clone(MemberId source) -> copy(who, source);
       case Effect.DropFormer drop -> {}
+      case Effect.ToWal other -> throw new IllegalStateException("never queued: " + other);
       case Effect.PrepareUpgrade other -> throw new IllegalStateException("no order's: " + other);
       case Effect.DrainConsumers other -> throw new IllegalStateException("unexpected: " + other);
       case Effect.Upgrade other -> throw new IllegalStateException("no order's: " + other);
@@ -292,6 +295,7 @@ final class Databases {
       case Effect.Promote promote -> Optional.of(Operation.PROMOTE);
       case Effect.ToLifecycle life -> Optional.empty();
       case Effect.ToRejoin directory -> Optional.empty();
+      case Effect.ToWal wal -> Optional.empty();
     };
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.node.simulation.exhaustive;
 
 import dev.regent.node.core.decision.MemberLists;
+import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
@@ -88,7 +89,15 @@ public final class Scenario {
    * MemoizedCore} requires.
    */
   State begun(long now) {
-    return begun.computeIfAbsent(now, it -> State.initial(new Moment(it)));
+    return begun.computeIfAbsent(now, Scenario::withoutSnapshots);
+  }
+
+  /** No disk goes back in time here, and comparing copies would only multiply the states. */
+  private static State withoutSnapshots(long now) {
+    State initial = State.initial(new Moment(now));
+    Facts facts = initial.facts();
+    return new State(
+        facts.withSnapshotCheck(facts.snapshotCheck().withPassed(true)), initial.phase());
   }
 
   /** Sets the budget of faults, writes and lease periods. */

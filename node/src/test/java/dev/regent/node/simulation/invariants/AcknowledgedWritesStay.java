@@ -12,6 +12,8 @@ import dev.regent.protocol.values.Epoch;
 public final class AcknowledgedWritesStay implements Invariant {
   @Override
   public void acknowledged(Server by, Point end, Overview all) {
+    end.timeline().acknowledge(end.index());
+    all.history().acknowledged(by.promotionEpoch());
     // A primary that does not know of its successor must get no confirmation.
     if (by.waitedFor(end.index())) {
       end.timeline().keep(end.index());
@@ -23,8 +25,6 @@ public final class AcknowledgedWritesStay implements Invariant {
         }
       }
     }
-    end.timeline().acknowledge(end.index());
-    all.history().acknowledged(by.promotionEpoch());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.regent.node.simulation.invariants;
 
+import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.model.Timeline;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -67,6 +68,17 @@ public final class History {
             lostBy.computeIfAbsent(clusterState, first -> new HashSet<>()).add(by);
           }
         });
+  }
+
+  /** Records were restored from snapshots, so that only what is on the disks now counts. */
+  public void reverted(List<Member> members) {
+    recordedBy.clear();
+    confirmedBy.clear();
+    lostBy.clear();
+    inForce = Optional.empty();
+    for (Member member : members) {
+      member.record().flatMap(it -> it.clusterState()).ifPresent(it -> recorded(it, member.me()));
+    }
   }
 
   /** The newest cluster state that a majority has ever had on disk. */

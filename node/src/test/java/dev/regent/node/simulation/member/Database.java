@@ -25,6 +25,7 @@ public final class Database {
   private final Server server;
   private final Streaming streaming;
   private final Directories directories;
+  private final WalKeeping walKeeping;
   private final RemoteWrite remoteWrite;
 
   /** Whether a stop or kill was requested. Its result then reports the exit. */
@@ -43,6 +44,7 @@ public final class Database {
     this.server = node.member().server();
     this.streaming = new Streaming(node);
     this.directories = new Directories(node);
+    this.walKeeping = new WalKeeping(node);
     this.remoteWrite = new RemoteWrite(node);
   }
 
@@ -69,6 +71,7 @@ public final class Database {
         long mine = lives;
         streaming.promote(epoch, timeline, () -> lives == mine);
       }
+      case Effect.ToWal instruction -> walKeeping.execute(instruction);
       case Effect.Initialize initialize -> directories.initialize();
       case Effect.Rewind(var primary) -> directories.rewindTo(primary);
       case Effect.Clone(var source) -> directories.cloneFrom(source);
@@ -132,7 +135,9 @@ public final class Database {
   private void started(Life of) {
     if (!of.isDead() && server.life() == of) {
       starting = false;
-      node.tell(new Event.Started(server.directory().written().position()));
+      node.tell(
+          new Event.Started(
+              server.directory().written().position(), server.directory().confirmed()));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.node.simulation.member;
 
+import dev.regent.node.core.decision.SnapshotPolicy;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Moment;
@@ -224,7 +225,9 @@ public final class Node {
   }
 
   private Answer.Known told(Answer.Known known) {
-    return known.adopting(toAdopt).configured(member.rules().memberList().names());
+    return SnapshotPolicy.describe(known, state)
+        .adopting(toAdopt)
+        .configured(member.rules().memberList().names());
   }
 
   /** Whether that is a member, as far as this node knows. */

@@ -5,7 +5,11 @@ import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,6 +35,14 @@ public final class DataDirectory {
 
   /** The system from before the restore, if this database was restored from a backup. */
   private Optional<String> keptSystemId = Optional.empty();
+
+  /** What the primary has stored as confirmed, and how far WAL was saved before a rewind (S16). */
+  private Position confirmed = Position.NONE;
+
+  private Optional<Point> saved = Optional.empty();
+
+  /** Whether the node reads where each timeline began. Most runs must be safe without that. */
+  private boolean showsHistory;
 
   Optional<MemberId> upstream = Optional.empty();
   InSyncSet list = InSyncSet.EMPTY;
@@ -65,6 +77,7 @@ public final class DataDirectory {
     DataDirectory clone = new DataDirectory(another, systemId, version, flushed);
     clone.clientsWrote = clientsWrote;
     clone.keptSystemId = keptSystemId;
+    clone.showsHistory = showsHistory;
     return clone;
   }
 
@@ -129,6 +142,31 @@ public final class DataDirectory {
     return saved;
   }
 
+  /** A snapshot of the disk, which keeps the copy id and all of Regent's files. */
+  public DataDirectory snapshot() {
+    showsHistory = true;
+    DataDirectory snapshot = savedAs(copy);
+    snapshot.confirmed = confirmed;
+    snapshot.reported = reported;
+    return snapshot;
+  }
+
+  public Position confirmed() {
+    return confirmed;
+  }
+
+  public void confirmed(Position next) {
+    confirmed = next;
+  }
+
+  public void saveWal() {
+    saved = Optional.of(written);
+  }
+
+  public boolean isWalSaved() {
+    return saved.equals(Optional.of(written));
+  }
+
   /** Whether the server would start as a primary without a signal file. */
   boolean isPrimarys() {
     return primarys;
@@ -176,7 +214,11 @@ public final class DataDirectory {
   }
 
   public Event.Directory seen() {
+    Map<Integer, Lsn> starts = new HashMap<>();
+    for (Timeline each = written.timeline(); showsHistory && each != null; each = each.parent()) {
+      starts.put(each.number(), Point.lsn(each.switchAt()));
+    }
     return new Event.Directory(
-        Optional.of(copy), Optional.of(systemId), promotion, Optional.empty());
+        Optional.of(copy), Optional.of(systemId), promotion, Optional.empty(), starts);
   }
 }

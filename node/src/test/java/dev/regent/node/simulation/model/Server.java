@@ -531,7 +531,14 @@ public final class Server {
                             Point.lsn(each.confirmed())))
                 .toList(),
             isReceiving(),
-            Lsn.ZERO,
-            Lsn.ZERO));
+            reception == null ? Lsn.ZERO : reception.sourceEnd(),
+            reception == null || !recovery ? Lsn.ZERO : Point.lsn(reception.replayed())));
+  }
+
+  /** Adds WAL that was copied from another member, and replays it. */
+  public void extend(Point end) {
+    directory().write(end);
+    directory().flush(end);
+    reception().replay();
   }
 }

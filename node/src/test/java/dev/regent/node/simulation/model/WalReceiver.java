@@ -3,6 +3,7 @@ package dev.regent.node.simulation.model;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -159,7 +160,13 @@ final class WalReceiver {
         });
   }
 
-  private void replay() {
+  Lsn sourceEnd() {
+    return receiver == null || !receiver.source().hasDirectory()
+        ? Lsn.ZERO
+        : receiver.source().directory().flushed().lsn();
+  }
+
+  void replay() {
     if (replaying || replayed >= directory.flushed().index()) {
       return;
     }

@@ -16,6 +16,8 @@ public enum Scenario {
   CALM(ScenarioSettings.small(), (cluster, roles) -> {}),
   LINK_CUT(ScenarioSettings.small(), PartitionScenarios::theLinkToTheStandby),
   PRIMARY_ISOLATED(ScenarioSettings.small(), PartitionScenarios::isolatedPrimary),
+  ISOLATED_AHEAD(
+      ScenarioSettings.small().at(Level.OFF, Level.LOCAL), PartitionScenarios::isolatedPrimary),
   ISOLATED_WITH_ANOTHER_LEASE(
       ScenarioSettings.small().withDifferentLeases(), PartitionScenarios::isolatedPrimary),
   SUPERVISOR_HANGS(ScenarioSettings.small(), PartitionScenarios::hangingSupervisor),
@@ -29,6 +31,12 @@ public enum Scenario {
   SITE_MOVED(ScenarioSettings.of(3, 1, 1), SiteScenarios::moved),
   SITE_LOST_WITH_COMMITS(ScenarioSettings.of(3, 1, 1), SiteScenarios::lostWithCommits),
   SNAPSHOT(ScenarioSettings.small(), DiskScenarios::reverted),
+  SNAPSHOT_AMONG_REACHABLE(ScenarioSettings.small(), SnapshotScenarios::amongReachable),
+  SNAPSHOT_OF_STANDBY(ScenarioSettings.small(), SnapshotScenarios::standbyElected),
+  SNAPSHOT_OF_VOTER(ScenarioSettings.small(), SnapshotScenarios::voterForgets),
+  ANY_SNAPSHOTS(ScenarioSettings.small(), SnapshotScenarios::anything),
+  ANY_SNAPSHOTS_AMONG_MANY(ScenarioSettings.large(), SnapshotScenarios::anything),
+  DECLARED_OFF(ScenarioSettings.small(), SnapshotScenarios::declaredOffComeBack),
   DISK_SLOW(ScenarioSettings.small(), DiskScenarios::slow),
   DISK_FULL(ScenarioSettings.small().at(Level.values()), DiskScenarios::full),
   STANDBYS_DISK_FULL(ScenarioSettings.large(), DiskScenarios::fullOfAStandby),
@@ -123,7 +131,12 @@ public enum Scenario {
     return this == FORCED
         || this == SITE_LOST
         || this == SITE_LOST_WITH_COMMITS
-        || this == SNAPSHOT;
+        || this == SNAPSHOT
+        || this == SNAPSHOT_OF_STANDBY
+        || this == SNAPSHOT_OF_VOTER
+        || this == ANY_SNAPSHOTS
+        || this == ANY_SNAPSHOTS_AMONG_MANY
+        || this == DECLARED_OFF;
   }
 
   /**

@@ -2,11 +2,13 @@ package dev.regent.node.simulation.scenario;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Links;
 import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.model.DataDirectory;
 import dev.regent.node.simulation.model.Level;
+import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -88,6 +90,24 @@ public interface ScenarioCluster {
 
   /** Kills the container and restores its data, if Regent claims to survive that now. */
   boolean restore(Member victim, DataDirectory backup);
+
+  /** Both disks of a member at one moment. */
+  record Snapshot(
+      Member of, Optional<DataDirectory> data, Optional<SimulatedWitness.OnDisk> record) {
+    static Snapshot take(Member member) {
+      Server server = member.server();
+      return new Snapshot(
+          member,
+          server.hasDirectory() ? Optional.of(server.directory().snapshot()) : Optional.empty(),
+          member.record());
+    }
+  }
+
+  /** The member goes down, and its data directory, its witness record or both go back in time. */
+  void revert(Snapshot snapshot, boolean data, boolean record);
+
+  /** From now on only S16 must hold. */
+  void leaveGuarantees();
 
   /** Sends a request of another cluster. */
   void stray(MemberId from, Member to, Request request);

@@ -115,6 +115,16 @@ public final class DecisionContext {
     facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().keeping(reason));
   }
 
+  public void recordSnapshotCheck(SnapshotCheck next) {
+    if (!next.equals(facts.snapshotCheck())) {
+      facts = facts.withSnapshotCheck(next);
+    }
+  }
+
+  public void recordForcedPromotion(ForcedPromotion next) {
+    facts = FactsBuilder.from(facts).forced(Optional.of(next)).build();
+  }
+
   public void recordSiteCheck(SiteCheck next) {
     facts = FactsBuilder.from(facts).siteCheck(next).build();
   }

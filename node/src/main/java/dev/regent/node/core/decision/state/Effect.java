@@ -8,8 +8,11 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Voters;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -106,6 +109,22 @@ public sealed interface Effect {
 
   /** Stops receiving WAL, and reports the end position of the WAL received so far (S5). */
   record Detach(Epoch epoch) implements ToReplication {}
+
+  /** An instruction that keeps commits from being lost or destroyed (S16). */
+  sealed interface ToWal extends ToServer {}
+
+  /** Detaches, then fetches and replays the further WAL of the archive and of these members. */
+  record FetchWal(List<MemberId> members) implements ToWal {}
+
+  /**
+   * Saves the local WAL that this history lacks, if it contains a commit.
+   *
+   * @param reason why the commits may have been acknowledged, as a clause
+   */
+  record SaveWal(List<PromotionRecord> history, String reason) implements ToWal {}
+
+  /** Stores in the data directory that every possible successor has the WAL up to here. */
+  record RecordConfirmed(Position position) implements ToWal {}
 
   /** Sets {@code synchronous_standby_names} (S7). */
   record SetSyncStandbys(InSyncSet list) implements ToReplication {}

@@ -16,6 +16,7 @@ import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -106,8 +107,22 @@ public sealed interface Event {
   /** What the data directory holds; always the first event of a data member. */
   record DirectoryFound(Directory directory) implements FromDatabase {}
 
-  /** PostgreSQL runs in recovery, and has replayed all local WAL. */
-  record Started(Position end) implements FromDatabase {}
+  /**
+   * PostgreSQL runs in recovery, and has replayed all local WAL that is not delayed.
+   *
+   * @param confirmed what {@link Effect.RecordConfirmed} has stored in this copy
+   */
+  record Started(Position end, Position confirmed) implements FromDatabase {
+    public Started(Position end) {
+      this(end, Position.NONE);
+    }
+  }
+
+  /** PostgreSQL has replayed all WAL within reach, which ends at this position. */
+  record WalFetched(Position end) implements FromDatabase {}
+
+  /** The WAL that the primary lacks has been saved, or contains no commit. */
+  record WalSaved() implements FromDatabase {}
 
   /** The postmaster has exited. */
   record Exited() implements FromDatabase {}
@@ -224,6 +239,8 @@ public sealed interface Event {
     SET_SYNC_STANDBYS("setting synchronous_standby_names"),
     PROMOTE("promoting PostgreSQL"),
     STOP("stopping PostgreSQL"),
+    FETCH_WAL("fetching WAL"),
+    SAVE_WAL("saving WAL"),
     REWIND("rewinding"),
     CLONE("cloning"),
     UPGRADE("upgrading PostgreSQL");
@@ -274,6 +291,12 @@ public sealed interface Event {
 
     public Directory promoting(BegunPromotion begun) {
       return new Directory(copy, systemId, Optional.of(begun), foreignReason, timelineStarts);
+    }
+
+    Directory withTimeline(PromotionRecord promotion) {
+      Map<Integer, Lsn> all = new HashMap<>(timelineStarts);
+      all.put(promotion.timeline(), promotion.switchLsn());
+      return new Directory(copy, systemId, this.promotion, foreignReason, all);
     }
 
     /** Whether there is a database that belongs to this cluster. */

@@ -29,6 +29,8 @@ import java.util.Set;
  * @param commits the settings for synchronous commits, if they were reloaded since the node started
  * @param stoppingSince when an operator asked the node to stop
  * @param siteCheck what is known about a forced promotion in another site
+ * @param snapshotCheck what is known about a restore of this member from a snapshot
+ * @param forced the last forced promotion that this node has begun
  * @param round the number of the last request
  */
 @RecordBuilder
@@ -43,6 +45,8 @@ public record Facts(
     Optional<Rules.Commits> commits,
     Optional<Moment> stoppingSince,
     SiteCheck siteCheck,
+    SnapshotCheck snapshotCheck,
+    Optional<ForcedPromotion> forced,
     long round) {
 
   /** Whether the fence admits clients, and since when. */
@@ -185,6 +189,8 @@ public record Facts(
         Optional.empty(),
         Optional.empty(),
         SiteCheck.NONE,
+        SnapshotCheck.NONE,
+        Optional.empty(),
         0);
   }
 
@@ -269,6 +275,8 @@ public record Facts(
           FactsBuilder.from(this).fence(fence.moved(e.open(), now)).build();
       case Event.PoolerSeen e ->
           FactsBuilder.from(this).poolers(poolers.seen(e.pooler(), e.paused(), now)).build();
+      case Event.WalFetched e -> with(data.at(e.end(), false));
+      case Event.WalSaved e -> this;
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;
       case Event.ShutDown e -> this;
@@ -313,6 +321,10 @@ public record Facts(
     return clusterState().filter(newest -> newest.epoch().isAfter(of.epoch())).isPresent();
   }
 
+  public Facts withSnapshotCheck(SnapshotCheck next) {
+    return FactsBuilder.from(this).snapshotCheck(next).build();
+  }
+
   public Facts asked() {
     return FactsBuilder.from(this).round(round + 1).build();
   }
@@ -349,7 +361,11 @@ public record Facts(
   private Data promoted(Event.Promoted event) {
     BegunPromotion done =
         new BegunPromotion(event.promotion().epoch(), event.promotion().timeline());
-    return data.of(data.directory().orElse(Directory.ABSENT).promoting(done))
+    return data.of(
+            data.directory()
+                .orElse(Directory.ABSENT)
+                .promoting(done)
+                .withTimeline(event.promotion()))
         .syncStandbys(data.syncStandbys());
   }
 
@@ -384,7 +400,7 @@ public record Facts(
               : data.rejoinAttempts(data.rejoinAttempts().failedToStart(event.reason()));
       case INITIALIZE, REWIND, CLONE ->
           data.rejoinAttempts(data.rejoinAttempts().failed(event.reason(), now));
-      case FOLLOW, DETACH, PROMOTE, STOP, UPGRADE -> data;
+      case FOLLOW, DETACH, FETCH_WAL, SAVE_WAL, PROMOTE, STOP, UPGRADE -> data;
     };
   }
 
@@ -394,7 +410,7 @@ public record Facts(
         .isPresent();
   }
 
-  private Facts with(WitnessKnowledge next) {
+  public Facts with(WitnessKnowledge next) {
     return FactsBuilder.from(this).witnesses(next).build();
   }
 

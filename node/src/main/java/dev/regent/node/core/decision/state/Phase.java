@@ -288,6 +288,8 @@ public sealed interface Phase {
     RECORDING_SYSTEM,
     /** PostgreSQL is starting in recovery. */
     STARTING,
+    /** Before a forced promotion, all WAL within reach is being fetched and replayed. */
+    FETCHING_WAL,
     /** The synchronous standbys that the new primary needs are being set. */
     SETTING_SYNC_STANDBYS,
     /** PostgreSQL is being promoted. */

@@ -210,10 +210,15 @@ public record Standbys(
     return it == null ? Lsn.ZERO : it.confirmed();
   }
 
+  /** The LSN up to which the standby has replayed WAL; zero if it never connected. */
+  public Lsn replayed(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it == null ? Lsn.ZERO : it.replayed();
+  }
+
   /** How many bytes of WAL the standby has yet to replay; the whole WAL if it never connected. */
   public long unreplayed(Copy copy) {
-    StandbyProgress it = standbys.get(copy);
-    return lsn.bytesAfter(it == null ? Lsn.ZERO : it.replayed());
+    return lsn.bytesAfter(replayed(copy));
   }
 
   /** How many of these copies have confirmed WAL up to this LSN. */

@@ -1,0 +1,239 @@
+package dev.regent.node.core.decision;
+
+import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.SnapshotCheck;
+import dev.regent.node.core.decision.state.SnapshotCheck.Report;
+import dev.regent.node.core.decision.state.Standbys;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.SyncReplication;
+import dev.regent.node.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets the copy that reaches furthest win after members may have been restored from snapshots
+ * (S16).
+ *
+ * <p>A member whose {@link SnapshotCheck} has not passed compares its WAL with that of the
+ * reachable members before it becomes a candidate. A standby that has been streaming has passed the
+ * check, so an ordinary failover never waits here.
+ */
+public final class SnapshotPolicy {
+  /** How soon a member that has answered without a WAL position is asked again. */
+  private static final Duration FOLLOW_UP = Duration.ofMillis(100);
+
+  private SnapshotPolicy() {}
+
+  /** Updates the check with what the event shows. */
+  static void learn(State before, Event event, DecisionContext context) {
+    SnapshotCheck check =
+        context
+            .facts()
+            .snapshotCheck()
+            .learn(event, before.facts().data().source().map(Facts.Source::end), context.now());
+    if (before.phase() instanceof Phase.Primary) {
+      check = check.withPassed(true);
+    } else if (!check.passed()
+        && !context.rules().isArbiter()
+        && event instanceof Event.Answered(long round, MemberId from, Answer answer)
+        && !from.equals(context.me())
+        && context.rules().data().contains(from)) {
+      check = check.answered(from, answer, context.now());
+    }
+    context.recordSnapshotCheck(check);
+  }
+
+  /** Adds this member's WAL position to its answer to an inquiry. */
+  public static Answer.Known describe(Answer.Known known, State state) {
+    Position reached = state.facts().snapshotCheck().reached();
+    boolean running = state.phase() instanceof Phase.InRecovery standby && standby.isRunning();
+    boolean starting =
+        state.phase() instanceof Phase.Standby standby
+            ? standby.server() == Phase.ServerState.STARTING
+            : state.phase() instanceof Phase.Starting && known.holdsData();
+    return known.withWal(
+        Optional.of(reached).filter(it -> running && !it.equals(Position.NONE)), starting);
+  }
+
+  /** Whether this member must not be a candidate yet, because another copy may reach further. */
+  static boolean mustWait(Phase.Standby phase, ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    SnapshotCheck check = facts.snapshotCheck();
+    if (wasLastPrimary(state, facts, context.me())) {
+      return check.busy()
+          || problem(facts, context.me()).isPresent()
+          || check.reports().values().stream()
+              .anyMatch(it -> it.expected() && isAwaited(it, context));
+    }
+    boolean invited =
+        phase.candidacyRequest().isPresent()
+            || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
+    Report primary = check.reports().get(state.primary());
+    // The old primary has at least the WAL of any other member, or will fetch it.
+    return !invited
+        && primary != null
+        && isAwaited(primary, context)
+        && (primary.expected() || (primary.end().isPresent() && !ahead(state, check).isEmpty()));
+  }
+
+  /** The wait is limited, because a member's PostgreSQL may take very long to start. */
+  private static boolean isAwaited(Report report, DecisionContext context) {
+    return report.isRecent(context.now())
+        && report.since().isNewerThan(context.rules().timing().timeout(), context.now());
+  }
+
+  /** Whether an awaited member has answered since the last inquiry, but without its position. */
+  static boolean isFollowUpDue(Phase.Standby phase, DecisionContext context) {
+    return phase.inquiredAt().isOlderThan(FOLLOW_UP, context.now())
+        && context.facts().snapshotCheck().reports().values().stream()
+            .anyMatch(
+                it ->
+                    it.expected() && isAwaited(it, context) && it.at().isAfter(phase.inquiredAt()));
+  }
+
+  /** Makes a primary that has lost WAL fetch it from the members that still have it. */
+  static void catchUp(ClusterState state, DecisionContext context) {
+    SnapshotCheck check = context.facts().snapshotCheck();
+    if (!wasLastPrimary(state, context.facts(), context.me()) || !check.mayWork(context.now())) {
+      return;
+    }
+    List<MemberId> ahead = ahead(state, check);
+    if (!ahead.isEmpty()) {
+      context
+          .warn(
+              "%s: fetching the missing WAL", problem(context.facts(), context.me()).orElseThrow())
+          .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(ahead))
+          .recordSnapshotCheck(check.working(Optional.empty()));
+    }
+  }
+
+  /** Why the last primary is not re-elected although it has the recorded copy; otherwise empty. */
+  public static Optional<String> problem(Facts facts, MemberId me) {
+    SnapshotCheck check = facts.snapshotCheck();
+    Optional<ClusterState> known = facts.clusterState().filter(it -> wasLastPrimary(it, facts, me));
+    if (known.isEmpty()) {
+      return Optional.empty();
+    }
+    ClusterState state = known.get();
+    String prefix = "its data has gone back in time: its WAL ends at " + check.reached();
+    List<MemberId> ahead = ahead(state, check);
+    if (!ahead.isEmpty()) {
+      return Optional.of("%s, and %s has more".formatted(prefix, ahead.getFirst()));
+    }
+    Lsn recorded =
+        Lsn.max(
+            state.history().getLast().switchLsn(),
+            facts
+                .resignation(state.epoch())
+                .flatMap(Resignation::finalPosition)
+                .map(Position::lsn)
+                .orElse(Lsn.ZERO));
+    return state.inSync().copies().stream()
+        .map(Copy::member)
+        .filter(member -> recorded.isAfter(check.reached().lsn()) && end(member, check).isEmpty())
+        .findFirst()
+        .map(
+            member ->
+                "%s but once reached %s, and %s may have more".formatted(prefix, recorded, member));
+  }
+
+  /**
+   * Whether this member wrote the newest timeline, and may have lost some of it. No other member
+   * can have more of that timeline, unless this member's disk has gone back in time.
+   */
+  private static boolean wasLastPrimary(ClusterState state, Facts facts, MemberId me) {
+    SnapshotCheck check = facts.snapshotCheck();
+    return !check.passed()
+        && state.primary().equals(me)
+        && state.primaryCopy().equals(facts.copy())
+        && !state.isUpgrading()
+        && isRecorded(check.reached(), state)
+        && state.history().getLast().primary().equals(me);
+  }
+
+  /** The members whose WAL continues the local WAL, the furthest first. */
+  private static List<MemberId> ahead(ClusterState state, SnapshotCheck check) {
+    return check.reports().keySet().stream()
+        .filter(
+            member ->
+                end(member, check)
+                    .filter(
+                        end -> isRecorded(end, state) && end.lsn().isAfter(check.reached().lsn()))
+                    .isPresent())
+        .sorted(
+            Comparator.comparing((MemberId member) -> end(member, check).orElseThrow().lsn())
+                .reversed()
+                .thenComparing(Comparator.naturalOrder()))
+        .toList();
+  }
+
+  private static Optional<Position> end(MemberId member, SnapshotCheck check) {
+    return Optional.ofNullable(check.reports().get(member)).flatMap(Report::end);
+  }
+
+  /**
+   * Whether the position is on the recorded history, and not in WAL that a promotion left behind.
+   */
+  private static boolean isRecorded(Position position, ClusterState state) {
+    return state.history().stream().anyMatch(it -> it.timeline() == position.timeline())
+        && state.history().stream()
+            .noneMatch(
+                it ->
+                    it.timeline() > position.timeline() && position.lsn().isAfter(it.switchLsn()));
+  }
+
+  /** A voter that has restarted may have forgotten that this member had left the in-sync set. */
+  static void checkVoters(VoteRound votes, DecisionContext context) {
+    if (votes.granted().values().stream().anyMatch(Answer.VoteGranted::restarted)) {
+      context.recordSnapshotCheck(context.facts().snapshotCheck().withPassed(false));
+    }
+  }
+
+  /** Marks a failover after which the old primary's extra WAL must not simply be discarded. */
+  static PromotionRecord marked(PromotionRecord promotion, ClusterState state, Facts facts) {
+    boolean failover =
+        !state.history().isEmpty()
+            && !state.history().getLast().primary().equals(promotion.primary())
+            && !state.isForcedPromotionPending();
+    return failover && !facts.snapshotCheck().passed() ? promotion.asUnverified() : promotion;
+  }
+
+  /** Stores the position that every possible successor has, whenever that position advances. */
+  static void recordConfirmed(Phase.Primary before, Phase.Primary now, DecisionContext context) {
+    Lsn confirmed = confirmed(now);
+    if (confirmed.isAfter(confirmed(before)) && confirmed.isAfter(now.promotion().switchLsn())) {
+      context.emit(new Effect.RecordConfirmed(new Position(now.promotion().timeline(), confirmed)));
+    }
+  }
+
+  /**
+   * Replayed positions count, because a flushed position may lie inside a record that a promotion
+   * cuts off. A lone primary's own position counts, because any later successor confirms it (S7).
+   */
+  private static Lsn confirmed(Phase.Primary phase) {
+    SyncReplication replication = phase.replication();
+    Standbys standbys = replication.standbys();
+    if (phase.isAlone()) {
+      boolean settled = replication.syncStandbys().isEmpty() && replication.pending().isEmpty();
+      return settled ? standbys.lsn() : Lsn.ZERO;
+    }
+    return phase.committed().inSync().copies().stream()
+        .map(standbys::replayed)
+        .min(Lsn::compareTo)
+        .orElse(Lsn.ZERO);
+  }
+}

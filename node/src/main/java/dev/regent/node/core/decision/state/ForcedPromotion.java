@@ -1,0 +1,26 @@
+package dev.regent.node.core.decision.state;
+
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A forced promotion that this node has begun.
+ *
+ * @param last the cluster state that it replaces
+ * @param witnesses what was known about the old primary at that time
+ * @param off the members that the operator has confirmed to be powered off
+ * @param loss which commits may be lost; empty until all WAL within reach has been replayed
+ */
+public record ForcedPromotion(
+    Epoch epoch,
+    ClusterState last,
+    WitnessKnowledge witnesses,
+    Set<MemberId> off,
+    Optional<String> loss) {
+  public ForcedPromotion withLoss(String sentence) {
+    return new ForcedPromotion(epoch, last, witnesses, off, Optional.of(sentence));
+  }
+}

@@ -1,0 +1,44 @@
+package dev.regent.node.core.witness;
+
+import dev.regent.node.disk.LocalDisk;
+import dev.regent.protocol.values.ClusterHash;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.MemberList;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Replaces the addresses in a stopped member's witness record. Members normally change the recorded
+ * list through the primary, which cannot be elected once the whole cluster has moved.
+ */
+public final class RecordedAddresses {
+  private RecordedAddresses() {}
+
+  /**
+   * Gives each recorded member the address that it has in the configuration. Votes, epochs and the
+   * members' other properties stay as they are. The node must not be running.
+   *
+   * @return the members whose addresses have changed
+   * @throws IllegalStateException if the record cannot be used or belongs to another member
+   */
+  public static List<Member> replace(
+      Path folder, ClusterHash cluster, MemberId me, MemberList configured) {
+    Optional<WitnessRecord> record =
+        new RecordStore(new LocalRecord(folder), cluster, me, error -> {}).find();
+    Optional<ClusterState> state = record.flatMap(WitnessRecord::clusterState);
+    List<Member> recorded =
+        state.flatMap(ClusterState::memberList).map(MemberList::members).orElse(List.of());
+    List<Member> moved =
+        recorded.stream()
+            .map(old -> configured.member(old.name()).map(old::withAddressOf).orElse(old))
+            .toList();
+    if (!moved.equals(recorded)) {
+      ClusterState next = state.orElseThrow().readdressed(new MemberList(moved));
+      new RecordFile(new LocalDisk(), folder).write(record.orElseThrow().withClusterState(next));
+    }
+    return moved.stream().filter(member -> !recorded.contains(member)).toList();
+  }
+}

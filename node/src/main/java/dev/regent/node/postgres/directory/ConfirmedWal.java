@@ -1,0 +1,77 @@
+package dev.regent.node.postgres.directory;
+
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file in which a primary records the WAL position that every possible successor has (S16). A
+ * successor with less WAL has lost data, for example by a restore from a snapshot.
+ */
+public final class ConfirmedWal {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfirmedWal.class);
+  private static final String NAME = "regent.confirmed";
+
+  /** The line has a fixed length, so that it can be overwritten in place with one sector write. */
+  private static final Pattern LINE = Pattern.compile("(\\w+) ([0-7][0-9A-F]{7}) ([0-9A-F]{16})\n");
+
+  private final CopyFile copyFile;
+  private final Path file;
+  private final ReentrantLock writing = new ReentrantLock();
+
+  public ConfirmedWal(MemberId me, Path data) {
+    this.copyFile = new CopyFile(me, data);
+    this.file = data.resolve(NAME);
+  }
+
+  /**
+   * Records the position, unless an earlier write is still running. A failure is harmless, because
+   * an older position is also true.
+   */
+  public void write(Position confirmed) {
+    if (!writing.tryLock()) {
+      return;
+    }
+    try {
+      String copy =
+          copyFile.read().map(Copy::id).orElseThrow(() -> new NoSuchFileException(CopyFile.NAME));
+      String line =
+          "%s %08X %016X\n".formatted(copy, confirmed.timeline(), confirmed.lsn().value());
+      if (!Files.exists(file)) {
+        OwnerOnly.create(file).close();
+      }
+      Files.writeString(file, line, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+    } catch (IOException e) {
+      LOG.debug("cannot write {}", file, e);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** The recorded position; none if the file is missing, damaged or inherited from another copy. */
+  public Position read() {
+    try {
+      Matcher line = LINE.matcher(Files.readString(file));
+      return line.matches() && copyFile.read().map(Copy::id).equals(Optional.of(line.group(1)))
+          ? new Position(
+              Integer.parseInt(line.group(2), 16),
+              new Lsn(Long.parseUnsignedLong(line.group(3), 16)))
+          : Position.NONE;
+    } catch (IOException e) {
+      return Position.NONE;
+    }
+  }
+}

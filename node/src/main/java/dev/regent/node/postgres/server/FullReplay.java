@@ -1,0 +1,67 @@
+package dev.regent.node.postgres.server;
+
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.wal.WalFetch;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Makes a server in recovery replay all WAL within reach, before it may become primary (S16). */
+public final class FullReplay {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /** Replay counts as complete after this time without activity, if no login is possible. */
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
+  private final WalFetch fetch;
+  private final ServerWatch server;
+  private final Postmaster postmaster;
+  private final PersistentSession session;
+
+  public FullReplay(
+      WalFetch fetch, ServerWatch server, Postmaster postmaster, PersistentSession session) {
+    this.fetch = fetch;
+    this.server = server;
+    this.postmaster = postmaster;
+    this.session = session;
+  }
+
+  /**
+   * Fetches the WAL and waits for its replay. The wait is necessary, because a server that is being
+   * promoted neither looks for a newer timeline nor reopens a segment that was replaced.
+   *
+   * @param end the end of the local WAL; the server must have been detached
+   */
+  public Position run(Position end, List<Upstream> members, BooleanSupplier wanted)
+      throws Exception {
+    if (!fetch.run(end, members, wanted).isAfter(end)) {
+      return end;
+    }
+    Position fetched = server.end();
+    server.replay().begin();
+    while (wanted.getAsBoolean()
+        && postmaster.runs()
+        && !hasReplayed(fetched.lsn())
+        && server.replay().idleFor().compareTo(IDLE) < 0) {
+      Thread.sleep(POLL_INTERVAL);
+    }
+    return fetched;
+  }
+
+  private boolean hasReplayed(Lsn end) throws InterruptedException {
+    try {
+      String query = "select pg_last_wal_replay_lsn() >= '%s'".formatted(end);
+      return session.ask(query, Session.Reader::text).equals("t");
+    } catch (SQLException | IOException | PostgresException e) {
+      return false;
+    }
+  }
+}

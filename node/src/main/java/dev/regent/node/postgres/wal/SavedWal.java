@@ -1,0 +1,154 @@
+package dev.regent.node.postgres.wal;
+
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the WAL that a rewind or a clone is about to discard, if its commits may have been
+ * acknowledged (S16). Each case gets a folder in {@code <data>.kept}, which Regent never deletes.
+ */
+public final class SavedWal {
+  private static final Logger LOG = LoggerFactory.getLogger(SavedWal.class);
+  private static final String PREFIX = "timeline-";
+
+  /** The disk space, in segments, that is left for the rewind. */
+  private static final int RESERVED_SEGMENTS = 4;
+
+  private final Path data;
+  private final Path kept;
+
+  public SavedWal(Path data) {
+    this.data = data;
+    this.kept = data.resolveSibling(data.getFileName() + ".kept");
+  }
+
+  /**
+   * Saves the WAL after the position at which the local history leaves the cluster's. Does nothing
+   * if that WAL contains no commit, or has been saved before.
+   *
+   * @param recorded the LSN at which each timeline in the cluster state begins
+   * @param reason why the commits may have been acknowledged, as a clause
+   * @throws PostgresException if there is not enough disk space
+   */
+  public synchronized void save(Map<Integer, Lsn> recorded, String reason)
+      throws IOException, InterruptedException {
+    ControlFile control = ControlFile.of(data);
+    WalTail tail = new WalTail(data, control);
+    Position end = tail.end();
+    Optional<Lsn> from =
+        branch(new Timelines(data).startLsns(end.timeline()), recorded).filter(end.lsn()::isAfter);
+    Path folder =
+        kept.resolve(PREFIX + end.timeline() + "-" + end.lsn().toString().replace('/', '-'));
+    if (from.isEmpty()
+        || Files.exists(folder)
+        || tail.read(from.get(), record -> !record.isCommit()).equals(Optional.of(end.lsn()))) {
+      return;
+    }
+    List<Path> files = files(from.get(), end, control.segmentSize());
+    long needed = (files.size() + (long) RESERVED_SEGMENTS) * control.segmentSize();
+    if (Files.getFileStore(data.resolveSibling("")).getUsableSpace() < needed) {
+      throw new PostgresException(
+          "%d MB of free disk space are needed in %s".formatted(needed >> 20, kept));
+    }
+    copy(files, readme(reason, from.get(), end, folder), folder);
+    LOG.warn("saved the WAL from {} to {} in {}, because {}", from.get(), end, folder, reason);
+  }
+
+  private static String readme(String reason, Lsn from, Position end, Path folder) {
+    return """
+      This WAL contains commits that the cluster's primary lacks. Regent saved it, because
+      %s.
+      It runs from %s to %s. List its records with:
+
+          pg_waldump --path=%s --timeline=%d --start=%2$s
+
+      Run regent explain WAL_KEPT to see how to recover the rows.
+      Regent never deletes this folder: delete it yourself when you no longer need it.
+      """
+        .formatted(reason, from, end.lsn(), folder, end.timeline());
+  }
+
+  /** The first LSN at which either history begins a timeline after the last one that both share. */
+  private static Optional<Lsn> branch(Map<Integer, Lsn> local, Map<Integer, Lsn> recorded) {
+    int shared =
+        local.entrySet().stream()
+            .filter(recorded.entrySet()::contains)
+            .map(Map.Entry::getKey)
+            .reduce(0, Integer::max);
+    return Stream.concat(local.entrySet().stream(), recorded.entrySet().stream())
+        .filter(start -> start.getKey() > shared)
+        .map(Map.Entry::getValue)
+        .min(Lsn::compareTo);
+  }
+
+  private List<Path> files(Lsn from, Position end, int size) throws IOException {
+    try (Stream<Path> all = Files.list(data.resolve("pg_wal"))) {
+      return all.filter(
+              file -> {
+                String name = file.toFile().getName();
+                if (!name.matches("[0-9A-F]{24}")) {
+                  return name.equals(Timelines.nameOf(end.timeline()));
+                }
+                WalSegment segment = WalSegment.named(name, size);
+                return segment.end().isAfter(from) && end.lsn().isAfter(segment.start());
+              })
+          .toList();
+    }
+  }
+
+  /** The folder gets its name last, so that an interrupted copy is not taken for a complete one. */
+  private void copy(List<Path> files, String readme, Path folder) throws IOException {
+    Path partial = kept.resolve("partial");
+    OwnerOnly.makeFolder(kept);
+    Durable.syncFolder(data.resolveSibling(""));
+    Durable.deleteTree(partial);
+    OwnerOnly.makeFolder(partial);
+    for (Path file : files) {
+      Files.copy(file, partial.resolve(file.getFileName()));
+    }
+    Durable.write(partial.resolve("README"), readme);
+    Durable.syncTree(partial);
+    Durable.rename(partial, folder);
+  }
+
+  /** Names the saved WAL until an operator deletes it. */
+  public List<Finding> caveats() throws IOException {
+    if (!Files.isDirectory(kept)) {
+      return List.of();
+    }
+    List<String> folders;
+    try (Stream<Path> all = Files.list(kept)) {
+      folders =
+          all.filter(it -> it.toFile().getName().startsWith(PREFIX))
+              .map(Path::toString)
+              .sorted()
+              .toList();
+    }
+    return folders.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.of(
+                ProblemCode.WAL_KEPT,
+                ClusterStatus.Tone.WARNING,
+                "has saved WAL with commits that the primary lacks in "
+                    + String.join(", ", folders),
+                "these commits may have been acknowledged to clients before a failover",
+                "recover the rows that you need, then delete the saved WAL with rm -r"));
+  }
+}

@@ -1,0 +1,275 @@
+package dev.regent.node.postgres.wal;
+
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.FileCommand;
+import dev.regent.node.postgres.sql.RemoteFiles;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Extends the WAL of a server in recovery with the WAL that the archive and other members have,
+ * also across later timelines (S16). The server must not be receiving WAL meanwhile.
+ *
+ * <p>Regent copies the files itself, because PostgreSQL cannot stream from several servers, and
+ * would query the archive for every reserved timeline number during the promotion.
+ */
+public final class WalFetch {
+  private static final Logger LOG = LoggerFactory.getLogger(WalFetch.class);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The disk space, in segments, that is left for the promotion itself. */
+  private static final int RESERVED_SEGMENTS = 4;
+
+  private static final int PAGE_ADDRESS_OFFSET = 8;
+  private static final int SYSTEM_ID_OFFSET = 24;
+  private static final Path FETCHED = Path.of("pg_wal", "regent.segment");
+
+  private final Path data;
+  private final Commands commands;
+  private final Configuration configuration;
+  private final Sessions sessions;
+
+  public WalFetch(Path data, Commands commands, Configuration configuration, Sessions sessions) {
+    this.data = data;
+    this.commands = commands;
+    this.configuration = configuration;
+    this.sessions = sessions;
+  }
+
+  /**
+   * Fetches WAL until no source has more, and returns the new end of the WAL. A source that fails
+   * is logged and skipped.
+   *
+   * @param wanted returns false once the request is cancelled
+   */
+  public Position run(Position end, List<Upstream> members, BooleanSupplier wanted)
+      throws Exception {
+    Map<String, WalSource> sources = new LinkedHashMap<>();
+    if (!configuration.restoreCommand().isEmpty()) {
+      FileCommand command = new FileCommand(commands, data, configuration.restoreCommand());
+      sources.put("the archive", new WalSource.Archive(command));
+    }
+    List<Session> open = new ArrayList<>();
+    try {
+      for (Upstream member : members) {
+        try {
+          open.add(sessions.rewind(member, Sessions.APPLICATION_NAME + "_fetch", CONNECT_TIMEOUT));
+          open.getLast().timeout(READ_TIMEOUT);
+          RemoteFiles files = new RemoteFiles(open.getLast());
+          sources.put(member.member().name(), new WalSource.Member(data, files));
+        } catch (SQLException | PostgresException e) {
+          LOG.warn("cannot fetch WAL from {}: {}", member.member(), e.getMessage());
+        }
+      }
+      return new Run(ControlFile.of(data), sources, end, wanted).fetchAll();
+    } finally {
+      Files.deleteIfExists(data.resolve(FETCHED));
+      for (Session session : open) {
+        session.close();
+      }
+    }
+  }
+
+  private final class Run {
+    private final ControlFile control;
+    private final Map<String, WalSource> sources;
+    private final BooleanSupplier wanted;
+    private final Timelines timelines = new Timelines(data);
+    private Position end;
+
+    /** The timeline of the last installed segment. */
+    private int timeline;
+
+    /** The newest timeline that continues the local WAL, with its ancestors. */
+    private NavigableMap<Integer, Lsn> target = new TreeMap<>();
+
+    private String targetHistory = "";
+
+    Run(ControlFile control, Map<String, WalSource> sources, Position end, BooleanSupplier wanted) {
+      this.control = control;
+      this.sources = sources;
+      this.end = end;
+      this.timeline = end.timeline();
+      this.wanted = wanted;
+    }
+
+    Position fetchAll() throws Exception {
+      Position before = end;
+      chooseTarget();
+      long number = WalSegment.at(timeline, end.lsn(), control.segmentSize()).number();
+      while (hasSpace() && fetch(number)) {
+        number++;
+      }
+      if (end.isAfter(before)) {
+        LOG.info("fetched WAL from {} to {}; the sources were {}", before, end, sources.keySet());
+      }
+      return end;
+    }
+
+    private void chooseTarget() throws Exception {
+      NavigableMap<Integer, String> histories = new TreeMap<>();
+      for (String name : List.copyOf(sources.keySet())) {
+        ask(name, source -> source.historiesAfter(timeline)).ifPresent(histories::putAll);
+      }
+      for (Map.Entry<Integer, String> history : histories.descendingMap().entrySet()) {
+        NavigableMap<Integer, Lsn> starts =
+            Timelines.startLsns(history.getKey(), history.getValue());
+        Optional<String> mismatch =
+            new PrimaryTimelines(starts).mismatch(end, timelines.startLsns(timeline));
+        if (mismatch.isEmpty()) {
+          target = starts;
+          targetHistory = history.getValue();
+          return;
+        }
+        LOG.warn("this copy cannot follow timeline {}: {}", history.getKey(), mismatch.get());
+      }
+    }
+
+    private boolean hasSpace() throws IOException {
+      long free = Files.getFileStore(data.resolve("pg_wal")).getUsableSpace();
+      boolean enough = free >= (RESERVED_SEGMENTS + 1L) * control.segmentSize();
+      if (!enough) {
+        LOG.warn("no more WAL is fetched after {}, because the disk is full", end);
+      }
+      return enough;
+    }
+
+    /**
+     * Fetches the segment with this number. A timeline that begins in the segment is preferred,
+     * because its file also contains the WAL before the switch.
+     */
+    private boolean fetch(long number) throws Exception {
+      WalSegment current = new WalSegment(timeline, number, control.segmentSize());
+      for (Map.Entry<Integer, Lsn> later : target.tailMap(timeline, false).reversed().entrySet()) {
+        WalSegment first = WalSegment.at(later.getKey(), later.getValue(), current.size());
+        if (first.number() == number && fetch(first, first.offsetOf(later.getValue()))) {
+          return true;
+        }
+      }
+      return fetch(current, 0);
+    }
+
+    /** Tries each source until the segment is complete, because a member may have only a part. */
+    private boolean fetch(WalSegment segment, int minimumBytes) throws Exception {
+      boolean found = false;
+      for (String name : List.copyOf(sources.keySet())) {
+        Files.deleteIfExists(data.resolve(FETCHED));
+        if (segment.end().isAfter(end.lsn())
+            && ask(name, source -> source.copy(segment, FETCHED)).orElse(false)
+            && extendsLocalWal(segment, minimumBytes)) {
+          install(segment);
+          found = true;
+        }
+      }
+      return found;
+    }
+
+    /** S16: a local segment is replaced only by one that begins with the same WAL. */
+    private boolean extendsLocalWal(WalSegment segment, int minimumBytes) throws IOException {
+      Path fetched = data.resolve(FETCHED);
+      long written = writtenBytes(fetched, segment);
+      if (written <= minimumBytes || written < writtenBytes(pathOf(segment), segment)) {
+        return false;
+      }
+      if (!end.lsn().isAfter(segment.start())) {
+        return true;
+      }
+      Path local = pathOf(new WalSegment(timeline, segment.number(), segment.size()));
+      long difference = Files.mismatch(fetched, local);
+      return difference < 0 || difference >= segment.offsetOf(end.lsn());
+    }
+
+    /** The size of the leading pages that hold WAL of this segment, and not of a recycled one. */
+    private long writtenBytes(Path file, WalSegment segment) throws IOException {
+      if (!Files.exists(file)) {
+        return 0;
+      }
+      ByteBuffer address = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+      long bytes = 0;
+      try (FileChannel channel = FileChannel.open(file)) {
+        channel.read(address, SYSTEM_ID_OFFSET);
+        if (!Long.toUnsignedString(address.getLong(0)).equals(control.systemId())) {
+          return 0; // An archive may also hold WAL from before or after a major upgrade.
+        }
+        while (channel.read(address.clear(), bytes + PAGE_ADDRESS_OFFSET) == Long.BYTES
+            && address.getLong(0) == segment.start().value() + bytes) {
+          bytes += control.blockSize();
+        }
+      }
+      return bytes;
+    }
+
+    /**
+     * A history file is installed only after the first segment of its timeline. PostgreSQL would
+     * otherwise name that timeline as the parent of its own, without having reached it.
+     */
+    private void install(WalSegment segment) throws IOException {
+      try (FileChannel file = FileChannel.open(data.resolve(FETCHED))) {
+        file.force(true);
+      }
+      // The lock keeps a newer request from starting a WAL receiver before the file is in place.
+      configuration.changeRuntime(
+          data,
+          wanted,
+          unchanged -> {
+            new ArchiveStatus(data).done(segment.name());
+            Durable.rename(data.resolve(FETCHED), pathOf(segment));
+            if (segment.timeline() != timeline) {
+              timelines.add(segment.timeline(), target.lastKey(), targetHistory);
+            }
+            return unchanged;
+          });
+      timeline = segment.timeline();
+      end = new WalTail(data, control).end(end.lsn());
+    }
+
+    private Path pathOf(WalSegment segment) {
+      return data.resolve("pg_wal").resolve(segment.name());
+    }
+
+    private <T> Optional<T> ask(String name, Query<T> query) throws Exception {
+      if (!wanted.getAsBoolean()) {
+        throw new SupersededException("fetching WAL");
+      }
+      try {
+        return Optional.of(query.of(Objects.requireNonNull(sources.get(name))));
+      } catch (PostgresException | SQLException | IOException e) {
+        LOG.warn("cannot fetch WAL from {}: {}", name, e.getMessage());
+        sources.remove(name);
+        return Optional.empty();
+      }
+    }
+  }
+
+  private interface Query<T> {
+    T of(WalSource source) throws Exception;
+  }
+}

@@ -1,0 +1,233 @@
+package dev.regent.node.core.decision;
+
+import static dev.regent.node.core.decision.Fixtures.ARBITER;
+import static dev.regent.node.core.decision.Fixtures.MASTER;
+import static dev.regent.node.core.decision.Fixtures.NOBODY;
+import static dev.regent.node.core.decision.Fixtures.ONLY_SLAVE;
+import static dev.regent.node.core.decision.Fixtures.SLAVE;
+import static dev.regent.node.core.decision.Fixtures.at;
+import static dev.regent.node.core.decision.Fixtures.epoch;
+import static dev.regent.node.core.decision.Fixtures.lsn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.observation.report.StatusBuilder;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** S16 after restores from snapshots. pg-master was the primary on timeline 2. */
+class SnapshotPolicyTest {
+  private static final ClusterState BEFORE = Fixtures.clusterState(1, 4, MASTER, ONLY_SLAVE);
+  private static final Position OLD = at(2, "0/4000000");
+  private static final Position NEW = at(2, "0/6000000");
+  private static final Event TICK = new Event.Ticked();
+  private static final Event SLAVE_HEARTBEATS = Fixtures.heartbeat(SLAVE, epoch(2));
+
+  /** A member whose node and PostgreSQL have restarted with this much WAL. */
+  private static TestNode restarted(MemberId me, ClusterState state, Position end) {
+    TestNode node =
+        TestNode.started(Fixtures.pair(me))
+            .on(
+                TestNode.witnessed(state),
+                new Event.DirectoryFound(Fixtures.directory(Fixtures.copyOf(me))));
+    return node.on(new Event.Started(end));
+  }
+
+  private static Event reports(MemberId member, Optional<Position> end) {
+    Answer.Known known =
+        new Answer.Known(true, true, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0);
+    return new Event.Answered(0, member, known.withWal(end, end.isEmpty()));
+  }
+
+  private static boolean becomesCandidate(TestNode node, Duration within, Event... alongside) {
+    return node.passes(within, alongside).asked().stream()
+        .anyMatch(asked -> asked.request() instanceof Request.PreVote);
+  }
+
+  private static List<ProblemCode> problems(TestNode node) {
+    return StatusBuilder.of(node.rules(), node.state(), node.now()).findings().stream()
+        .map(Finding::code)
+        .toList();
+  }
+
+  @ParameterizedTest(name = "paused: {0}, in sync: {1}")
+  @CsvSource({"false, true", "true, true", "false, false"})
+  void s16ARestoredPrimaryFetchesTheMissingWalBeforeItIsReelected(boolean paused, boolean inSync) {
+    ClusterState state = BEFORE.withPaused(paused).withInSync(inSync ? ONLY_SLAVE : NOBODY);
+    TestNode node = restarted(MASTER, state, OLD).on(reports(SLAVE, Optional.of(NEW)));
+    assertThat(node.effects()).contains(new Effect.FetchWal(List.of(SLAVE)));
+
+    node.on(new Event.WalFetched(OLD));
+    assertThat(becomesCandidate(node, Duration.ofSeconds(15))).as("the fetch failed").isFalse();
+    assertThat(node.effects(Effect.FetchWal.class)).as("it is repeated").hasSize(1);
+    assertThat(problems(node)).containsExactly(ProblemCode.PRIMARY_DATA_OUTDATED);
+
+    assertThat(node.on(new Event.WalFetched(NEW)).phase()).isInstanceOf(Phase.Candidate.class);
+  }
+
+  @Test
+  void s16AnOperatorMayPromoteARestoredPrimaryByForce() {
+    TestNode node =
+        restarted(MASTER, BEFORE, OLD)
+            .on(reports(SLAVE, Optional.of(NEW)), new Event.WalFetched(OLD));
+    node.on(
+        new Event.CommandReceived(new OperatorCommand.ForcePromotion(MASTER, Set.of(SLAVE), 7), 1));
+    assertThat(node.effects(Effect.Reply.class)).singleElement().asString().contains("are lost");
+    assertThat(node.phase()).isInstanceOf(Phase.Promoting.class);
+  }
+
+  @Test
+  void s16APrimaryThatLacksItsRecordedPromotionWaitsForTheInSyncStandbys() {
+    ClusterState again =
+        BEFORE
+            .succeededBy(epoch(2), MASTER, ONLY_SLAVE)
+            .withPrimaryCopy(Fixtures.MASTERS)
+            .withPromotion(new PromotionRecord(epoch(2), MASTER, 3, NEW.lsn()), 200);
+    TestNode node = restarted(MASTER, again, OLD);
+    assertThat(becomesCandidate(node, Duration.ofSeconds(15))).isFalse();
+    assertThat(problems(node)).containsExactly(ProblemCode.PRIMARY_DATA_OUTDATED);
+    assertThat(node.on(reports(SLAVE, Optional.of(OLD))).phase())
+        .isInstanceOf(Phase.Candidate.class);
+  }
+
+  @Test
+  void s16APrimaryWaitsALimitedTimeForAReachableMemberAndNotAtAllForASilentOne() {
+    assertThat(becomesCandidate(restarted(MASTER, BEFORE, NEW), Duration.ofMillis(1100))).isTrue();
+
+    TestNode node = restarted(MASTER, BEFORE, NEW);
+    Event starting = reports(SLAVE, Optional.empty());
+    assertThat(becomesCandidate(node, Duration.ofSeconds(9), starting)).isFalse();
+    assertThat(becomesCandidate(node, Duration.ofSeconds(2), starting)).isTrue();
+  }
+
+  @Test
+  void s16ARestartedStandbyYieldsOnlyToAPrimaryWithMoreWal() {
+    Duration time = Duration.ofSeconds(3);
+    assertThat(
+            becomesCandidate(
+                restarted(SLAVE, BEFORE, OLD), time, reports(MASTER, Optional.of(NEW))))
+        .isFalse();
+    assertThat(
+            becomesCandidate(
+                restarted(SLAVE, BEFORE, NEW), time, reports(MASTER, Optional.of(NEW))))
+        .isTrue();
+  }
+
+  @Test
+  void anOrdinaryFailoverComparesNothing() {
+    TestNode node =
+        restarted(SLAVE, BEFORE, OLD).on(Fixtures.standbySees(OLD, OLD.lsn(), OLD.lsn()));
+    assertThat(becomesCandidate(node, Duration.ofSeconds(2), reports(MASTER, Optional.of(NEW))))
+        .isTrue();
+    assertThat(node.asked()).noneMatch(asked -> asked.request() instanceof Request.Inquire);
+  }
+
+  @ParameterizedTest(name = "streamed: {0}, its voter restarted: {1} => unverified: {2}")
+  @CsvSource({"true, false, false", "false, false, true", "true, true, true"})
+  void s16AFailoverAfterARestartIsUnverified(boolean streamed, boolean voter, boolean unverified) {
+    TestNode node =
+        restarted(SLAVE, BEFORE, OLD).snapshotCheckPassed(streamed).later(Duration.ofSeconds(3));
+    node.on(TICK).granted(SLAVE, 2, BEFORE).granted(ARBITER, 2, BEFORE).granted(SLAVE, 2, BEFORE);
+    node.answered(
+        ARBITER, new Answer.VoteGranted(epoch(2), Optional.of(BEFORE), Optional.empty(), voter));
+    node.detachedIn(2, OLD).recordedBy(SLAVE, ARBITER);
+    node.on(new Event.SyncStandbysSet(NOBODY, Lsn.ZERO), new Event.Promoted(failover()));
+
+    PromotionRecord recorded = node.phase(Phase.Promoting.class).clusterState().history().getLast();
+    assertThat(recorded.unverified()).isEqualTo(unverified);
+  }
+
+  private static PromotionRecord failover() {
+    return new PromotionRecord(epoch(2), SLAVE, 3, OLD.lsn());
+  }
+
+  private static TestNode oldPrimary(PromotionRecord failover, Position confirmed) {
+    ClusterState after = BEFORE.succeededBy(epoch(2), SLAVE, NOBODY).withPromotion(failover, 200);
+    return restarted(MASTER, after, NEW).on(new Event.Started(NEW, confirmed));
+  }
+
+  @Test
+  void s16AnOldPrimaryKeepsItsDataIfItsSuccessorLacksConfirmedWal() {
+    TestNode node = oldPrimary(failover(), at(2, "0/4000008")).on(SLAVE_HEARTBEATS);
+    assertThat(problems(node)).containsExactly(ProblemCode.DATA_DIVERGED);
+    assertThat(oldPrimary(failover(), OLD).on(SLAVE_HEARTBEATS).phase())
+        .isInstanceOf(Phase.Rejoining.class);
+  }
+
+  @Test
+  void s16AfterAnUnverifiedFailoverTheRewindWaitsUntilTheWalIsSaved() {
+    TestNode node = oldPrimary(failover().asUnverified(), OLD).on(SLAVE_HEARTBEATS);
+    assertThat(node.effects()).singleElement().isInstanceOf(Effect.SaveWal.class);
+
+    node.on(new Event.Failed(Event.Operation.SAVE_WAL, "no space"));
+    assertThat(problems(node)).containsExactly(ProblemCode.DATA_DIVERGED);
+    assertThat(node.passes(Duration.ofSeconds(15), SLAVE_HEARTBEATS).effects())
+        .singleElement()
+        .isInstanceOf(Effect.SaveWal.class);
+
+    assertThat(node.on(new Event.WalSaved()).phase()).isInstanceOf(Phase.Rejoining.class);
+  }
+
+  @Test
+  void s16APrimaryStoresWhatItsInSyncStandbyHasReplayed() {
+    TestNode node = TestNode.primary(Fixtures.pair(MASTER), BEFORE);
+    Event seen =
+        Fixtures.primarySees("0/8000000", Fixtures.streaming(Fixtures.SLAVES, "0/7000000"));
+    assertThat(node.on(seen, seen).effects(Effect.RecordConfirmed.class))
+        .containsExactly(new Effect.RecordConfirmed(at(2, "0/7000000")));
+  }
+
+  @Test
+  void s16AForcedPromotionThatWasInterruptedFetchesWalAgain() {
+    ClusterState forced = BEFORE.forcedBy(epoch(7_000_001), SLAVE).withPrimaryCopy(Fixtures.SLAVES);
+    TestNode node = restarted(SLAVE, forced, OLD).later(Duration.ofSeconds(3)).on(TICK);
+    node.granted(SLAVE, 7_000_002, forced).granted(SLAVE, 7_000_002, forced).recordedBy(SLAVE);
+    assertThat(node.effects()).contains(new Effect.FetchWal(List.of()));
+
+    node.on(new Event.WalFetched(NEW), new Event.SyncStandbysSet(NOBODY, Lsn.ZERO));
+    assertThat(node.effects()).contains(new Effect.Promote(epoch(7_000_002), 61));
+  }
+
+  @Test
+  void aMemberWhoseDataDirectoryHasDisappearedSaysSo() {
+    TestNode node = restarted(MASTER, BEFORE, NEW).on(new Event.Exited());
+    node.on(
+        new Event.DirectoryFound(Event.Directory.ABSENT),
+        new Event.Failed(Event.Operation.START, "no database"));
+    assertThat(node.phase(Phase.Standby.class).server()).isEqualTo(Phase.ServerState.ABSENT);
+    assertThat(problems(node)).containsExactly(ProblemCode.PRIMARY_DATA_MISSING);
+  }
+
+  @Test
+  void aDelayedStandbyIsNeitherRewoundNorReconnectedWhileItHasDelayedWal() {
+    Event backlog =
+        new Event.ReplicationSeen(
+            new ReplicationView(true, 2, NEW.lsn(), List.of(), false, Lsn.ZERO, lsn("0/3000000"))
+                .following(new ReplicationView.Remote(Duration.ofHours(1), "", true)));
+    TestNode ahead = oldPrimary(failover(), Position.NONE).on(backlog);
+    assertThat(ahead.passes(Duration.ofSeconds(30), SLAVE_HEARTBEATS).effects()).isEmpty();
+
+    TestNode disconnected = TestNode.standby(Fixtures.pair(SLAVE), BEFORE).on(backlog);
+    Event heartbeat = Fixtures.heartbeat(MASTER, epoch(1));
+    assertThat(disconnected.passes(Duration.ofSeconds(30), heartbeat).effects()).isEmpty();
+  }
+}

@@ -1,0 +1,105 @@
+package dev.regent.node.postgres.wal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.values.Health;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.directory.ConfirmedWal;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an old primary keeps for the case that its successor lacks acknowledged commits (S16). */
+@NeedsPostgres
+class SavedWalIT {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  @TempDir Path folder;
+
+  @Test
+  void s16TheCommitsThatARewindDiscardsAreSavedAndNamed() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      two.ask("detach", two.postgres.detach());
+      PromotionRecord failover = two.ask("promote", two.postgres.promote(new Epoch(2)));
+      one.app("create table only_here as select 'the last copy' as text");
+      Position confirmed = new Position(2, failover.switchLsn());
+      new ConfirmedWal(one.me, one.settings.dataDirectory()).write(confirmed);
+      one.ask("kill", one.postgres.kill());
+      Position end = one.ask("start", one.postgres.start());
+      assertThat(one.postgres.confirmed()).isEqualTo(confirmed);
+      Map<Integer, Lsn> recorded =
+          new HashMap<>(new Timelines(two.settings.dataDirectory()).startLsns(3));
+
+      one.ask(
+          "save",
+          one.postgres.saveWal(
+              Map.of(2, recorded.getOrDefault(2, Lsn.ZERO), 3, end.lsn()), "a test"));
+      assertThat(saved(one)).as("the successor has all WAL").isEmpty();
+
+      one.ask("save", one.postgres.saveWal(recorded, "a test"));
+      one.ask("save again", one.postgres.saveWal(recorded, "a test"));
+      one.ask("kill", one.postgres.kill());
+      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      one.ask("start", one.postgres.start());
+
+      assertThat(one.postgres.confirmed()).as("of another copy").isEqualTo(Position.NONE);
+      Path kept = folder.resolve("one/data.kept");
+      Path only = kept.resolve(kept.toFile().list()[0]);
+      assertThat(saved(one)).singleElement().asString().endsWith(" in " + only);
+      String segment =
+          WalSegment.at(2, end.lsn(), ControlFile.of(one.settings.dataDirectory()).segmentSize())
+              .name();
+      assertThat(
+              Files.readString(only.resolve(segment), StandardCharsets.ISO_8859_1)
+                  .contains("the last copy"))
+          .isTrue();
+      assertThat(only.resolve("README"))
+          .content()
+          .contains("--timeline=2 --start=" + failover.switchLsn());
+
+      Durable.deleteTree(only);
+      assertThat(saved(one)).isEmpty();
+      aPrimaryWhoseDataDirectoryDisappearsAcknowledgesNoMoreCommits(two);
+    }
+  }
+
+  private void aPrimaryWhoseDataDirectoryDisappearsAcknowledgesNoMoreCommits(TestMember primary)
+      throws Exception {
+    CompletableFuture<Boolean> exited = new CompletableFuture<>();
+    primary.postgres.onExit(() -> exited.complete(true));
+    try (Connection open = primary.app()) {
+      Files.move(primary.settings.dataDirectory(), folder.resolve("unmounted"));
+      assertThat(primary.ask("probe", primary.postgres.probe()))
+          .isInstanceOf(Health.Unresponsive.class);
+      assertThat(exited).succeedsWithin(LIMIT);
+      assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> !open.isValid(0))).isTrue();
+    }
+  }
+
+  private static List<String> saved(TestMember member) {
+    return member.ask("caveats", member.postgres.caveats()).stream()
+        .filter(finding -> finding.code() == ProblemCode.WAL_KEPT)
+        .map(Finding::problem)
+        .toList();
+  }
+}

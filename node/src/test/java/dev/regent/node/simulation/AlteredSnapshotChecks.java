@@ -1,0 +1,62 @@
+package dev.regent.node.simulation;
+
+import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.State;
+import dev.regent.node.simulation.member.Environment.Core;
+import dev.regent.protocol.messages.Answer;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The decision without one detail of S16 that concerns snapshots. */
+final class AlteredSnapshotChecks {
+  private AlteredSnapshotChecks() {}
+
+  /** The recorded primary is not told how far the other members' WAL reaches. */
+  static Event primaryDoesNotCompare(Rules rules, State state, Event event) {
+    return isRecordedPrimary(rules, state) ? withoutWal(event) : event;
+  }
+
+  /** The other members are not told how far the primary's WAL reaches. */
+  static Event standbyDoesNotCompare(Rules rules, State state, Event event) {
+    return isRecordedPrimary(rules, state) ? event : withoutWal(event);
+  }
+
+  /** An old primary does not read the position that it has stored as confirmed. */
+  static Event nothingConfirmed(Rules rules, State state, Event event) {
+    return event instanceof Event.Started started ? new Event.Started(started.end()) : event;
+  }
+
+  /** A vote never says that its witness has restarted. */
+  static Event noVoterRestarted(Rules rules, State state, Event event) {
+    return event instanceof Event.Answered(long round, var from, Answer.VoteGranted vote)
+        ? new Event.Answered(
+            round,
+            from,
+            new Answer.VoteGranted(vote.epoch(), vote.clusterState(), vote.resignation()))
+        : event;
+  }
+
+  /** A member trusts its data directory after a start. */
+  static UnaryOperator<Core> trustingAfterAStart() {
+    return core ->
+        (rules, state, event, now) -> {
+          Facts facts = state.facts();
+          State trusting =
+              new State(
+                  facts.withSnapshotCheck(facts.snapshotCheck().withPassed(true)), state.phase());
+          return core.decide(rules, trusting, event, now);
+        };
+  }
+
+  private static boolean isRecordedPrimary(Rules rules, State state) {
+    return state.facts().clusterState().filter(it -> it.primary().equals(rules.me())).isPresent();
+  }
+
+  private static Event withoutWal(Event event) {
+    return event instanceof Event.Answered(long round, var from, Answer.Known known)
+        ? new Event.Answered(round, from, known.withWal(Optional.empty(), false))
+        : event;
+  }
+}
