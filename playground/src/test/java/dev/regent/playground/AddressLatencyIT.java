@@ -1,0 +1,86 @@
+package dev.regent.playground;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.testing.Slow;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A benchmark of the latency that the proxy and the pooler add. The addresses take turns, so that
+ * other load on the machine affects all of them alike.
+ */
+@OnPlayground(started = false)
+@Slow
+final class AddressLatencyIT {
+  private static final int ROUNDS = Integer.getInteger("rounds", 40);
+  private static final int STATEMENTS = 200;
+
+  @Test
+  void measuresEachAddressBesideADirectConnection(TestCluster trial) throws Exception {
+    // The benchmark keeps the processors busy, which must not cause a failover.
+    Files.writeString(trial.cluster().configuration(), "regent.timing.lease = 10s\n", APPEND);
+    trial.cluster().start();
+    trial.redundant();
+    Path password = trial.cluster().passwordFile();
+    try (ApplicationServer server = new ApplicationServer(trial)) {
+      Map<String, Address> addresses = new LinkedHashMap<>();
+      Address direct = server.direct();
+      addresses.put("direct", direct);
+      addresses.put("proxy", server.startProxy());
+      addresses.put("pooler", server.startPooler(""));
+      addresses.put("pooler without reset", server.startPooler("server_reset_query_always = 0"));
+      try (Client client = Client.by(direct.jdbc(), password)) {
+        client.run("create table item (id int)");
+      }
+
+      for (String sql : List.of("select 1", "insert into item values (1)")) {
+        Map<String, List<Long>> times = new LinkedHashMap<>();
+        int count = sql.startsWith("select") ? STATEMENTS : STATEMENTS / 10;
+        for (int round = -ROUNDS; round < ROUNDS; round++) { // The first half warms the JVMs up.
+          for (Map.Entry<String, Address> each : addresses.entrySet()) {
+            List<Long> measured = measure(each.getValue(), password, sql, count);
+            if (round >= 0) {
+              times.computeIfAbsent(each.getKey(), any -> new ArrayList<>()).addAll(measured);
+            }
+          }
+        }
+        assertThat(times.values()).allMatch(all -> all.size() == ROUNDS * count);
+        print(sql, times);
+      }
+    }
+  }
+
+  private static List<Long> measure(Address address, Path password, String sql, int count)
+      throws SQLException {
+    List<Long> nanos = new ArrayList<>();
+    try (Client client = Client.by(address.jdbc(), password)) {
+      for (int i = 0; i < count; i++) {
+        long start = System.nanoTime();
+        client.run(sql);
+        nanos.add(System.nanoTime() - start);
+      }
+    }
+    return nanos;
+  }
+
+  private static void print(String sql, Map<String, List<Long>> times) {
+    double direct = medianMicros(times.values().iterator().next());
+    times.forEach(
+        (name, nanos) ->
+            System.out.printf(
+                "%-28s %-21s median %6.0f µs, %.2f times direct%n",
+                sql, name, medianMicros(nanos), medianMicros(nanos) / direct));
+  }
+
+  private static double medianMicros(List<Long> nanos) {
+    return nanos.stream().sorted().toList().get(nanos.size() / 2) / 1000.0;
+  }
+}

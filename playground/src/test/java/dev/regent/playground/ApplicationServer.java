@@ -1,0 +1,113 @@
+package dev.regent.playground;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.playground.cluster.Cluster;
+import dev.regent.protocol.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The proxy and the poolers of an application's machine, and the addresses that they offer. */
+final class ApplicationServer implements AutoCloseable {
+  private static final Path TOOLS = Path.of("../target/tools/bin").toAbsolutePath().normalize();
+
+  private final TestCluster trial;
+  private final Cluster cluster;
+  private final List<Process> processes = new ArrayList<>();
+  private final List<Path> poolerFolders = new ArrayList<>();
+
+  /** Skips the test if there is no PgBouncer. */
+  ApplicationServer(TestCluster trial) {
+    assumeTrue(
+        Files.isExecutable(TOOLS.resolve("pgbouncer"))
+            || Files.isExecutable(Path.of("/usr/sbin/pgbouncer")),
+        "pgbouncer is neither in target/tools/bin nor in /usr/sbin");
+    this.trial = trial;
+    this.cluster = trial.cluster();
+  }
+
+  /** Returns the multi-host URLs that {@code regent url} prints. */
+  Address direct() throws Exception {
+    JsonNode urls = new Operator(cluster, "arbiter").types("url", "--json").json();
+    return new Address("direct", 0, urls.get("libpq").asText(), urls.get("jdbc").asText());
+  }
+
+  /** Starts {@code regent proxy}, and returns the URLs that {@code regent url} prints for it. */
+  Address startProxy() throws Exception {
+    int port = FreePorts.choose();
+    start(port, "proxy", "--read-port=0");
+    JsonNode urls = new Operator(cluster, "arbiter").types("url", "--hosts=proxy", "--json").json();
+    String own = "127.0.0.1:" + port;
+    return new Address(
+        "proxy",
+        port,
+        urls.get("libpq").asText().replace("localhost:6433", own),
+        urls.get("jdbc").asText().replace("localhost:6433", own));
+  }
+
+  /** Starts {@code regent pooler} with these lines as its {@code pgbouncer.ini}. */
+  Address startPooler(String ini) throws IOException {
+    int port = FreePorts.choose();
+    // The name is short, because the path of a Unix socket may have only 107 characters.
+    Path folder = Files.createDirectory(cluster.folder().resolve("p" + poolerFolders.size()));
+    Files.writeString(folder.resolve("pgbouncer.ini"), ini);
+    Files.createDirectory(folder.resolve("passwords"));
+    Files.copy(cluster.passwordFile(), folder.resolve("passwords/app"));
+    Files.copy(
+        cluster.folder().resolve("certificates/authority.crt"),
+        Files.createDirectory(folder.resolve("tls")).resolve("authority.crt"));
+    cluster.plan().account().takeOwnership(folder);
+    poolerFolders.add(folder);
+    start(port, "pooler", "--folder=" + folder, "--run=" + folder);
+    String rest = "127.0.0.1:%d/app?sslmode=disable".formatted(port);
+    return new Address("pooler", port, "postgresql://app@" + rest, "jdbc:postgresql://" + rest);
+  }
+
+  /** Gives the poolers the current password of the role {@code app}. */
+  void updatePoolerPasswords() throws IOException {
+    for (Path folder : poolerFolders) {
+      Files.writeString(folder.resolve("passwords/app"), Files.readString(cluster.passwordFile()));
+    }
+  }
+
+  private void start(int port, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(cluster.installation().program("node", List.of()));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--listen=127.0.0.1", "--port=" + port));
+    cluster
+        .dataMembers()
+        .forEach(
+            member ->
+                command.add(
+                    member.postgresAddress()
+                        + member.managementAddress().replace("127.0.0.1", "")));
+    Path log = cluster.folder().resolve("%s-%d.log".formatted(arguments[0], port));
+    ProcessBuilder builder =
+        new ProcessBuilder(cluster.plan().account().command(command))
+            .directory(cluster.folder().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.environment().merge("PATH", TOOLS.toString(), (path, tools) -> tools + ":" + path);
+    processes.add(builder.start());
+    trial.await(arguments[0] + " has found the primary", now -> contains(log, "routing clients"));
+  }
+
+  private static boolean contains(Path log, String text) {
+    try {
+      return Files.readString(log).contains(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    processes.forEach(Process::destroy);
+    processes.forEach(process -> process.onExit().join());
+  }
+}

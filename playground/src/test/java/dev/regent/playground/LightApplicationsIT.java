@@ -1,0 +1,39 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/** The applications that are cheap enough for CI. {@link AllApplicationsIT} has the others. */
+@OnPlayground(shared = true)
+@Order(1)
+final class LightApplicationsIT {
+  @Test
+  void djangoAndPgDumpSurviveASwitchoverAKillAndAPasswordChange(TestCluster trial)
+      throws Exception {
+    assumeTrue(
+        Files.isExecutable(trial.cluster().plan().postgres().folder().resolve("pg_dump")),
+        "the cluster's PostgreSQL has no pg_dump");
+    Software.install("light");
+    try (ApplicationServer server = new ApplicationServer(trial);
+        ApplicationSuite suite = new ApplicationSuite(trial)) {
+      Address direct = server.direct();
+      Address proxy = server.startProxy();
+      Address pooler = server.startPooler("");
+      suite.add(Software.DJANGO, direct, proxy, pooler);
+      suite.add(Software.PG_DUMP, proxy);
+
+      suite.worksWithoutErrors("healthy");
+      assertThat(suite.errorOf(Software.PG_DUMP, pooler)).contains("needs a session");
+      suite.switchOver();
+      suite.killPrimary();
+      suite.changePassword(server, pooler, () -> {});
+      suite.worksWithoutErrors("new password");
+      suite.hasLostNothing();
+      suite.dropDatabases();
+    }
+  }
+}
