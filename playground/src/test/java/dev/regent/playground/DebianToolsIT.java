@@ -108,8 +108,8 @@ final class DebianToolsIT {
                 "text",
                 "--outfile",
                 "-",
-                first.log() + ".postgresql",
-                second.log() + ".postgresql"))
+                first.postgresLog().toString(),
+                second.postgresLog().toString()))
         .contains("slow_before", "slow_after");
   }
 

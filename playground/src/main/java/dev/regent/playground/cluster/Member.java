@@ -72,6 +72,11 @@ public final class Member {
     return folder.resolve(name() + ".log");
   }
 
+  /** Returns PostgreSQL's log file. It is in the only folder that the member's user can write. */
+  public Path postgresLog() {
+    return home().resolve("postgresql.log");
+  }
+
   private Path home() {
     return folder.resolve(name());
   }
@@ -96,7 +101,7 @@ public final class Member {
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(Set.of("PATH", "TZ", "REGENT_LOG_LEVEL"));
     environment.put("REGENT_MEMBER", name());
-    environment.put("REGENT_POSTGRES_LOG", log() + ".postgresql");
+    environment.put("REGENT_POSTGRES_LOG", postgresLog().toString());
     builder.directory(Path.of("/").toFile());
     try {
       process = builder.start();
