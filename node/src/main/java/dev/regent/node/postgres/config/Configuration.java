@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -151,12 +152,16 @@ public final class Configuration {
   }
 
   /** Those of the directory's limits that are higher than the configured ones. */
-  public Map<String, Integer> limitsToLower(
-      Path directory, int majorVersion, Map<String, Integer> limits) throws IOException {
-    return ServerSettings.limitsToLower(
-        settings,
-        majorVersion,
-        place(directory, limits, new FormerConfiguration(directory).settings()));
+  public Map<String, Integer> limitsToLower(Map<String, Integer> limits) {
+    return ServerSettings.limitsToLower(settings, limits);
+  }
+
+  private Map<String, Integer> limitsToKeep(Map<String, Integer> limits) {
+    Map<String, Integer> kept = new HashMap<>(limits);
+    if (withoutHotStandby) {
+      kept.keySet().removeAll(limitsToLower(limits).keySet());
+    }
+    return kept;
   }
 
   public PostgresSettings settings() {
@@ -235,11 +240,7 @@ public final class Configuration {
         PostgresSettingsBuilder.from(settings).synchronousCommit(synchronousCommit()).build();
     Durable.write(
         directory.resolve(STATIC),
-        ServerSettings.render(
-                me,
-                now,
-                majorVersion,
-                place(directory, withoutHotStandby ? Map.of() : limits, former))
+        ServerSettings.render(me, now, majorVersion, place(directory, limitsToKeep(limits), former))
             + (withoutHotStandby ? RuntimeSettings.line("hot_standby", "off") : "")
             + (now.own().containsKey(ServerSettings.SOCKETS)
                 ? ""

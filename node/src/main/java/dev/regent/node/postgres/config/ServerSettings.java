@@ -56,9 +56,6 @@ final class ServerSettings {
           "max_prepared_transactions", 0,
           "max_worker_processes", 8);
 
-  /** The first version whose default of {@code max_locks_per_transaction} is 128. */
-  private static final int MORE_LOCKS_SINCE = 19;
-
   private static final String WAL_LEVEL = "wal_level";
   private static final String LOGICAL = "logical";
 
@@ -375,29 +372,16 @@ final class ServerSettings {
         .forEach((name, value) -> text.append(RuntimeSettings.line(name, value)));
   }
 
-  /** The limits of the directory that are higher than the configured ones, with their values. */
+  /**
+   * The limits of the directory that are higher than the operator has set them. A limit that is not
+   * set is never lowered, because an adopted database may have had it on its command line.
+   */
   static Map<String, Integer> limitsToLower(
-      PostgresSettings settings, int majorVersion, Place place) {
-    Map<String, String> requested = requested(settings, place);
-    Map<String, Integer> higher = new TreeMap<>(place.limits());
-    higher
-        .entrySet()
-        .removeIf(
-            limit -> {
-              String name = limit.getKey();
-              int wanted =
-                  requested.containsKey(name)
-                      ? number(requested, name, Integer.MAX_VALUE)
-                      : defaultLimit(name, majorVersion);
-              return wanted >= limit.getValue();
-            });
+      PostgresSettings settings, Map<String, Integer> limits) {
+    Map<String, String> own = completed(settings.own());
+    Map<String, Integer> higher = new TreeMap<>(limits);
+    higher.entrySet().removeIf(it -> number(own, it.getKey(), Integer.MAX_VALUE) >= it.getValue());
     return higher;
-  }
-
-  private static int defaultLimit(String name, int majorVersion) {
-    return majorVersion >= MORE_LOCKS_SINCE && name.equals("max_locks_per_transaction")
-        ? 128
-        : DEFAULTS.getOrDefault(name, OF_CLIENTS + OF_MEMBERS);
   }
 
   /** Appends a line that raises a setting if it is below the minimum that recovery needs. */

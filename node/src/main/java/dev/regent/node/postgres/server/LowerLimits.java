@@ -60,7 +60,7 @@ public final class LowerLimits {
     request(false);
     lowered =
         isRequested && !isPreventedBySlots(data, majorVersion)
-            ? configuration.limitsToLower(data, majorVersion, limits).keySet()
+            ? configuration.limitsToLower(limits).keySet()
             : Set.of();
     if (!lowered.isEmpty()) {
       LOG.info(

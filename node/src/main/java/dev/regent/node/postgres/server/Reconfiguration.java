@@ -226,7 +226,7 @@ public final class Reconfiguration {
               false));
     }
     int version = Integer.parseInt(session.text("show server_version_num")) / 10_000;
-    Map<String, Integer> tooHigh = configuration.limitsToLower(folder.data, version, limits);
+    Map<String, Integer> tooHigh = configuration.limitsToLower(limits);
     for (Map.Entry<String, Integer> limit : tooHigh.entrySet()) {
       pending.add(
           LowerLimits.isPreventedBySlots(folder.data, version)
