@@ -93,5 +93,7 @@ grant select on large object 424242 to legacy;
 comment on large object 424242 is 'shared';
 
 select cron.schedule('tick', '1 seconds', 'insert into public.outgoing (source) values (''cron'')');
+-- On a standby, a sequence is up to 32 values ahead unless it was set explicitly. A rollback would show that in the dump.
+select setval(format('%I.%I', schemaname, sequencename), last_value) from pg_sequences where last_value is not null;
 alter database app set statement_timeout = '1min';
 alter database app set idle_in_transaction_session_timeout = '1min';
