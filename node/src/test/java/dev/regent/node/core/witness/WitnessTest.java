@@ -206,6 +206,8 @@ class WitnessTest {
                 system,
                 Records.CONFIGURED,
                 0,
+                false,
+                Optional.empty(),
                 false));
   }
 
