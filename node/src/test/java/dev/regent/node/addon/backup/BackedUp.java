@@ -103,7 +103,7 @@ public final class BackedUp implements AutoCloseable {
 
   /** Runs SQL as a superuser in the database {@code app}, and returns a time after its commit. */
   public Instant commit(String sql) throws Exception {
-    try (Session session = member.sessions().open("app", Duration.ZERO)) {
+    try (Session session = member.sessions().open("app", Duration.ofHours(1))) {
       session.run("set search_path = public");
       session.run(sql);
     }

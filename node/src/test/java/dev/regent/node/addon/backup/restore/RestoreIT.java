@@ -136,7 +136,7 @@ class RestoreIT {
       assertThat(verifier.verify(one.repository.catalog()).verification().failure()).isEmpty();
       assertThat(one.repository.stanza().lastPassedVerification()).isPresent();
 
-      try (var session = one.member.sessions().open("app", Duration.ZERO)) {
+      try (var session = one.member.sessions().open("app", Duration.ofHours(1))) {
         Path table = one.member.settings.dataDirectory();
         overwrite(table.resolve(session.text("select pg_relation_filepath('public.sale')")), 30);
       }
