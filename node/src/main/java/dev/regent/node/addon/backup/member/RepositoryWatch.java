@@ -159,9 +159,13 @@ final class RepositoryWatch {
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {
     String current = stanza.current().orElseThrow().id();
     Path mark = repository.settings().node().postgres().dataDirectory().resolve(RestoreMark.NAME);
-    return status.clusterState().filter(state -> state.hasHad(current)).isPresent()
-        // If the stanza has had this system before, another cluster has taken over since.
-        || (Files.exists(mark) && !stanza.systems().containsValue(own));
+    boolean isRelated = status.clusterState().filter(state -> state.hasHad(current)).isPresent();
+    if (stanza.systems().containsValue(own)) {
+      return isRelated; // Otherwise another cluster has taken over the stanza since.
+    }
+    // An empty cluster whose restore was undone is related too, but has neither of these.
+    return Files.exists(mark)
+        || (isRelated && own.major() > stanza.current().orElseThrow().major());
   }
 
   private static Optional<DatabaseSystem> system(Path data) throws InterruptedException {

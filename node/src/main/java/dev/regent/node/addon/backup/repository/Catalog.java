@@ -169,8 +169,7 @@ public final class Catalog {
   private RestorePlan plan(Window window, Instant time) throws IOException, InterruptedException {
     Period period = window.period();
     Backup backup = window.backup();
-    Optional<Instant> lastCommit =
-        wal(period).last(SegmentSummary::lastCommit, period.path(), backup, window.reach());
+    Optional<Instant> lastCommit = wal(period).lastCommit(period.path(), backup, window.reach());
     boolean replaysAll = lastCommit.filter(time::isBefore).isEmpty();
     Optional<Lsn> lastRecord =
         replaysAll

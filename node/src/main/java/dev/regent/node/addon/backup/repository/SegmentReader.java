@@ -9,7 +9,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the times from an archived WAL segment, because {@code pg_waldump} does not print those of
  * restore points. The layout is that of PostgreSQL's {@code xlog_internal.h}, {@code xlogrecord.h}
- * and {@code xact.h}, REL_15_STABLE to REL_19_STABLE. Records that continue in another segment are
- * ignored.
+ * and {@code xact.h}, REL_15_STABLE to REL_19_STABLE. A record that continues in another segment is
+ * left to {@link #commitBetween}.
  */
 final class SegmentReader {
   private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
@@ -77,42 +79,71 @@ final class SegmentReader {
     Optional<Lsn> lastRecord = Optional.empty();
     // The first page says how much remains of the previous segment's last record.
     boolean more = nextPage() && consume(Integer.toUnsignedLong(page.getInt(16)));
+    String head = kept();
+    String tail = "";
     while (more && (page.hasRemaining() || nextPage())) {
       Lsn position = new Lsn(segment.start().value() + pageOffset + page.position());
       int length = page.getInt(page.position());
-      more = before.isAfter(position) && length >= RECORD_HEADER && consume(length);
-      if (more) {
+      if (!before.isAfter(position) || length < RECORD_HEADER) {
+        more = false;
+      } else if (consume(length)) {
         lastRecord = Optional.of(position);
         more = examine();
+      } else {
+        tail = kept();
+        more = false;
       }
     }
     return new SegmentSummary(
-        promotions, Optional.ofNullable(lastCommit), Optional.ofNullable(lastTime), lastRecord);
+        promotions,
+        Optional.ofNullable(lastCommit),
+        Optional.ofNullable(lastTime),
+        lastRecord,
+        head,
+        tail);
+  }
+
+  private String kept() {
+    return HexFormat.of().formatHex(record.array(), 0, record.position());
+  }
+
+  /** Returns the time of the record that spans two consecutive segments, if it is a commit. */
+  static Optional<Instant> commitBetween(SegmentSummary earlier, SegmentSummary later) {
+    if (earlier.tail().isEmpty() || later.head().isEmpty()) {
+      return Optional.empty();
+    }
+    byte[] bytes = HexFormat.of().parseHex(earlier.tail() + later.head());
+    ByteBuffer record = ByteBuffer.wrap(Arrays.copyOf(bytes, KEPT)).order(ByteOrder.nativeOrder());
+    return isCommit(record) ? Optional.of(time(record)) : Optional.empty();
+  }
+
+  private static boolean isCommit(ByteBuffer record) {
+    int operation = record.get(16) & 0x70;
+    return record.get(17) == TRANSACTION && (operation == COMMIT || operation == COMMIT_PREPARED);
   }
 
   /** Notes the current record's time. Returns false if the record ends the segment. */
   private boolean examine() {
     int operation = record.get(16) & 0xF0;
     int manager = record.get(17) & 0xFF;
-    if (manager == TRANSACTION
-        && ((operation & 0x70) == COMMIT || (operation & 0x70) == COMMIT_PREPARED)) {
-      lastCommit = later(lastCommit, time());
+    if (isCommit(record)) {
+      lastCommit = later(lastCommit, time(record));
       lastTime = later(lastTime, lastCommit);
     } else if (manager == XLOG && (operation == RESTORE_POINT || operation == END_OF_RECOVERY)) {
-      lastTime = later(lastTime, time());
+      lastTime = later(lastTime, time(record));
       if (operation == END_OF_RECOVERY) {
-        promotions.put(record.getInt(mainData() + Long.BYTES), time());
+        promotions.put(record.getInt(mainData(record) + Long.BYTES), time(record));
       }
     }
     return manager != XLOG || operation != SWITCH;
   }
 
-  private Instant time() {
-    return POSTGRES_EPOCH.plus(record.getLong(mainData()), ChronoUnit.MICROS);
+  private static Instant time(ByteBuffer record) {
+    return POSTGRES_EPOCH.plus(record.getLong(mainData(record)), ChronoUnit.MICROS);
   }
 
   /** Returns the offset of the main data in a record that refers to no blocks. */
-  private int mainData() {
+  private static int mainData(ByteBuffer record) {
     int offset = RECORD_HEADER;
     if ((record.get(offset) & 0xFF) == 253) {
       offset += 1 + Short.BYTES; // The replication origin.

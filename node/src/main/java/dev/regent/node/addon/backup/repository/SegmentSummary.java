@@ -12,9 +12,13 @@ import java.util.Optional;
  * @param lastCommit the latest time of a commit
  * @param lastTime the latest time of a commit, a promotion or a restore point
  * @param lastRecord the position of the last record that ends in this segment
+ * @param head the first bytes of the rest of the previous segment's last record, in hexadecimal
+ * @param tail the first bytes of the record that continues in the next segment, in hexadecimal
  */
 record SegmentSummary(
     Map<Integer, Instant> promotions,
     Optional<Instant> lastCommit,
     Optional<Instant> lastTime,
-    Optional<Lsn> lastRecord) {}
+    Optional<Lsn> lastRecord,
+    String head,
+    String tail) {}

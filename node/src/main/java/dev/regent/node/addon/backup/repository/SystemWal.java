@@ -5,6 +5,7 @@ import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
 final class SystemWal {
@@ -152,6 +154,25 @@ final class SystemWal {
       }
     }
     return Optional.empty();
+  }
+
+  /** Like {@link #last}, for the time of a commit. Its record may span two segments. */
+  Optional<Instant> lastCommit(TimelineHistory path, Backup backup, Lsn before)
+      throws IOException, InterruptedException {
+    List<SegmentSummary> later = new ArrayList<>();
+    return last(
+        summary -> {
+          Optional<Instant> spanning =
+              later.isEmpty()
+                  ? Optional.empty()
+                  : SegmentReader.commitBetween(summary, later.removeFirst());
+          later.add(summary);
+          return Stream.concat(spanning.stream(), summary.lastCommit().stream())
+              .max(Comparator.naturalOrder());
+        },
+        path,
+        backup,
+        before);
   }
 
   private SegmentSummary summary(TimelineHistory path, long number, Lsn before)

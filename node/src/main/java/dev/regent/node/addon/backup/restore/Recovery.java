@@ -54,10 +54,8 @@ final class Recovery {
    * Replaces pgBackRest's recovery settings, and provides the history files.
    *
    * @param timeline the number of the new timeline; 0 for the next one
-   * @param besideLiveData whether this machine has a database. Replaying {@code CREATE TABLESPACE}
-   *     would link the copy to that database's files and overwrite them, so it is made to fail
    */
-  void prepare(int timeline, boolean besideLiveData) throws IOException {
+  void prepare(int timeline) throws IOException {
     // The target goes into the file that is read last. On the command line, it would conflict
     // with the empty targets in the backup's configuration.
     Durable.write(
@@ -78,7 +76,9 @@ final class Recovery {
       Durable.write(historyFile(target), plan.history().text());
     }
     new Timelines(directory).reserve(target + 1, timeline - 1);
-    if (besideLiveData && !tablespaceLinks.toFile().setWritable(false)) {
+    // Replaying CREATE TABLESPACE would link the copy to the original directory and overwrite the
+    // files of the database that uses it. With a read-only pg_tblspc, the replay fails instead.
+    if (!tablespaceLinks.toFile().setWritable(false)) {
       throw new BackupException("cannot make %s read-only".formatted(tablespaceLinks));
     }
   }
@@ -159,10 +159,9 @@ final class Recovery {
 
   private BackupException tablespaceError(BackupException cause) {
     return new BackupException(
-        ("a tablespace was created between backup %s and the target time, and its directory is in"
-                + " use or missing on this machine: choose a time before its creation or after the"
-                + " next backup, or restore on a machine that has no database and an empty"
-                + " directory at that path (%s)")
+        ("a tablespace was created between backup %s and the target time, and replaying that could"
+                + " overwrite its live files: choose a time before its creation or after the next"
+                + " backup (%s)")
             .formatted(plan.backup().label(), cause.getMessage()),
         cause);
   }

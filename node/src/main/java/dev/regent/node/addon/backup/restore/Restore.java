@@ -167,8 +167,7 @@ public final class Restore {
     progress.accept(
         "Replaying WAL to %s on timeline %d."
             .formatted(Formats.time(plan.time()), plan.timeline()));
-    recovery.prepare(
-        destination.timeline(), Files.exists(postgres.dataDirectory().resolve("PG_VERSION")));
+    recovery.prepare(destination.timeline());
     Map<String, String> settings = recovery.settings(repository.pgBackRest());
     // Replay needs a slot for each prepared transaction, and the limit may have been raised.
     String configured = postgres.own().getOrDefault(PREPARED, "").strip();

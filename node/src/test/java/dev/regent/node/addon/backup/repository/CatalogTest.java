@@ -227,7 +227,7 @@ class CatalogTest {
           promotions.put(each.getValue().promotion(), time.get());
         }
       }
-      return new SegmentSummary(promotions, commit, time, position);
+      return new SegmentSummary(promotions, commit, time, position, "", "");
     }
   }
 }
