@@ -106,7 +106,8 @@ class ReplayDelayIT {
       await(
           () -> session.isTrue("select flush_lsn >= '%s' from pg_stat_replication".formatted(end)));
     }
-    assertThat(look(two).receiving()).isTrue();
+    // A new WAL receiver counts only from the second poll that sees it.
+    await(() -> look(two).receiving());
   }
 
   private static ReplicationView look(TestMember standby) throws Exception {
