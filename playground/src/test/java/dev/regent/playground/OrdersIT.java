@@ -132,7 +132,7 @@ final class OrdersIT {
       LOG.info("{}", waits);
       assertThat(waits.out())
           .contains(
-              "%s: replication.synchronous-commit = remote_write waits until it is noted by %s"
+              "%s: replication.synchronous-commit = remote_write waits until these standbys are ready for it: %s"
                   .formatted(primary.name(), standby.name()));
       assertThat(level(trial, primary)).isEqualTo("on");
 

@@ -114,11 +114,13 @@ final class RestoreFaultsIT {
     Files.writeString(secrets.resolveSibling("replicator"), "another-password-of-replicator");
     Member founder = trial.cluster().dataMembers().getFirst();
 
-    Outcome tooEarly = archived.run(founder, "restore", "--time", "2001-01-01 00:00Z", "--yes");
-    assertThat(tooEarly.err()).contains("the earliest time that can be restored");
+    Outcome noZone = archived.run(founder, "restore", "--time", "2001-01-01 00:00", "--yes");
+    assertThat(noZone.err()).contains("has no time zone");
     founder.start();
     founder.processes().findFirst().orElseThrow().onExit().get();
     assertThat(Files.readString(founder.log())).contains("does not create an empty cluster");
+    Outcome tooEarly = archived.run(founder, "restore", "--time", "2001-01-01 00:00Z", "--yes");
+    assertThat(tooEarly.err()).contains("the earliest time that can be restored");
 
     archived.restore(founder, time);
     trial.cluster().start();

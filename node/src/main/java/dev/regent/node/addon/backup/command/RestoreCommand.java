@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
 /** Restores data as of an earlier time. */
 @Command(
@@ -44,11 +45,10 @@ public final class RestoreCommand extends RepositoryCommand {
   @Option(
       names = "--time",
       paramLabel = "TIME",
-      converter = TargetTime.class,
       description =
           "Restore every commit up to this time. It needs a time zone, as in '2026-12-20"
               + " 15:04:05+01'.")
-  private @Nullable Instant time;
+  private @Nullable String time;
 
   @Option(
       names = "--database",
@@ -115,14 +115,25 @@ public final class RestoreCommand extends RepositoryCommand {
     if (remove) {
       return remove();
     }
-    Instant target = time;
-    if (target == null) {
+    if (database != null) {
+      return dump(target(), new Dump(database, tables));
+    }
+    if (keep) {
+      return keep(target());
+    }
+    require(time != null, "--time is required");
+    return new WholeCluster(this, spec, json, yes).restore(this::target);
+  }
+
+  private Instant target() {
+    if (time == null) {
       throw new ParameterException(spec.commandLine(), "--time is required");
     }
-    if (database != null) {
-      return dump(target, new Dump(database, tables));
+    try {
+      return new TargetTime().convert(time);
+    } catch (TypeConversionException e) {
+      throw new ParameterException(spec.commandLine(), "--time: " + e.getMessage(), e);
     }
-    return keep ? keep(target) : new WholeCluster(this, spec, json, yes).restore(target);
   }
 
   private int dump(Instant target, Dump dump) throws Exception {
@@ -166,7 +177,7 @@ public final class RestoreCommand extends RepositoryCommand {
     KeptCopies copies = new KeptCopies(backupSettings());
     List<Path> chosen = new ArrayList<>(copies.all());
     if (time != null) {
-      chosen.retainAll(List.of(copies.directory(time)));
+      chosen.retainAll(List.of(copies.directory(target())));
     }
     ObjectNode result = PlainJson.NODES.objectNode();
     result.putArray("removed");

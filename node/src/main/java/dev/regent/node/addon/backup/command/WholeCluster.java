@@ -15,6 +15,7 @@ import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs the forms of {@code regent restore} that change the cluster, and prints their results. */
@@ -42,11 +43,16 @@ final class WholeCluster implements Dialog {
     return yes || (!json && Confirmation.ask(spec, question + " Type yes:").equals("yes"));
   }
 
-  int restore(Instant time) throws IOException, InterruptedException {
+  /**
+   * Restores the cluster. On new machines the time is parsed only after the node has been told to
+   * wait for a restore, so that a mistyped time cannot lead to an empty cluster.
+   */
+  int restore(Supplier<Instant> parsedTime) throws IOException, InterruptedException {
     BackupSettings settings = command.backupSettings();
     NewClusterRestore newCluster = new NewClusterRestore(settings, this);
     if (newCluster.applies()) {
       newCluster.begin();
+      Instant time = parsedTime.get();
       Repository repository = Repository.of(settings);
       StagedRestore staged =
           newCluster.run(repository, target -> repository.catalog().plan(target), time);
@@ -55,6 +61,7 @@ final class WholeCluster implements Dialog {
           "Start all members. They create the cluster with the data as of %s."
               .formatted(staged.formattedTime()));
     }
+    Instant time = parsedTime.get();
     Repository repository = Repository.of(settings);
     ClusterRestore.Result result =
         new ClusterRestore(repository, target -> command.plan(repository, target), this).run(time);
@@ -100,7 +107,7 @@ final class WholeCluster implements Dialog {
   }
 
   private RestoreEnding ending() throws IOException {
-    return new RestoreEnding(command.backupSettings().node(), this);
+    return new RestoreEnding(command.backupSettings(), this);
   }
 
   private int done(ObjectNode document, String text) {

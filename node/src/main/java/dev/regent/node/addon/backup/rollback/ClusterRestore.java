@@ -93,7 +93,7 @@ public final class ClusterRestore {
     }
   }
 
-  private void confirm(StagedRestore staged) throws BackupException {
+  private void confirm(StagedRestore staged) throws BackupException, InterruptedException {
     ClusterStatus status = cluster.requireStatus();
     staged.describe(dialog);
     dialog.tell(
@@ -102,6 +102,9 @@ public final class ClusterRestore {
                 + " then. regent restore --undo still returns to the data from before that restore."
             : "The switch removes all later commits from the cluster. The current data is kept"
                 + " until regent restore --finish, and regent restore --undo returns to it.");
+    if (ClusterWatch.hasUnfinishedRestore(status)) {
+      FirstBackup.warnIfMissing(repository.settings(), ClusterWatch.systemId(status), dialog);
+    }
     List<String> slots =
         status.servingPrimary().flatMap(MemberRow::slots).orElse(List.of()).stream()
             .map(MemberRow.Slot::slot)

@@ -2,10 +2,12 @@ package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +61,24 @@ final class FirstBackup {
             "the repository does not accept the database (see regent status)");
       }
       Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /** Tells the operator if deleting this database would destroy the last copy of its commits. */
+  static void warnIfMissing(BackupSettings settings, String systemId, Dialog dialog)
+      throws InterruptedException {
+    try {
+      if (Repository.of(settings).stanza().backups().stream()
+          .noneMatch(it -> it.system().id().equals(systemId))) {
+        dialog.tell(
+            "The restored database has no backup yet, so the commits since the restore cannot be"
+                + " recovered afterwards. To keep them restorable, run regent backup first.");
+      }
+    } catch (IOException e) {
+      dialog.tell(
+          "The commits since the restore may be unrecoverable afterwards, because the backup"
+              + " repository cannot be read: "
+              + Failures.describe(e));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.rollback;
 import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
 
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.admin.RepeatedRequest;
 import dev.regent.node.cli.command.LocalNodeClient;
@@ -20,12 +21,14 @@ import java.util.Optional;
 public final class RestoreEnding {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private final BackupSettings backup;
   private final NodeSettings settings;
   private final Dialog dialog;
   private final ClusterWatch cluster;
 
-  public RestoreEnding(NodeSettings settings, Dialog dialog) {
-    this.settings = settings;
+  public RestoreEnding(BackupSettings backup, Dialog dialog) {
+    this.backup = backup;
+    this.settings = backup.node();
     this.dialog = dialog;
     this.cluster = new ClusterWatch(settings, dialog);
   }
@@ -45,6 +48,7 @@ public final class RestoreEnding {
     dialog.tell(
         "An undo deletes the restored database, including all commits since the restore. It also"
             + " drops all logical replication slots, and disables all subscriptions.");
+    FirstBackup.warnIfMissing(backup, ClusterWatch.systemId(before), dialog);
     if (!dialog.confirm("Disconnect all clients and return to the data from before the restore?")) {
       throw new BackupException("not confirmed, so the cluster was not changed: add --yes to undo");
     }
