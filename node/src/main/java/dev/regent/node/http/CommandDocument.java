@@ -1,7 +1,20 @@
 package dev.regent.node.http;
 
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,7 +33,10 @@ import java.util.stream.StreamSupport;
  * {"order": "switch-over", "to": "pg-2", "during": 3}</code>.
  */
 public final class CommandDocument {
-  private CommandDocument() {}
+  /** Writes the components of a command as its keys, with plain values for names and epochs. */
+private static final ObjectMapper WRITER = JsonMapper.builder().addModule(new Jdk8Module()).addModule(new SimpleModule().addSerializer(MemberId.class, writtenAs(MemberId::name)).addSerializer(Epoch.class, writtenAs(Epoch::number)).addSerializer(Member.class, writtenAs(ListEntry::new))).disable(MapperFeature.AUTO_DETECT_IS_GETTERS).defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS)).build();
+
+private CommandDocument() {}
 
   /**
    * Parses a request body.
@@ -74,75 +90,13 @@ public final class CommandDocument {
 
   /** Returns the JSON that {@link #read} parses. */
   public static String write(OperatorCommand command) {
-    ObjectNode document = JsonNodeFactory.instance.objectNode();
-    switch (command) {
-      case OperatorCommand.SwitchOver(var to, var during) -> {
-        document.put("order", "switch-over");
-        to.ifPresent(member -> document.put("to", member.name()));
-        during.ifPresent(epoch -> document.put("during", epoch.number()));
-      }
-      case OperatorCommand.Pause pause -> document.put("order", "pause");
-      case OperatorCommand.Resume(boolean force) ->
-          document.put("order", "resume").put("force", force);
-      case OperatorCommand.Reload reload -> document.put("order", "reload");
-      case OperatorCommand.Restart(MemberId member, boolean lowerLimits) ->
-          document
-              .put("order", "restart")
-              .put("member", member.name())
-              .put("lowerLimits", lowerLimits);
-      case OperatorCommand.Add(Member member) ->
-          document.put("order", "add").set("member", written(member));
-      case OperatorCommand.Remove(MemberId member) ->
-          document.put("order", "remove").put("member", member.name());
-      case OperatorCommand.Move(MemberId member, String host) ->
-          document.put("order", "move").put("member", member.name()).put("host", host);
-      case OperatorCommand.Reinitialize(MemberId member, boolean force) ->
-          document.put("order", "reinitialize").put("member", member.name()).put("force", force);
-      case OperatorCommand.CatchUp(MemberId member) ->
-          document.put("order", "catch-up").put("member", member.name());
-      case OperatorCommand.CheckUpgrade(MemberId member, int version, boolean rehearse) ->
-          document
-              .put("order", "check-upgrade")
-              .put("member", member.name())
-              .put("version", version)
-              .put("rehearse", rehearse);
-      case OperatorCommand.Upgrade(int version, long limitMillis) ->
-          document.put("order", "upgrade").put("version", version).put("limitMillis", limitMillis);
-      case OperatorCommand.UndoUpgrade(boolean force) ->
-          document.put("order", "undo-upgrade").put("force", force);
-      case OperatorCommand.FinishUpgrade finish -> document.put("order", "finish-upgrade");
-      case OperatorCommand.Restore(String systemId) ->
-          document.put("order", "restore").put("systemId", systemId);
-      case OperatorCommand.UndoRestore undo -> document.put("order", "undo-restore");
-      case OperatorCommand.FinishRestore finish -> document.put("order", "finish-restore");
-      case OperatorCommand.ForcePromotion(MemberId member, var off, long generation) -> {
-        document.put("order", "force-promotion").put("member", member.name());
-        off.stream().sorted().map(MemberId::name).forEach(document.putArray("off")::add);
-        document.put("generation", generation);
-      }
-    }
-    return document.toString();
-  }
+    return WRITER.valueToTree(command).toString(); }
 
-  /** Uses the same keys as the member list in the configuration. */
-  private static ObjectNode written(Member member) {
-    boolean data = member.role() == Member.Role.DATA;
-    ObjectNode written =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", member.name().name())
-            .put("role", data ? "data" : "arbiter")
-            .put("host", member.host())
-            .put("port", member.port())
-            .put("ring-port", member.ringPort())
-            .put("postgres-port", member.postgresPort())
-            .put("management-port", member.managementPort())
-            .put("priority", member.priority());
-    if (!member.site().isEmpty()) {
-      written.put("site", member.site());
-    }
-    return data && !member.promotable() ? written.put("nosync", true) : written;
-  }
+private static <T> JsonSerializer<T> writtenAs(Function<T, Object> value) { return new JsonSerializer<>() { @Override public void serialize(T item, JsonGenerator out, SerializerProvider provider) throws IOException { provider.defaultSerializeValue(value.apply(item), out); } }; }
+
+/** A member with the same keys as in the configuration's member list. */
+@JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class) record ListEntry(String name, String role, String host, int port, int ringPort, int postgresPort, int managementPort, int priority, @JsonInclude(Include.NON_EMPTY) String site, @JsonInclude(Include.NON_DEFAULT) boolean nosync) {
+ListEntry(Member member) { this(member.name().name(), member.role() == Member.Role.DATA ? "data" : "arbiter", member.host(), member.port(), member.ringPort(), member.postgresPort(), member.managementPort(), member.priority(), member.site(), member.role() == Member.Role.DATA && !member.promotable()); } }
 
   private static Member member(JsonNode member) {
     try {

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.admin;
 
+import dev.regent.node.cli.command.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -116,10 +117,7 @@ public final class RestartCommand extends ResultCommand {
       return notDone(String.valueOf(e.getMessage()));
     }
     if (json) {
-      ObjectNode result = JsonNodeFactory.instance.objectNode();
-      ArrayNode restarted = result.putArray("restarted");
-      names.forEach(restarted::add);
-      print(result.toPrettyString());
+      print(Json.pretty(new Output(List.copyOf(names))));
     }
     return ExitStatus.OK;
   }
@@ -127,4 +125,7 @@ public final class RestartCommand extends ResultCommand {
   private static List<MemberRow> withDatabase(ClusterStatus status) {
     return status.members().stream().filter(row -> row.postgresAddress().isPresent()).toList();
   }
+
+/** The output of {@code --json}. */
+record Output(List<String> restarted) {}
 }

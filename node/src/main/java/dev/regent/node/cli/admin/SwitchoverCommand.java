@@ -1,5 +1,6 @@
 package dev.regent.node.cli.admin;
 
+import dev.regent.node.cli.command.Json;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
@@ -225,14 +226,7 @@ public final class SwitchoverCommand extends ResultCommand {
     Optional<Long> outage = outage(status, before.primary(), after.primary());
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      ObjectNode told =
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("from", before.primary())
-              .put("to", after.primary())
-              .put("epoch", after.epoch())
-              .put("outageMillis", outage.orElse(null));
-      out.println(told);
+      out.println(Json.line(new Output(before.primary(), after.primary(), after.epoch(), outage)));
     } else {
       out.println(
           "%s is now primary (epoch %d); clients were blocked for %s"
@@ -273,4 +267,7 @@ public final class SwitchoverCommand extends ResultCommand {
   private static PrimaryTerm promotion(ClusterStatus status) {
     return new PrimaryTerm(status.recordedPrimary(), status.recordedEpoch());
   }
+
+/** The output of {@code --json}. */
+record Output(String from, String to, long epoch, Optional<Long> outageMillis) {}
 }

@@ -1,5 +1,7 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.cli.command.Json;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -138,7 +140,7 @@ public final class UrlCommand extends ConfiguredCommand {
     if (library != null) {
       out.print(library.settings(urls));
     } else if (json) {
-      out.println(document(urls, password).toPrettyString());
+      out.println(Json.pretty(output(urls, password)));
     } else {
       out.print(text(urls, password));
     }
@@ -186,19 +188,7 @@ public final class UrlCommand extends ConfiguredCommand {
         .toList();
   }
 
-  private static ObjectNode document(ConnectionUrls urls, String password) {
-    ObjectNode document =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("jdbc", urls.jdbc())
-            .put("libpq", urls.libpq())
-            .put("database", urls.database())
-            .put("user", urls.user())
-            .put("passwordFile", urls.user().equals(DEFAULT_NAME) ? password : null);
-    ArrayNode hosts = document.putArray("hosts");
-    urls.hosts().forEach(hosts::add);
-    return document;
-  }
+  private static Output output(ConnectionUrls urls, String password) { return new Output(urls.jdbc(), urls.libpq(), urls.database(), urls.user(), urls.user().equals(DEFAULT_NAME) ? Optional.of(password) : Optional.empty(), urls.hosts()); }
 
   private static String text(ConnectionUrls urls, String password) {
     String known = "password  in the file %s on every data member\n".formatted(password);
@@ -211,4 +201,7 @@ public final class UrlCommand extends ConfiguredCommand {
         + (urls.user().equals(DEFAULT_NAME) ? known : "")
         + (urls.proxied() || urls.userTimeoutSeconds() > 0 ? "" : PROXY_ADVICE);
   }
+
+/** The output of {@code --json}. */
+record Output(String jdbc, String libpq, String database, String user, Optional<String> passwordFile, List<String> hosts) {}
 }

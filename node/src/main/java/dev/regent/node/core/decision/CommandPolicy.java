@@ -123,9 +123,7 @@ final class CommandPolicy {
               .to(phase);
     }
     if (!(phase instanceof Primary primary)) {
-      return context
-          .decline(replyId, "%s is not primary now".formatted(context.me()), true)
-          .to(phase);
+      return rejectAsNotPrimary(phase, replyId, context);
     }
     if (!isForCurrentEpoch(command, primary.committed())) {
       String sentence =
@@ -134,9 +132,7 @@ final class CommandPolicy {
     }
 
     if (primary.committed().paused()) {
-      return context
-          .decline(replyId, "the cluster is paused: run regent resume first", false)
-          .to(phase);
+      return rejectWhilePaused(phase, replyId, context);
     }
     Optional<String> temporaryObstacle = temporaryObstacle(primary, context);
     if (temporaryObstacle.isPresent()) {
@@ -201,9 +197,7 @@ final class CommandPolicy {
       return context.decline(replyId, reason, false).to(phase);
     }
     if (context.facts().paused()) {
-      return context
-          .decline(replyId, "the cluster is paused: run regent resume first", false)
-          .to(phase);
+      return rejectWhilePaused(phase, replyId, context);
     }
     boolean followed =
         context
@@ -229,9 +223,7 @@ final class CommandPolicy {
       long replyId,
       DecisionContext context) {
     if (!(phase instanceof Primary primary)) {
-      return context
-          .decline(replyId, "%s is not primary now".formatted(context.me()), true)
-          .to(phase);
+      return rejectAsNotPrimary(phase, replyId, context);
     }
     Optional<String> reason = objection.apply(primary);
     if (reason.isPresent()) {
@@ -246,9 +238,7 @@ final class CommandPolicy {
       return context.accept(replyId, "the members are %s".formatted(next)).to(phase);
     }
     if (primary.committed().paused()) {
-      return context
-          .decline(replyId, "the cluster is paused: run regent resume first", false)
-          .to(phase);
+      return rejectWhilePaused(phase, replyId, context);
     }
     return context
         .accept(replyId, "waiting for a majority to record the change")
@@ -265,9 +255,7 @@ final class CommandPolicy {
    */
   private static Phase pause(Phase phase, boolean paused, long replyId, DecisionContext context) {
     if (!(phase instanceof Primary primary)) {
-      return context
-          .decline(replyId, "%s is not primary now".formatted(context.me()), true)
-          .to(phase);
+      return rejectAsNotPrimary(phase, replyId, context);
     }
     Optional<String> pendingChange = pendingChange(primary);
     if (pendingChange.isPresent()) {
@@ -381,9 +369,7 @@ final class CommandPolicy {
           .to(phase);
     }
     if (context.facts().paused()) {
-      return context
-          .decline(replyId, "the cluster is paused: run regent resume first", false)
-          .to(phase);
+      return rejectWhilePaused(phase, replyId, context);
     }
     InSyncSet inSync = context.facts().clusterState().orElseThrow().inSync();
     Optional<Copy> named = context.facts().copy().filter(inSync::contains);
@@ -436,4 +422,12 @@ final class CommandPolicy {
                     : Optional.of("%s does not serve clients now".formatted(context.me())))
         .or(() -> SuccessorPolicy.health(context));
   }
+
+private static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) { return context
+          .decline(replyId, "the cluster is paused: run regent resume first", false)
+          .to(phase); }
+
+private static Phase rejectAsNotPrimary(Phase phase, long replyId, DecisionContext context) { return context
+          .decline(replyId, "%s is not primary now".formatted(context.me()), true)
+          .to(phase); }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
+import dev.regent.node.cli.command.Json;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.BackupException;
@@ -75,7 +76,7 @@ public final class BackupCommand extends RepositoryCommand {
     }
     Backup backup = backUp(repository);
     if (json) {
-      print(ListCommand.json(backup));
+      print(Json.line(BackupOutput.of(backup)));
     }
     say(
         "Backup %s is complete: %s, stored as %s, in %s."

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
+import dev.regent.node.cli.command.Json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
@@ -34,7 +35,7 @@ final class ListCommand extends RepositoryCommand {
     Repository repository = repository();
     Catalog catalog = repository.catalog();
     if (json) {
-      print(json(repository, catalog));
+      print(Json.line(new Output(repository.toString(), catalog.backups().stream().map(BackupOutput::of).toList(), catalog.ranges().stream().map(range -> new Period(range.from().toString(), range.until().toString())).toList())));
     } else if (catalog.backups().isEmpty()) {
       print("The repository %s has no backup.".formatted(repository));
     } else {
@@ -86,42 +87,11 @@ final class ListCommand extends RepositoryCommand {
         verified + (backup.hasPageErrors() ? ", has pages with wrong checksums" : ""));
   }
 
-  private static ObjectNode json(Repository repository, Catalog catalog) {
-    ObjectNode document = PlainJson.NODES.objectNode().put("repository", repository.toString());
-    ArrayNode backups = document.putArray("backups");
-    catalog.backups().forEach(backup -> backups.add(json(backup)));
-    ArrayNode ranges = document.putArray("ranges");
-    for (Range range : catalog.ranges()) {
-      ranges
-          .addObject()
-          .put("from", range.from().toString())
-          .put("until", range.until().toString());
-    }
-    return document;
-  }
+  
 
-  static ObjectNode json(Backup backup) {
-    ObjectNode node =
-        PlainJson.NODES
-            .objectNode()
-            .put("label", backup.label())
-            .put("type", backup.type())
-            .put("start", backup.start().toString())
-            .put("stop", backup.stop().toString())
-            .put("postgres", backup.system().major())
-            .put("timeline", backup.timeline())
-            .put("bytes", backup.bytes())
-            .put("storedBytes", backup.storedBytes())
-            .put("pageErrors", backup.hasPageErrors());
-    node.set("verification", backup.verification().map(ListCommand::json).orElse(null));
-    return node;
-  }
+/** The output of {@code --json}. */
+record Output(String repository, List<BackupOutput> backups, List<Period> ranges) {}
 
-  static ObjectNode json(Backup.Verification test) {
-    return PlainJson.NODES
-        .objectNode()
-        .put("time", test.time().toString())
-        .put("restoreMillis", test.took().toMillis())
-        .put("failure", test.failure().orElse(null));
-  }
+/** A period to which the cluster can be restored. */
+record Period(String from, String until) {}
 }

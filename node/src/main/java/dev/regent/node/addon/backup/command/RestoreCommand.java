@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
+import dev.regent.node.cli.command.Json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -152,12 +153,7 @@ public final class RestoreCommand extends RepositoryCommand {
     KeptCopies.Connection copy = copies.keep(repository, plan(repository, target), this::progress);
     if (json) {
       print(
-          PlainJson.NODES
-              .objectNode()
-              .put("time", target.toString())
-              .put("directory", copies.directory(target).toString())
-              .put("host", copy.socketDirectory().toString())
-              .put("user", copy.user()));
+          Json.line(new Kept(target.toString(), copies.directory(target).toString(), copy.socketDirectory().toString(), copy.user())));
     }
     say(
         "A read-only PostgreSQL as of %s is running on this member."
@@ -179,15 +175,14 @@ public final class RestoreCommand extends RepositoryCommand {
     if (time != null) {
       chosen.retainAll(List.of(copies.directory(target())));
     }
-    ObjectNode result = PlainJson.NODES.objectNode();
-    result.putArray("removed");
+    
     for (Path copy : chosen) {
       copies.remove(copy);
-      result.withArray("removed").add(copy.toString());
+      
       say("Removed " + copy + ".");
     }
     if (json) {
-      print(result);
+      print(Json.line(new Removed(chosen.stream().map(Path::toString).toList())));
     }
     return chosen.isEmpty()
         ? notDone("this member has no such copy: run the command where you used --keep")
@@ -199,4 +194,10 @@ public final class RestoreCommand extends RepositoryCommand {
       throw new ParameterException(spec.commandLine(), mistake);
     }
   }
+
+/** The output of {@code --json}. */
+record Kept(String time, String directory, String host, String user) {}
+
+/** The output of {@code --json}. */
+record Removed(List<String> removed) {}
 }

@@ -1,5 +1,7 @@
 package dev.regent.node.addon.backup.command;
 
+import dev.regent.node.cli.command.Json;
+import java.util.Optional;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.Formats;
@@ -38,7 +40,7 @@ final class VerifyCommand extends RepositoryCommand {
     Backup backup = result.plan().backup();
     Backup.Verification test = result.verification();
     if (json) {
-      print(ListCommand.json(backup).set("verification", ListCommand.json(test)));
+      print(Json.line(BackupOutput.of(backup, Optional.of(test))));
     }
     if (test.failure().isPresent()) {
       return notDone(

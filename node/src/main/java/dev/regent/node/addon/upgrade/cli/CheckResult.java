@@ -43,13 +43,10 @@ record CheckResult(
     return findings.stream().filter(condition).toList();
   }
 
-  ObjectNode json() {
-    ObjectNode document = PlainJson.NODES.objectNode().put("to", to).put("possible", isPossible());
-    document.put("outageMillis", outageMillis.orElse(null));
+  Output json() {
     List<Finding> all =
         Stream.of(obstacles(), overridden(), notes()).flatMap(List::stream).toList();
-    document.set("findings", PlainJson.mapper().valueToTree(all));
-    return document;
+    return new Output(to, isPossible(), outageMillis, all);
   }
 
   List<String> paragraphs() {
@@ -81,4 +78,7 @@ record CheckResult(
   private static List<String> texts(List<Finding> findings) {
     return findings.stream().map(finding -> FindingText.of(finding).stripTrailing()).toList();
   }
+
+/** The output of {@code --json}. */
+record Output(int to, boolean possible, Optional<Long> outageMillis, List<Finding> findings) {}
 }

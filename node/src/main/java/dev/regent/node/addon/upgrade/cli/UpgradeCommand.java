@@ -1,5 +1,6 @@
 package dev.regent.node.addon.upgrade.cli;
 
+import dev.regent.node.cli.command.Json;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.admin.RepeatedRequest;
@@ -165,7 +166,7 @@ public final class UpgradeCommand extends ResultCommand {
     if (!json) {
       result.paragraphs().forEach(this::print);
     } else if (check || !possible) {
-      print(result.json().toPrettyString());
+      print(Json.pretty(result.json()));
     }
     if (check || !possible) {
       return possible ? ExitStatus.OK : ExitStatus.FINDINGS;
@@ -191,13 +192,7 @@ public final class UpgradeCommand extends ResultCommand {
         endProgress();
         if (json) {
           print(
-              PlainJson.NODES
-                  .objectNode()
-                  .put("to", to)
-                  .put("primary", primary.member())
-                  .put("postgres", primary.postgres().orElse(""))
-                  .put("blockedMillis", blockedMillis)
-                  .put("inSync", safe));
+              Json.line(new Upgraded(to, primary.member(), primary.postgres().orElse(""), blockedMillis, safe)));
         }
         say("regent status lists any remaining work, such as a new backup");
         say(
@@ -249,11 +244,7 @@ public final class UpgradeCommand extends ResultCommand {
             primary -> {
               print(
                   json
-                      ? PlainJson.NODES
-                          .objectNode()
-                          .put("primary", primary.member())
-                          .put("postgres", primary.postgres().orElse(""))
-                      : "%s serves clients with PostgreSQL %s and the data from before the upgrade"
+                      ? Json.line(new RolledBack(primary.member(), primary.postgres().orElse(""))) : "%s serves clients with PostgreSQL %s and the data from before the upgrade"
                           .formatted(primary.member(), primary.postgres().orElse("")));
               return ExitStatus.OK;
             })
@@ -278,7 +269,7 @@ public final class UpgradeCommand extends ResultCommand {
     }
     print(
         json
-            ? PlainJson.NODES.objectNode().put("finished", true)
+            ? Json.line(new Finished(true))
             : "the data from before the upgrade is deleted");
     return ExitStatus.OK;
   }
@@ -312,4 +303,13 @@ public final class UpgradeCommand extends ResultCommand {
       print(step);
     }
   }
+
+/** The output of {@code --json}. */
+record Upgraded(int to, String primary, String postgres, long blockedMillis, boolean inSync) {}
+
+/** The output of {@code --json}. */
+record RolledBack(String primary, String postgres) {}
+
+/** The output of {@code --json}. */
+record Finished(boolean finished) {}
 }
