@@ -342,10 +342,10 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- As in .mvn/jvm.config, the C2 compiler would occupy a second core and gain nothing. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <!-- @RecordBuilder generates a builder for changed copies of a record: PrimaryBuilder.from(this).access(next).build(). -->
+            <!-- @RecordBuilder generates a builder for changed copies of a record: withAccess(next), or a chain on PrimaryBuilder.from(this). -->
             <arg>-AcopyMethodName=from</arg>
             <arg>-AprefixEnclosingClassNames=false</arg>
-            <arg>-AenableWither=false</arg>
+            <arg>-AfromMethodName=asWith</arg>
             <arg>-AenableGetters=false</arg>
             <arg>-AaddStaticBuilder=false</arg>
           </compilerArgs>

@@ -32,7 +32,7 @@ public record Member(
     int priority,
     boolean promotable,
     boolean leaving,
-    String site) {
+    String site)  implements MemberBuilder.With {
   /** Fills in the site, which older versions do not send. */
   public Member {
     site = site == null ? "" : site;
@@ -88,19 +88,7 @@ public record Member(
 
   /** Returns this member with the other's host and ports. */
   public Member withAddressOf(Member other) {
-    return new Member(
-        name,
-        role,
-        other.host,
-        other.port,
-        other.ringPort,
-        other.postgresPort,
-        other.managementPort,
-        priority,
-        promotable,
-        leaving,
-        site);
-  }
+    return MemberBuilder.from(this).host(other.host).port(other.port).ringPort(other.ringPort).postgresPort(other.postgresPort).managementPort(other.managementPort).build(); }
 
   /** Whether both members would use the same port of the same host. */
   public boolean sharesPortWith(Member other) {
@@ -115,11 +103,9 @@ public record Member(
 
   /** Returns this member with its site set to the given one. */
   public Member in(String place) {
-    return MemberBuilder.from(this).site(place).build();
-  }
+    return withSite(place); }
 
   /** Returns this member marked as being removed. */
   public Member asLeaving() {
-    return MemberBuilder.from(this).leaving(true).build();
-  }
+    return withLeaving(true); }
 }

@@ -1,5 +1,6 @@
 package dev.regent.protocol.values;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
@@ -9,19 +10,18 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  *     had restarted since the old primary was last heard. A restore from a snapshot would then not
  *     have been noticed, so the failover does not prove that no commit was left behind (S16)
  */
-public record PromotionRecord(
+@RecordBuilder public record PromotionRecord(
     Epoch epoch,
     MemberId primary,
     int timeline,
     Lsn switchLsn,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unverified) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unverified)  implements PromotionRecordBuilder.With {
   public PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn switchLsn) {
     this(epoch, primary, timeline, switchLsn, false);
   }
 
   public PromotionRecord asUnverified() {
-    return new PromotionRecord(epoch, primary, timeline, switchLsn, true);
-  }
+    return withUnverified(true); }
 
   @Override
   public String toString() {

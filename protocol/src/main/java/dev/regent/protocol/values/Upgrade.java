@@ -21,7 +21,7 @@ public record Upgrade(
     Optional<Integer> to,
     Optional<DatabaseSystem> next,
     Optional<DatabaseSystem> former,
-    List<String> systems) {
+    List<String> systems)  implements UpgradeBuilder.With {
   /** The value of {@code to} while the primary switches to a restored database. */
   public static final int RESTORE = 0;
 
@@ -40,12 +40,10 @@ public record Upgrade(
   }
 
   Upgrade begun(int version) {
-    return new Upgrade(Optional.of(version), Optional.empty(), former, systems);
-  }
+    return UpgradeBuilder.from(this).to(Optional.of(version)).next(Optional.empty()).build(); }
 
   Upgrade made(DatabaseSystem system) {
-    return new Upgrade(to, Optional.of(system), former, systems);
-  }
+    return withNext(Optional.of(system)); }
 
   /** Abandons the upgrade and keeps the current system. */
   Upgrade cancelled() {

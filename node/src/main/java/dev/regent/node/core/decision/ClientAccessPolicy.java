@@ -20,7 +20,7 @@ final class ClientAccessPolicy {
     Primary phase =
         before.access().shown() || !mayAdmitClients(before, context)
             ? before
-            : before.access(before.access().shownNow());
+            : before.withAccess(before.access().shownNow());
     if (!phase.access().shown()) {
       return phase;
     }
@@ -44,7 +44,7 @@ final class ClientAccessPolicy {
 
   static Primary open(Primary phase, Moment until, DecisionContext context) {
     context.emit(new Effect.OpenClientAccess(until));
-    return phase.access(phase.access().admittedUntil(until));
+    return phase.withAccess(phase.access().withAdmittedUntil(until));
   }
 
   /**
@@ -79,6 +79,6 @@ final class ClientAccessPolicy {
       return open(phase, phase.access().lease(), context);
     }
     context.emit(new Effect.BlockClientAccess());
-    return phase.access(phase.access().admittedUntil(context.now()));
+    return phase.withAccess(phase.access().withAdmittedUntil(context.now()));
   }
 }

@@ -95,7 +95,7 @@ final class ElectionPolicy {
   }
 
   private static Phase backOff(Standby base, Duration retryDelay, DecisionContext context) {
-    return base.candidateAt(context.now().plus(retryDelay));
+    return base.withCandidateAt(context.now().plus(retryDelay));
   }
 
   /**
@@ -294,7 +294,7 @@ final class ElectionPolicy {
             .to(
                 phase.requested()
                     ? released(phase, context)
-                    : phase.base().candidateAt(context.now().plus(context.rules().lease())));
+                    : phase.base().withCandidateAt(context.now().plus(context.rules().lease())));
       }
       case Event.CandidacyRequested asked when !phase.epoch().isAfter(asked.epoch()) ->
           DetachingBuilder.from(phase).requested(true).build();

@@ -123,7 +123,7 @@ final class HandoverPolicy {
       return leave(phase, "another primary was elected", context);
     }
     if (isLeftByTarget(phase, event, context)) {
-      return phase.target(Optional.empty());
+      return phase.withTarget(Optional.empty());
     }
     if (phase.step() == HandoverStep.RESIGNING_ALONE) {
       if (!isRecorded(phase, event)) {
@@ -182,7 +182,7 @@ final class HandoverPolicy {
           .to(stopped(before, context));
     }
     Primary now = ServingPolicy.keepServing(before.before(), event, context);
-    HandingOver phase = before.before(now);
+    HandingOver phase = before.withBefore(now);
     if (event instanceof Event.Checkpointed(Optional<String> hindrance)) {
       // If the disk is full and commits are synchronous, the handover continues despite the
       // problem: the standby has every acknowledged commit even if the shutdown fails.
@@ -232,7 +232,7 @@ final class HandoverPolicy {
     Primary primary = phase.before();
     return phase.server() == Expected.NOTHING && SuccessorPolicy.isSettled(primary, context)
         ? demoteOncePoolersPause(phase, context)
-        : phase.poolersUntil(Optional.empty());
+        : phase.withPoolersUntil(Optional.empty());
   }
 
   /**
@@ -244,7 +244,7 @@ final class HandoverPolicy {
       return drainOrDemote(phase, context);
     }
     if (!phase.asksPoolersToPause()) {
-      return phase.poolersUntil(Optional.of(context.now().plus(POOLER_DRAIN_TIMEOUT)));
+      return phase.withPoolersUntil(Optional.of(context.now().plus(POOLER_DRAIN_TIMEOUT)));
     }
     if (phase.poolersUntil().filter(context.now()::isAfter).isEmpty()) {
       return phase;
@@ -266,7 +266,7 @@ final class HandoverPolicy {
       return demoteIfReady(phase.withoutDeadline(), context);
     }
     if (phase.until().isEmpty()) {
-      return phase.poolersUntil(Optional.empty()).until(context.now().plus(timeout(context)));
+      return phase.withPoolersUntil(Optional.empty()).until(context.now().plus(timeout(context)));
     }
     return phase.isOverdue(context.now())
         ? cancelSwitchover(phase, hindrance.get(), context)
@@ -299,7 +299,7 @@ final class HandoverPolicy {
             .<Effect>map(Effect.Demote::new)
             .orElseGet(Effect.Stop::new);
     context.emit(new Effect.BlockClientAccess(), end);
-    HandingOver next = stopped(phase.target(successor.map(Copy::member)), context);
+    HandingOver next = stopped(phase.withTarget(successor.map(Copy::member)), context);
     boolean early =
         primary.update().isEmpty() && !upgrades && !context.rules().commits().asynchronous();
     return successor
@@ -349,7 +349,7 @@ final class HandoverPolicy {
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
           .to(phase.withoutDeadline());
     }
-    return isLeftByTarget(phase, event, context) ? phase.target(Optional.empty()) : phase;
+    return isLeftByTarget(phase, event, context) ? phase.withTarget(Optional.empty()) : phase;
   }
 
   /**

@@ -155,13 +155,13 @@ final class PromotionPolicy {
         .flatMap(it -> it.renewed(own, context))
         .map(next -> phase.promotion().map(made -> withPromotion(made, next, context)).orElse(next))
         .map(next -> phase.update(ClusterStateUpdate.begin(next, context)))
-        .orElseGet(() -> phase.renewal(votes));
+        .orElseGet(() -> phase.withRenewal(votes));
   }
 
   private static Phase answered(Promoting phase, Event.Answered answer, DecisionContext context) {
     if (phase.renewal().isPresent()) {
       return renewed(
-          phase.renewal(phase.renewal().map(votes -> votes.answered(answer, context))), context);
+          phase.withRenewal(phase.renewal().map(votes -> votes.answered(answer, context))), context);
     }
     Optional<ClusterStateUpdate> recorded = phase.update().answered(answer, context);
     if (recorded.isEmpty()) {

@@ -63,25 +63,25 @@ final class ServingPolicy {
       case Event.Answered answer -> answered(phase, answer, context);
       case Event.ReplicationSeen(ReplicationView view) when !view.inRecovery() -> {
         Primary seen =
-            phase.replication(
-                replication.standbys(
+            phase.withReplication(
+                replication.withStandbys(
                     replication.standbys().seen(view, context.rules(), context.now())));
         SnapshotPolicy.recordConfirmed(phase, seen, context);
         yield seen;
       }
       case Event.SyncStandbysSet(InSyncSet list, Lsn after)
           when replication.pending().equals(Optional.of(list)) ->
-          phase.replication(
+          phase.withReplication(
               replication
                   .syncStandbys(list, after)
-                  .standbys(
+                  .withStandbys(
                       replication
                           .standbys()
                           .restartDeadlines(list.copies(), after, context.now())));
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.SET_SYNC_STANDBYS -> {
         context.warn("setting synchronous_standby_names failed, trying again: %s", reason);
-        yield phase.replication(replication.withRetryAt(context.now().plus(RETRY_DELAY)));
+        yield phase.withReplication(replication.withRetryAt(context.now().plus(RETRY_DELAY)));
       }
       case Event.Failed(Event.Operation operation, String reason) -> {
         context.warn("%s failed: %s", operation.description(), reason);
@@ -91,12 +91,12 @@ final class ServingPolicy {
         if (!replication.standbys().leaving().containsKey(member)) {
           context.log("%s is about to stop, or its disk is full", member);
         }
-        yield phase.replication(
-            replication.standbys(replication.standbys().leaving(member, context.now())));
+        yield phase.withReplication(
+            replication.withStandbys(replication.standbys().leaving(member, context.now())));
       }
       case Event.LeaseExtended(var epoch, Moment until)
           when epoch.equals(phase.committed().epoch()) ->
-          phase.access(phase.access().lease(until));
+          phase.withAccess(phase.access().lease(until));
       case Event.ClientAccessChanged(boolean open) -> {
         if (open != phase.access().open()) {
           if (open) {
@@ -105,7 +105,7 @@ final class ServingPolicy {
             context.warn("blocking client connections: the lease expired before it was renewed");
           }
         }
-        yield phase.access(phase.access().changed(open));
+        yield phase.withAccess(phase.access().changed(open));
       }
       case Event.WitnessBehind(var witness, long revision)
           when phase.update().isEmpty() && phase.renewal().isEmpty() -> {
@@ -136,7 +136,7 @@ final class ServingPolicy {
       }
       return phase.committed(clusterState, context.now());
     }
-    return phase.renewal(phase.renewal().map(voteRound -> voteRound.answered(answer, context)));
+    return phase.withRenewal(phase.renewal().map(voteRound -> voteRound.answered(answer, context)));
   }
 
   private static Primary renewal(Primary phase, DecisionContext context) {
@@ -145,7 +145,7 @@ final class ServingPolicy {
     return votes
         .flatMap(it -> it.renewed(own, context))
         .map(next -> phase.update(ClusterStateUpdate.begin(next, context)))
-        .orElseGet(() -> phase.renewal(votes));
+        .orElseGet(() -> phase.withRenewal(votes));
   }
 
   /**
@@ -214,7 +214,7 @@ final class ServingPolicy {
 
   private static Primary setSyncStandbys(Primary phase, InSyncSet list, DecisionContext context) {
     context.emit(new Effect.SetSyncStandbys(list));
-    return phase.replication(phase.replication().pending(list));
+    return phase.withReplication(phase.replication().pending(list));
   }
 
   private static Primary record(Primary phase, InSyncSet next, DecisionContext context) {
@@ -243,7 +243,7 @@ final class ServingPolicy {
       }
     }
     return ClientAccessPolicy.endLoneLease(phase, next, context)
-        .replication(phase.replication().standbys(marked))
+        .withReplication(phase.replication().withStandbys(marked))
         .update(ClusterStateUpdate.begin(phase.committed().withInSync(next), context));
   }
 
@@ -266,8 +266,8 @@ final class ServingPolicy {
     context.warn(
         "%s does not confirm commits in time: commits no longer wait for it", slow.get().member());
     return setSyncStandbys(
-        phase.replication(
-            phase.replication().standbys(standbys.dropped(slow.get(), context.now()))),
+        phase.withReplication(
+            phase.replication().withStandbys(standbys.dropped(slow.get(), context.now()))),
         InSyncSet.EMPTY,
         context);
   }

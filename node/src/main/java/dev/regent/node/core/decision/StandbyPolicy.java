@@ -250,7 +250,7 @@ public final class StandbyPolicy {
       return phase;
     }
     context.ask(context.rules().others(), new Request.Inquire());
-    return phase.inquiredAt(context.now());
+    return phase.withInquiredAt(context.now());
   }
 
   /**

@@ -160,7 +160,7 @@ final class UpgradePolicy {
       case Event.Answered answer -> {
         Optional<VoteRound> votes = phase.votes().map(it -> it.answered(answer, context));
         yield votes.isPresent()
-            ? elected(phase.votes(votes), context)
+            ? elected(phase.withVotes(votes), context)
             : phase.update(phase.update().answered(answer, context).orElse(phase.update()));
       }
       case Event.Ticked due -> askAgain(phase, context);
@@ -172,7 +172,7 @@ final class UpgradePolicy {
 
   private static Upgrading askAgain(Upgrading phase, DecisionContext context) {
     return phase.votes().isPresent()
-        ? phase.votes(VoteRound.renewal(phase.votes(), phase.clusterState(), context))
+        ? phase.withVotes(VoteRound.renewal(phase.votes(), phase.clusterState(), context))
         : phase.update(phase.update().again(context));
   }
 

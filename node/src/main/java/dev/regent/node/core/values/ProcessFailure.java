@@ -1,5 +1,6 @@
 package dev.regent.node.core.values;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /**
@@ -10,7 +11,7 @@ import java.util.List;
  *     in use, a full disk or a lack of memory
  * @param restartMayHelp whether a restart of PostgreSQL may help
  */
-public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp) {
+@RecordBuilder public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp)  implements ProcessFailureBuilder.With {
   private static final String WAL_REMOVED = "has already been removed";
 
   /**
@@ -49,16 +50,11 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
    * failure.
    */
   public ProcessFailure withLimit() {
-    return new ProcessFailure(
-        sentence + " (the primary keeps no more than its max_slot_wal_keep_size)",
-        ofData,
-        restartMayHelp);
-  }
+    return withSentence(sentence + " (the primary keeps no more than its max_slot_wal_keep_size)"); }
 
   /** Marks the failure as one that a restart may repair. */
   public ProcessFailure withRestart() {
-    return new ProcessFailure(sentence, ofData, true);
-  }
+    return withRestartMayHelp(true); }
 
   /**
    * Classifies the last message of a process. Everything from the first double quote on is ignored,

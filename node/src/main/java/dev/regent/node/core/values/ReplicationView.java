@@ -1,5 +1,6 @@
 package dev.regent.node.core.values;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * @param replayed on a standby, the replayed position; zero if it accepts no queries
  * @param remote on a standby whose primary is in another site, its replay delay and WAL source
  */
-public record ReplicationView(
+@RecordBuilder public record ReplicationView(
     boolean inRecovery,
     int timeline,
     Lsn lsn,
@@ -29,7 +30,7 @@ public record ReplicationView(
     boolean receiving,
     Lsn sourceEnd,
     Lsn replayed,
-    Remote remote) {
+    Remote remote)  implements ReplicationViewBuilder.With {
 
   /** Creates the view of a server that is not a remote standby. */
   public ReplicationView(
@@ -61,15 +62,11 @@ public record ReplicationView(
 
   /** Returns this view with the settings of a remote standby. */
   public ReplicationView following(Remote how) {
-    return new ReplicationView(
-        inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed, how);
-  }
+    return withRemote(how); }
 
   /** Returns this view marked as receiving WAL, even though no WAL receiver is streaming. */
   public ReplicationView asReceiving() {
-    return new ReplicationView(
-        inRecovery, timeline, lsn, standbys, true, sourceEnd, replayed, remote);
-  }
+    return withReceiving(true); }
 
   /**
    * One replication session.
@@ -78,8 +75,8 @@ public record ReplicationView(
    * @param confirmed how far the standby has written, flushed or replayed WAL, depending on {@code
    *     synchronous_commit}
    */
-  public record Standby(
-      String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed) {
+@RecordBuilder   public record Standby(
+      String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed)  implements StandbyBuilder.With {
     /** Creates a standby whose replayed position equals its confirmed position. */
     public Standby(String applicationName, String state, Lsn confirmed, Lsn flushed) {
       this(applicationName, state, confirmed, flushed, confirmed);
@@ -90,8 +87,7 @@ public record ReplicationView(
      * replay.
      */
     public Standby confirmingReceipt() {
-      return new Standby(applicationName, state, flushed, flushed, replayed);
-    }
+      return withConfirmed(flushed); }
 
     /** Whether the standby has caught up, and receives WAL as it is written. */
     public boolean isStreaming() {

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.config;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,7 @@ import java.util.regex.Pattern;
  * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
  *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
-public record RuntimeSettings(
+@RecordBuilder public record RuntimeSettings(
     String primaryConninfo,
     String primarySlotName,
     String synchronousStandbyNames,
@@ -28,7 +29,7 @@ public record RuntimeSettings(
     String restoreCommand,
     String replayDelay,
     String retryInterval,
-    String clients) {
+    String clients)  implements RuntimeSettingsBuilder.With {
   public static final String CLIENTS = "regent.clients";
   public static final RuntimeSettings EMPTY = new RuntimeSettings("", "", "", "", "", "", "", "");
 
@@ -108,16 +109,7 @@ public record RuntimeSettings(
   }
 
   public RuntimeSettings delayed(String millis) {
-    return new RuntimeSettings(
-        primaryConninfo,
-        primarySlotName,
-        synchronousStandbyNames,
-        synchronizedStandbySlots,
-        restoreCommand,
-        millis,
-        retryInterval,
-        clients);
-  }
+    return withReplayDelay(millis); }
 
   /**
    * Removes the upstream. {@code synchronous_standby_names} is kept, because clearing it would
@@ -139,40 +131,13 @@ public record RuntimeSettings(
 
   /** Sets the standbys that confirm commits, and their slots. */
   public RuntimeSettings waitingFor(String names, String slots) {
-    return new RuntimeSettings(
-        primaryConninfo,
-        primarySlotName,
-        names,
-        slots,
-        restoreCommand,
-        replayDelay,
-        retryInterval,
-        clients);
-  }
+    return RuntimeSettingsBuilder.from(this).synchronousStandbyNames(names).synchronizedStandbySlots(slots).build(); }
 
   RuntimeSettings retryingAfter(String interval) {
-    return new RuntimeSettings(
-        primaryConninfo,
-        primarySlotName,
-        synchronousStandbyNames,
-        synchronizedStandbySlots,
-        restoreCommand,
-        replayDelay,
-        interval,
-        clients);
-  }
+    return withRetryInterval(interval); }
 
   public RuntimeSettings admitting(String order) {
-    return new RuntimeSettings(
-        primaryConninfo,
-        primarySlotName,
-        synchronousStandbyNames,
-        synchronizedStandbySlots,
-        restoreCommand,
-        replayDelay,
-        retryInterval,
-        order);
-  }
+    return withClients(order); }
 
   /** Formats a line of a configuration file. */
   public static String line(String name, String value) {

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.wal;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.protocol.values.Lsn;
 
 /**
@@ -7,7 +8,7 @@ import dev.regent.protocol.values.Lsn;
  *
  * @param size in bytes, the same for all files of a cluster
  */
-public record WalSegment(int timeline, long number, int size) {
+@RecordBuilder public record WalSegment(int timeline, long number, int size)  implements WalSegmentBuilder.With {
   private static final long BYTES_PER_LOG_ID = 1L << 32;
 
   /** The segment that contains this position. */
@@ -39,12 +40,10 @@ public record WalSegment(int timeline, long number, int size) {
   }
 
   WalSegment next() {
-    return new WalSegment(timeline, number + 1, size);
-  }
+    return withNumber(number + 1); }
 
   WalSegment previous() {
-    return new WalSegment(timeline, number - 1, size);
-  }
+    return withNumber(number - 1); }
 
   /** The offset of a position in the file. */
   int offsetOf(Lsn lsn) {

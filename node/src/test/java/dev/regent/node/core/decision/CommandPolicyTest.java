@@ -123,10 +123,10 @@ class CommandPolicyTest {
     node.knows()
         .in(
             ((Phase.Primary) node.phase())
-                .replication(
+                .withReplication(
                     ((Phase.Primary) node.phase())
                         .replication()
-                        .standbys(
+                        .withStandbys(
                             ((Phase.Primary) node.phase())
                                 .replication()
                                 .standbys()

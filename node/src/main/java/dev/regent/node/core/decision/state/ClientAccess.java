@@ -1,5 +1,7 @@
 package dev.regent.node.core.decision.state;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /**
  * Whether clients may connect to the primary, according to this member's last instruction to the
  * fence. The fence may have blocked clients since that instruction.
@@ -10,24 +12,19 @@ package dev.regent.node.core.decision.state;
  * @param admittedUntil the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
-public record ClientAccess(boolean shown, Moment lease, Moment admittedUntil, boolean open) {
+@RecordBuilder public record ClientAccess(boolean shown, Moment lease, Moment admittedUntil, boolean open)  implements ClientAccessBuilder.With {
   public static ClientAccess blocked(Moment now) {
     return new ClientAccess(false, now, now, false);
   }
 
   public ClientAccess shownNow() {
-    return new ClientAccess(true, lease, admittedUntil, open);
-  }
+    return withShown(true); }
 
   public ClientAccess lease(Moment until) {
-    return new ClientAccess(shown, Moment.later(lease, until), admittedUntil, open);
-  }
+    return withLease(Moment.later(lease, until)); }
 
-  public ClientAccess admittedUntil(Moment until) {
-    return new ClientAccess(shown, lease, until, open);
-  }
+
 
   public ClientAccess changed(boolean isOpen) {
-    return new ClientAccess(shown, lease, admittedUntil, isOpen);
-  }
+    return withOpen(isOpen); }
 }

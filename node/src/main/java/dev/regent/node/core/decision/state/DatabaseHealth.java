@@ -25,7 +25,7 @@ public record DatabaseHealth(
     String reason,
     boolean exited,
     boolean killed,
-    Crashes crashes) {
+    Crashes crashes)  implements DatabaseHealthBuilder.With {
   public static final DatabaseHealth NONE =
       new DatabaseHealth(
           Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, Crashes.NONE);
@@ -70,8 +70,7 @@ public record DatabaseHealth(
   }
 
   public DatabaseHealth seenKilled() {
-    return DatabaseHealthBuilder.from(this).killed(true).build();
-  }
+    return withKilled(true); }
 
   /** Clears the failed probes, because all processes of the probed server have exited. */
   public DatabaseHealth ended() {

@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision.state;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
@@ -266,12 +267,12 @@ public sealed interface Event {
    *     belongs to another cluster
    * @param timelineStarts the LSN at which each timeline of its history began
    */
-  record Directory(
+@RecordBuilder   record Directory(
       Optional<Copy> copy,
       Optional<String> systemId,
       Optional<BegunPromotion> promotion,
       Optional<String> foreignReason,
-      Map<Integer, Lsn> timelineStarts) {
+      Map<Integer, Lsn> timelineStarts)  implements DirectoryBuilder.With {
     /** There is no data directory. */
     public static final Directory ABSENT =
         new Directory(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -290,8 +291,7 @@ public sealed interface Event {
     }
 
     public Directory promoting(BegunPromotion begun) {
-      return new Directory(copy, systemId, Optional.of(begun), foreignReason, timelineStarts);
-    }
+      return withPromotion(Optional.of(begun)); }
 
     Directory withTimeline(PromotionRecord promotion) {
       Map<Integer, Lsn> all = new HashMap<>(timelineStarts);

@@ -47,7 +47,7 @@ public record Facts(
     SiteCheck siteCheck,
     SnapshotCheck snapshotCheck,
     Optional<ForcedPromotion> forced,
-    long round) {
+    long round)  implements FactsBuilder.With {
 
   /** Whether the fence admits clients, and since when. */
   public record FenceReport(boolean open, Moment since) {
@@ -91,7 +91,7 @@ public record Facts(
       Moment shortageSince,
       Optional<Source> source,
       Lsn replayed,
-      ReplicationView.Remote remote) {
+      ReplicationView.Remote remote)  implements DataBuilder.With {
 
     public Data of(Directory found) {
       return DataBuilder.from(this)
@@ -104,29 +104,20 @@ public record Facts(
       return DataBuilder.from(this).position(seen).receiving(nowReceiving).build();
     }
 
-    public Data syncStandbys(Optional<InSyncSet> list) {
-      return DataBuilder.from(this).syncStandbys(list).build();
-    }
 
-    public Data syncStandbysAhead(Optional<InSyncSet> list) {
-      return DataBuilder.from(this).syncStandbysAhead(list).build();
-    }
 
-    public Data readers(boolean may) {
-      return DataBuilder.from(this).readers(may).build();
-    }
 
-    public Data rejoinAttempts(RejoinAttempts next) {
-      return DataBuilder.from(this).rejoinAttempts(next).build();
-    }
+
+
+
+
 
     public Data replayed(Lsn seen, ReplicationView.Remote how) {
       return DataBuilder.from(this).replayed(seen).remote(how).build();
     }
 
     public Data receivesOf(Source from) {
-      return DataBuilder.from(this).source(Optional.of(from)).build();
-    }
+      return withSource(Optional.of(from)); }
 
     public Data shortage(Optional<String> why, Moment now) {
       return DataBuilder.from(this)
@@ -249,26 +240,26 @@ public record Facts(
     return switch (event) {
       case Event.DirectoryFound e -> with(data.of(e.directory()));
       case Event.DirectoryMade e ->
-          with(data.of(e.directory()).rejoinAttempts(data.rejoinAttempts().completed(now)));
+          with(data.of(e.directory()).withRejoinAttempts(data.rejoinAttempts().completed(now)));
       case Event.Started e ->
           with(data.at(e.end(), false)
                   .replayed(Lsn.ZERO, data.remote())
-                  .syncStandbys(Optional.empty())
-                  .syncStandbysAhead(Optional.empty())
-                  .rejoinAttempts(data.rejoinAttempts().started()))
+                  .withSyncStandbys(Optional.empty())
+                  .withSyncStandbysAhead(Optional.empty())
+                  .withRejoinAttempts(data.rejoinAttempts().started()))
               .with(health.started());
       case Event.Detached e -> with(data.at(e.position(), false));
       case Event.ReplicationSeen e -> with(seen(e.view(), now));
-      case Event.ReaderAccessChanged e -> with(data.readers(e.admitted()));
+      case Event.ReaderAccessChanged e -> with(data.withReaders(e.admitted()));
       case Event.Promoted e -> with(promoted(e));
-      case Event.SyncStandbysSet e -> with(data.syncStandbys(Optional.of(e.list())));
+      case Event.SyncStandbysSet e -> with(data.withSyncStandbys(Optional.of(e.list())));
       case Event.Failed e -> with(failed(e, now));
       case Event.Exited e ->
-          with(data.syncStandbys(Optional.empty())).with(health.seenExiting(now));
+          with(data.withSyncStandbys(Optional.empty())).with(health.seenExiting(now));
       case Event.Killed e -> with(health.seenKilled());
-      case Event.Stopped e -> with(data.syncStandbys(Optional.empty())).with(health.ended());
+      case Event.Stopped e -> with(data.withSyncStandbys(Optional.empty())).with(health.ended());
       case Event.ProcessFailed e ->
-          with(data.rejoinAttempts(data.rejoinAttempts().withError(e.failure())));
+          with(data.withRejoinAttempts(data.rejoinAttempts().withError(e.failure())));
       case Event.DiskSpaceSeen e -> with(data.shortage(e.shortage(), now));
       case Event.Probed e -> with(health.probed(e.health(), now));
       case Event.ClientAccessChanged e ->
@@ -321,24 +312,21 @@ public record Facts(
     return clusterState().filter(newest -> newest.epoch().isAfter(of.epoch())).isPresent();
   }
 
-  public Facts withSnapshotCheck(SnapshotCheck next) {
-    return FactsBuilder.from(this).snapshotCheck(next).build();
-  }
+
 
   public Facts asked() {
-    return FactsBuilder.from(this).round(round + 1).build();
-  }
+    return withRound(round + 1); }
 
   /**
    * Notes that read-only clients may be connected. They can connect as soon as the fence has been
    * told to admit them, before the fence reports back.
    */
   public Facts admittingReaders() {
-    return with(data.readers(true));
+    return with(data.withReaders(true));
   }
 
   public Facts settingSyncStandbysAhead(InSyncSet list) {
-    return with(data.syncStandbysAhead(Optional.of(list)));
+    return with(data.withSyncStandbysAhead(Optional.of(list)));
   }
 
   public Facts promoting(BegunPromotion begun) {
@@ -346,7 +334,7 @@ public record Facts(
   }
 
   public Facts withRejoinAttempts(RejoinAttempts next) {
-    return with(data.rejoinAttempts(next));
+    return with(data.withRejoinAttempts(next));
   }
 
   /**
@@ -366,7 +354,7 @@ public record Facts(
                 .orElse(Directory.ABSENT)
                 .promoting(done)
                 .withTimeline(event.promotion()))
-        .syncStandbys(data.syncStandbys());
+        .withSyncStandbys(data.syncStandbys());
   }
 
   private Data seen(ReplicationView view, Moment now) {
@@ -374,7 +362,7 @@ public record Facts(
         view.receiving() ? data.rejoinAttempts().reset() : data.rejoinAttempts();
     Data next =
         data.at(view.position(), view.receiving())
-            .rejoinAttempts(rejoinAttempts)
+            .withRejoinAttempts(rejoinAttempts)
             .replayed(view.replayed(), view.remote());
     Position end = new Position(view.timeline(), view.sourceEnd());
     boolean told = view.receiving() && view.sourceEnd().isAfter(Lsn.ZERO);
@@ -391,15 +379,15 @@ public record Facts(
 
   private Data failed(Event.Failed event, Moment now) {
     return switch (event.operation()) {
-      case SET_SYNC_STANDBYS -> data.syncStandbys(Optional.empty());
+      case SET_SYNC_STANDBYS -> data.withSyncStandbys(Optional.empty());
       case START ->
           // A failed start is not counted while the disk is full, because the data is probably not
           // at fault.
           data.shortage().isPresent()
               ? data
-              : data.rejoinAttempts(data.rejoinAttempts().failedToStart(event.reason()));
+              : data.withRejoinAttempts(data.rejoinAttempts().failedToStart(event.reason()));
       case INITIALIZE, REWIND, CLONE ->
-          data.rejoinAttempts(data.rejoinAttempts().failed(event.reason(), now));
+          data.withRejoinAttempts(data.rejoinAttempts().failed(event.reason(), now));
       case FOLLOW, DETACH, FETCH_WAL, SAVE_WAL, PROMOTE, STOP, UPGRADE -> data;
     };
   }
@@ -411,14 +399,11 @@ public record Facts(
   }
 
   public Facts with(WitnessKnowledge next) {
-    return FactsBuilder.from(this).witnesses(next).build();
-  }
+    return withWitnesses(next); }
 
   private Facts with(Data next) {
-    return FactsBuilder.from(this).data(next).build();
-  }
+    return withData(next); }
 
   private Facts with(DatabaseHealth next) {
-    return FactsBuilder.from(this).health(next).build();
-  }
+    return withHealth(next); }
 }

@@ -122,7 +122,7 @@ public sealed interface Phase {
       Moment inquiredAt,
       Optional<Moment> leaving,
       Optional<CandidacyRequest> candidacyRequest)
-      implements InRecovery {
+      implements InRecovery , StandbyBuilder.With {
 
     @Override
     public boolean isRunning() {
@@ -179,22 +179,16 @@ public sealed interface Phase {
           .build();
     }
 
-    public Standby candidateAt(Moment then) {
-      return StandbyBuilder.from(this).candidateAt(then).build();
-    }
 
-    public Standby inquiredAt(Moment now) {
-      return StandbyBuilder.from(this).inquiredAt(now).build();
-    }
+
+
 
     public Standby leavingSince(Moment now) {
-      return StandbyBuilder.from(this).leaving(Optional.of(now)).build();
-    }
+      return withLeaving(Optional.of(now)); }
 
     /** Describes the standby after a planned stop was cancelled. */
     public Standby staying() {
-      return StandbyBuilder.from(this).leaving(Optional.empty()).build();
-    }
+      return withLeaving(Optional.empty()); }
 
     /** Describes the standby after a request to become a candidate. */
     public Standby candidacyRequest(Moment from, CandidacyRequest next) {
@@ -205,8 +199,7 @@ public sealed interface Phase {
     }
 
     public Standby withoutCandidacyRequest() {
-      return StandbyBuilder.from(this).candidacyRequest(Optional.empty()).build();
-    }
+      return withCandidacyRequest(Optional.empty()); }
 
     public boolean isCandidacyRequested(Moment now) {
       return candidacyRequest.filter(it -> now.isBefore(it.until())).isPresent();
@@ -248,14 +241,13 @@ public sealed interface Phase {
       Optional<Position> own,
       Map<MemberId, Answer.Detached> detachedStandbys,
       Moment until)
-      implements InRecovery {
+      implements InRecovery , ElectedBuilder.With {
     public Elected {
       detachedStandbys = Map.copyOf(detachedStandbys);
     }
 
     public Elected detached(Position position) {
-      return ElectedBuilder.from(this).own(Optional.of(position)).build();
-    }
+      return withOwn(Optional.of(position)); }
 
     public Elected detachedStandbys(MemberId member, Answer.Detached answer) {
       Map<MemberId, Answer.Detached> all = new HashMap<>(detachedStandbys);
@@ -311,7 +303,7 @@ public sealed interface Phase {
       ClusterStateUpdate update,
       Optional<PromotionRecord> promotion,
       Optional<VoteRound> renewal)
-      implements Writable {
+      implements Writable , PromotingBuilder.With {
     public static Promoting begin(ClusterStateUpdate election) {
       return new Promoting(
           PromotionStep.RECORDING_ELECTION, election, Optional.empty(), Optional.empty());
@@ -323,8 +315,7 @@ public sealed interface Phase {
     }
 
     public Promoting at(PromotionStep next) {
-      return PromotingBuilder.from(this).step(next).build();
-    }
+      return withStep(next); }
 
     public Promoting update(ClusterStateUpdate next) {
       return PromotingBuilder.from(this).update(next).renewal(Optional.empty()).build();
@@ -337,9 +328,7 @@ public sealed interface Phase {
           .build();
     }
 
-    public Promoting renewal(Optional<VoteRound> next) {
-      return PromotingBuilder.from(this).renewal(next).build();
-    }
+
   }
 
   /**
@@ -360,7 +349,7 @@ public sealed interface Phase {
       SyncReplication replication,
       ClientAccess access,
       Moment votersSince)
-      implements Writable, Serving {
+      implements Writable, Serving , PrimaryBuilder.With {
     @Override
     public ClusterState clusterState() {
       return update.map(ClusterStateUpdate::clusterState).orElse(committed);
@@ -380,13 +369,9 @@ public sealed interface Phase {
       return PrimaryBuilder.from(this).update(Optional.of(next)).renewal(Optional.empty()).build();
     }
 
-    public Primary renewal(Optional<VoteRound> next) {
-      return PrimaryBuilder.from(this).renewal(next).build();
-    }
 
-    public Primary replication(SyncReplication next) {
-      return PrimaryBuilder.from(this).replication(next).build();
-    }
+
+
 
     /**
      * Whether this is a lone primary (S11): the in-sync set is empty both in the cluster state in
@@ -397,9 +382,7 @@ public sealed interface Phase {
           && update.map(sent -> sent.clusterState().inSync().isEmpty()).orElse(true);
     }
 
-    public Primary access(ClientAccess next) {
-      return PrimaryBuilder.from(this).access(next).build();
-    }
+
   }
 
   /**
@@ -451,15 +434,14 @@ public sealed interface Phase {
       Optional<Event.Directory> made,
       Optional<VoteRound> votes,
       Moment until)
-      implements Writable, WithoutServer {
+      implements Writable, WithoutServer , UpgradingBuilder.With {
     @Override
     public ClusterState clusterState() {
       return update.clusterState();
     }
 
     public Upgrading update(ClusterStateUpdate next) {
-      return UpgradingBuilder.from(this).update(next).build();
-    }
+      return withUpdate(next); }
 
     public Upgrading electing(Event.Directory upgraded, VoteRound round) {
       return UpgradingBuilder.from(this)
@@ -469,14 +451,11 @@ public sealed interface Phase {
           .build();
     }
 
-    public Upgrading votes(Optional<VoteRound> round) {
-      return UpgradingBuilder.from(this).votes(round).build();
-    }
+
 
     /** Describes a rollback after every process of PostgreSQL has exited. */
     public Upgrading ended() {
-      return UpgradingBuilder.from(this).step(UpgradeStep.ELECTING).build();
-    }
+      return withStep(UpgradeStep.ELECTING); }
   }
 
   enum HandoverStep {
@@ -509,7 +488,7 @@ public sealed interface Phase {
       Optional<Moment> until,
       Optional<Moment> poolersUntil,
       Optional<UpgradeRequest> upgrade)
-      implements Serving {
+      implements Serving , HandingOverBuilder.With {
 
     public enum Expected {
       /** PostgreSQL makes checkpoints while it serves clients, so that the shutdown is short. */
@@ -544,8 +523,7 @@ public sealed interface Phase {
     }
 
     public HandingOver toUpgrade(UpgradeRequest request) {
-      return HandingOverBuilder.from(this).upgrade(Optional.of(request)).build();
-    }
+      return withUpgrade(Optional.of(request)); }
 
     public ClusterState clusterState() {
       return before.clusterState();
@@ -556,33 +534,26 @@ public sealed interface Phase {
       return before.access();
     }
 
-    public HandingOver before(Primary now) {
-      return HandingOverBuilder.from(this).before(now).build();
-    }
+
 
     public HandingOver expecting(Expected next) {
-      return HandingOverBuilder.from(this).server(next).build();
-    }
+      return withServer(next); }
 
     public HandingOver at(HandoverStep next, long asked) {
       return HandingOverBuilder.from(this).step(next).round(asked).build();
     }
 
     public HandingOver until(Moment then) {
-      return HandingOverBuilder.from(this).until(Optional.of(then)).build();
-    }
+      return withUntil(Optional.of(then)); }
 
     public HandingOver withoutDeadline() {
-      return HandingOverBuilder.from(this).until(Optional.empty()).build();
-    }
+      return withUntil(Optional.empty()); }
 
     public boolean isOverdue(Moment now) {
       return until.filter(now::isAfter).isPresent();
     }
 
-    public HandingOver poolersUntil(Optional<Moment> then) {
-      return HandingOverBuilder.from(this).poolersUntil(then).build();
-    }
+
 
     /**
      * Whether poolers should queue their clients. Clients that connect directly are still served.
@@ -591,9 +562,7 @@ public sealed interface Phase {
       return poolersUntil.isPresent();
     }
 
-    public HandingOver target(Optional<MemberId> next) {
-      return HandingOverBuilder.from(this).target(next).build();
-    }
+
 
     public HandingOver notified(MemberId member) {
       Set<MemberId> all = new HashSet<>(notified);

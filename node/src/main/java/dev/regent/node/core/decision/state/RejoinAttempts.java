@@ -34,7 +34,7 @@ public record RejoinAttempts(
     Optional<String> failure,
     Optional<Moment> retryAt,
     long discardedBytes,
-    Optional<String> kept) {
+    Optional<String> kept)  implements RejoinAttemptsBuilder.With {
   public static final RejoinAttempts NONE =
       new RejoinAttempts(
           0,
@@ -65,8 +65,7 @@ public record RejoinAttempts(
   private static final int MAX_REWINDS = 3;
 
   public RejoinAttempts rewinding() {
-    return RejoinAttemptsBuilder.from(this).rewinds(rewinds + 1).build();
-  }
+    return withRewinds(rewinds + 1); }
 
   /** Whether all attempts to rewind are used up. */
   public boolean areRewindsUsedUp() {
@@ -74,8 +73,7 @@ public record RejoinAttempts(
   }
 
   public RejoinAttempts restarting() {
-    return RejoinAttemptsBuilder.from(this).restarted(true).build();
-  }
+    return withRestarted(true); }
 
   public RejoinAttempts cloning(boolean thePrimary) {
     return RejoinAttemptsBuilder.from(this)
@@ -116,8 +114,7 @@ public record RejoinAttempts(
   }
 
   public RejoinAttempts withError(ProcessFailure newest) {
-    return RejoinAttemptsBuilder.from(this).lastError(Optional.of(newest)).build();
-  }
+    return withLastError(Optional.of(newest)); }
 
   public RejoinAttempts started() {
     return RejoinAttemptsBuilder.from(this).failedStarts(0).lastError(Optional.empty()).build();
@@ -142,12 +139,10 @@ public record RejoinAttempts(
   }
 
   public RejoinAttempts discarding(long bytes) {
-    return RejoinAttemptsBuilder.from(this).discardedBytes(bytes).build();
-  }
+    return withDiscardedBytes(bytes); }
 
   public RejoinAttempts keeping(Optional<String> reason) {
-    return RejoinAttemptsBuilder.from(this).kept(reason).build();
-  }
+    return withKept(reason); }
 
   public boolean isDue(Moment now) {
     return retryAt.filter(now::isBefore).isEmpty();

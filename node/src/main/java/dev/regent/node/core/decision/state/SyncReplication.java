@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision.state;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import java.util.Optional;
@@ -13,12 +14,12 @@ import java.util.Optional;
  * @param effectiveAfter an LSN that was read after the list had come into force
  * @param again when to retry a change that failed. The failed change may still have taken effect
  */
-public record SyncReplication(
+@RecordBuilder public record SyncReplication(
     InSyncSet syncStandbys,
     Optional<InSyncSet> pending,
     Optional<Lsn> effectiveAfter,
     Optional<Moment> again,
-    Standbys standbys) {
+    Standbys standbys)  implements SyncReplicationBuilder.With {
 
   /** Returns the initial state for a new primary, whose in-sync standbys have not connected yet. */
   public static SyncReplication unknown(InSyncSet list, Rules rules, Moment now) {
@@ -31,9 +32,7 @@ public record SyncReplication(
   }
 
   public SyncReplication pending(InSyncSet list) {
-    return new SyncReplication(
-        syncStandbys, Optional.of(list), effectiveAfter, Optional.empty(), standbys);
-  }
+    return SyncReplicationBuilder.from(this).pending(Optional.of(list)).again(Optional.empty()).build(); }
 
   public SyncReplication syncStandbys(InSyncSet list, Lsn after) {
     return new SyncReplication(
@@ -41,10 +40,7 @@ public record SyncReplication(
   }
 
   public SyncReplication withRetryAt(Moment then) {
-    return new SyncReplication(syncStandbys, pending, effectiveAfter, Optional.of(then), standbys);
-  }
+    return withAgain(Optional.of(then)); }
 
-  public SyncReplication standbys(Standbys next) {
-    return new SyncReplication(syncStandbys, pending, effectiveAfter, again, next);
-  }
+
 }

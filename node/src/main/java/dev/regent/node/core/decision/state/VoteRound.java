@@ -33,7 +33,7 @@ public record VoteRound(
     Map<MemberId, Answer.VoteGranted> granted,
     Map<MemberId, Refusal> refusals,
     Moment askedAt,
-    Moment until) {
+    Moment until)  implements VoteRoundBuilder.With {
 
   public enum Stage {
     /**
@@ -241,8 +241,7 @@ public record VoteRound(
   }
 
   private VoteRound elected() {
-    return VoteRoundBuilder.from(this).stage(Stage.ELECTED).build();
-  }
+    return withStage(Stage.ELECTED); }
 
   /** Whether this round can no longer succeed, or has timed out. */
   public boolean hasFailed(DecisionContext context) {
