@@ -1,30 +1,28 @@
 package dev.regent.node.http;
 
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import java.util.function.Function;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
@@ -34,9 +32,19 @@ import java.util.stream.StreamSupport;
  */
 public final class CommandDocument {
   /** Writes the components of a command as its keys, with plain values for names and epochs. */
-private static final ObjectMapper WRITER = JsonMapper.builder().addModule(new Jdk8Module()).addModule(new SimpleModule().addSerializer(MemberId.class, writtenAs(MemberId::name)).addSerializer(Epoch.class, writtenAs(Epoch::number)).addSerializer(Member.class, writtenAs(ListEntry::new))).disable(MapperFeature.AUTO_DETECT_IS_GETTERS).defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS)).build();
+  private static final ObjectMapper WRITER =
+      JsonMapper.builder()
+          .addModule(new Jdk8Module())
+          .addModule(
+              new SimpleModule()
+                  .addSerializer(MemberId.class, writtenAs(MemberId::name))
+                  .addSerializer(Epoch.class, writtenAs(Epoch::number))
+                  .addSerializer(Member.class, writtenAs(ListEntry::new)))
+          .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+          .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
+          .build();
 
-private CommandDocument() {}
+  private CommandDocument() {}
 
   /**
    * Parses a request body.
@@ -90,13 +98,46 @@ private CommandDocument() {}
 
   /** Returns the JSON that {@link #read} parses. */
   public static String write(OperatorCommand command) {
-    return WRITER.valueToTree(command).toString(); }
+    return WRITER.valueToTree(command).toString();
+  }
 
-private static <T> JsonSerializer<T> writtenAs(Function<T, Object> value) { return new JsonSerializer<>() { @Override public void serialize(T item, JsonGenerator out, SerializerProvider provider) throws IOException { provider.defaultSerializeValue(value.apply(item), out); } }; }
+  private static <T> JsonSerializer<T> writtenAs(Function<T, Object> value) {
+    return new JsonSerializer<>() {
+      @Override
+      public void serialize(T item, JsonGenerator out, SerializerProvider provider)
+          throws IOException {
+        provider.defaultSerializeValue(value.apply(item), out);
+      }
+    };
+  }
 
-/** A member with the same keys as in the configuration's member list. */
-@JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class) record ListEntry(String name, String role, String host, int port, int ringPort, int postgresPort, int managementPort, int priority, @JsonInclude(Include.NON_EMPTY) String site, @JsonInclude(Include.NON_DEFAULT) boolean nosync) {
-ListEntry(Member member) { this(member.name().name(), member.role() == Member.Role.DATA ? "data" : "arbiter", member.host(), member.port(), member.ringPort(), member.postgresPort(), member.managementPort(), member.priority(), member.site(), member.role() == Member.Role.DATA && !member.promotable()); } }
+  /** A member with the same keys as in the configuration's member list. */
+  @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
+  record ListEntry(
+      String name,
+      String role,
+      String host,
+      int port,
+      int ringPort,
+      int postgresPort,
+      int managementPort,
+      int priority,
+      @JsonInclude(Include.NON_EMPTY) String site,
+      @JsonInclude(Include.NON_DEFAULT) boolean nosync) {
+    ListEntry(Member member) {
+      this(
+          member.name().name(),
+          member.role() == Member.Role.DATA ? "data" : "arbiter",
+          member.host(),
+          member.port(),
+          member.ringPort(),
+          member.postgresPort(),
+          member.managementPort(),
+          member.priority(),
+          member.site(),
+          member.role() == Member.Role.DATA && !member.promotable());
+    }
+  }
 
   private static Member member(JsonNode member) {
     try {

@@ -7,6 +7,7 @@ import dev.regent.node.settings.NodeSettings.Management;
 import dev.regent.node.settings.NodeSettings.Management.Reading;
 import dev.regent.node.settings.NodeSettings.Replication;
 import dev.regent.node.settings.NodeSettings.Timing;
+import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.protocol.values.Member;
 import java.nio.file.Path;
 import java.time.Duration;

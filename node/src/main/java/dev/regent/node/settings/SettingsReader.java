@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValueFactory;
+import dev.regent.node.settings.syntax.Variables;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.settings.syntax.Variables;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.charset.Charset;

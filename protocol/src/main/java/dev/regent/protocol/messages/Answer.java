@@ -136,7 +136,7 @@ public sealed interface Answer {
       boolean heardPrimary,
       Optional<Position> walEnd,
       boolean starting)
-      implements WithRecord , KnownBuilder.With {
+      implements WithRecord, KnownBuilder.With {
     public Known {
       configured = List.copyOf(configured);
       walEnd = walEnd == null ? Optional.empty() : walEnd;
@@ -172,11 +172,13 @@ public sealed interface Answer {
 
     /** Adds the database that is to be adopted, if there is one. */
     public Known adopting(Optional<String> system) {
-      return withToAdopt(system); }
+      return withToAdopt(system);
+    }
 
     /** Adds the members in the sender's configuration. */
     public Known configured(List<MemberId> members) {
-      return withConfigured(members); }
+      return withConfigured(members);
+    }
 
     /** Adds how far the sender's WAL reaches. */
     public Known withWal(Optional<Position> end, boolean isStarting) {
@@ -185,11 +187,13 @@ public sealed interface Answer {
 
     /** Adds the lease that the witness last granted. */
     public Known leasing(long nanos) {
-      return withLeaseNanos(nanos); }
+      return withLeaseNanos(nanos);
+    }
 
     /** Adds whether the witness has acknowledged a heartbeat since its node started. */
     public Known heardPrimary(boolean heard) {
-      return withHeardPrimary(heard); }
+      return withHeardPrimary(heard);
+    }
   }
 
   /** The witness allows the sender of the request to form the gossip ring with this number. */

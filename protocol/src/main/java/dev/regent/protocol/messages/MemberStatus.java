@@ -154,16 +154,19 @@ public record MemberStatus(
    *
    * @param delayMicros how long the last confirmation of WAL took; 0 if unknown
    */
-@RecordBuilder   public record Standby(
+  @RecordBuilder
+  public record Standby(
       String applicationName,
       MemberId member,
       String state,
       Lsn confirmed,
       long lagBytes,
-      long delayMicros)  implements StandbyBuilder.With {
+      long delayMicros)
+      implements StandbyBuilder.With {
 
     /** Returns this standby with {@code delayMicros} set to the given delay. */
     public Standby delayed(Duration delay) {
-      return withDelayMicros(delay.toNanos() / 1000); }
+      return withDelayMicros(delay.toNanos() / 1000);
+    }
   }
 }

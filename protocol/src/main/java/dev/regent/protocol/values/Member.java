@@ -32,7 +32,8 @@ public record Member(
     int priority,
     boolean promotable,
     boolean leaving,
-    String site)  implements MemberBuilder.With {
+    String site)
+    implements MemberBuilder.With {
   /** Fills in the site, which older versions do not send. */
   public Member {
     site = site == null ? "" : site;
@@ -88,7 +89,14 @@ public record Member(
 
   /** Returns this member with the other's host and ports. */
   public Member withAddressOf(Member other) {
-    return MemberBuilder.from(this).host(other.host).port(other.port).ringPort(other.ringPort).postgresPort(other.postgresPort).managementPort(other.managementPort).build(); }
+    return MemberBuilder.from(this)
+        .host(other.host)
+        .port(other.port)
+        .ringPort(other.ringPort)
+        .postgresPort(other.postgresPort)
+        .managementPort(other.managementPort)
+        .build();
+  }
 
   /** Whether both members would use the same port of the same host. */
   public boolean sharesPortWith(Member other) {
@@ -103,9 +111,11 @@ public record Member(
 
   /** Returns this member with its site set to the given one. */
   public Member in(String place) {
-    return withSite(place); }
+    return withSite(place);
+  }
 
   /** Returns this member marked as being removed. */
   public Member asLeaving() {
-    return withLeaving(true); }
+    return withLeaving(true);
+  }
 }

@@ -1,7 +1,7 @@
 package dev.regent.protocol.values;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * A promotion: which member begins which timeline, and at which LSN (S13).
@@ -10,18 +10,21 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  *     had restarted since the old primary was last heard. A restore from a snapshot would then not
  *     have been noticed, so the failover does not prove that no commit was left behind (S16)
  */
-@RecordBuilder public record PromotionRecord(
+@RecordBuilder
+public record PromotionRecord(
     Epoch epoch,
     MemberId primary,
     int timeline,
     Lsn switchLsn,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unverified)  implements PromotionRecordBuilder.With {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unverified)
+    implements PromotionRecordBuilder.With {
   public PromotionRecord(Epoch epoch, MemberId primary, int timeline, Lsn switchLsn) {
     this(epoch, primary, timeline, switchLsn, false);
   }
 
   public PromotionRecord asUnverified() {
-    return withUnverified(true); }
+    return withUnverified(true);
+  }
 
   @Override
   public String toString() {

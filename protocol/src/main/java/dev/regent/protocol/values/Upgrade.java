@@ -21,7 +21,8 @@ public record Upgrade(
     Optional<Integer> to,
     Optional<DatabaseSystem> next,
     Optional<DatabaseSystem> former,
-    List<String> systems)  implements UpgradeBuilder.With {
+    List<String> systems)
+    implements UpgradeBuilder.With {
   /** The value of {@code to} while the primary switches to a restored database. */
   public static final int RESTORE = 0;
 
@@ -40,10 +41,12 @@ public record Upgrade(
   }
 
   Upgrade begun(int version) {
-    return UpgradeBuilder.from(this).to(Optional.of(version)).next(Optional.empty()).build(); }
+    return UpgradeBuilder.from(this).to(Optional.of(version)).next(Optional.empty()).build();
+  }
 
   Upgrade made(DatabaseSystem system) {
-    return withNext(Optional.of(system)); }
+    return withNext(Optional.of(system));
+  }
 
   /** Abandons the upgrade and keeps the current system. */
   Upgrade cancelled() {

@@ -1,12 +1,9 @@
 package dev.regent.node.cli.admin;
 
-import dev.regent.node.cli.command.Json;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -126,6 +123,6 @@ public final class RestartCommand extends ResultCommand {
     return status.members().stream().filter(row -> row.postgresAddress().isPresent()).toList();
   }
 
-/** The output of {@code --json}. */
-record Output(List<String> restarted) {}
+  /** The output of {@code --json}. */
+  record Output(List<String> restarted) {}
 }

@@ -1,10 +1,8 @@
 package dev.regent.node.cli.admin;
 
-import dev.regent.node.cli.command.Json;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.StartTime;
@@ -268,6 +266,6 @@ public final class SwitchoverCommand extends ResultCommand {
     return new PrimaryTerm(status.recordedPrimary(), status.recordedEpoch());
   }
 
-/** The output of {@code --json}. */
-record Output(String from, String to, long epoch, Optional<Long> outageMillis) {}
+  /** The output of {@code --json}. */
+  record Output(String from, String to, long epoch, Optional<Long> outageMillis) {}
 }

@@ -1,13 +1,9 @@
 package dev.regent.node.cli.view;
 
-import dev.regent.node.cli.command.Json;
-import java.util.Optional;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
@@ -18,6 +14,7 @@ import dev.regent.protocol.values.MemberId;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -188,7 +185,15 @@ public final class UrlCommand extends ConfiguredCommand {
         .toList();
   }
 
-  private static Output output(ConnectionUrls urls, String password) { return new Output(urls.jdbc(), urls.libpq(), urls.database(), urls.user(), urls.user().equals(DEFAULT_NAME) ? Optional.of(password) : Optional.empty(), urls.hosts()); }
+  private static Output output(ConnectionUrls urls, String password) {
+    return new Output(
+        urls.jdbc(),
+        urls.libpq(),
+        urls.database(),
+        urls.user(),
+        urls.user().equals(DEFAULT_NAME) ? Optional.of(password) : Optional.empty(),
+        urls.hosts());
+  }
 
   private static String text(ConnectionUrls urls, String password) {
     String known = "password  in the file %s on every data member\n".formatted(password);
@@ -202,6 +207,12 @@ public final class UrlCommand extends ConfiguredCommand {
         + (urls.proxied() || urls.userTimeoutSeconds() > 0 ? "" : PROXY_ADVICE);
   }
 
-/** The output of {@code --json}. */
-record Output(String jdbc, String libpq, String database, String user, Optional<String> passwordFile, List<String> hosts) {}
+  /** The output of {@code --json}. */
+  record Output(
+      String jdbc,
+      String libpq,
+      String database,
+      String user,
+      Optional<String> passwordFile,
+      List<String> hosts) {}
 }

@@ -1,5 +1,8 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.MembershipPolicy;
+import dev.regent.node.core.decision.primary.PrimaryCopy;
+import dev.regent.node.core.decision.primary.SuccessorPolicy;
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
@@ -423,11 +426,15 @@ final class CommandPolicy {
         .or(() -> SuccessorPolicy.health(context));
   }
 
-private static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) { return context
-          .decline(replyId, "the cluster is paused: run regent resume first", false)
-          .to(phase); }
+  private static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) {
+    return context
+        .decline(replyId, "the cluster is paused: run regent resume first", false)
+        .to(phase);
+  }
 
-private static Phase rejectAsNotPrimary(Phase phase, long replyId, DecisionContext context) { return context
-          .decline(replyId, "%s is not primary now".formatted(context.me()), true)
-          .to(phase); }
+  private static Phase rejectAsNotPrimary(Phase phase, long replyId, DecisionContext context) {
+    return context
+        .decline(replyId, "%s is not primary now".formatted(context.me()), true)
+        .to(phase);
+  }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.PrimaryCopy;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;

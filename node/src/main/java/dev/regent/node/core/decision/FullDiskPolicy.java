@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.SuccessorPolicy;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;

@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.PrimaryCopy;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.ForcedPromotion;

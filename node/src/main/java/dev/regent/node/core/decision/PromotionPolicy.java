@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.PrimaryCopy;
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
@@ -161,7 +162,8 @@ final class PromotionPolicy {
   private static Phase answered(Promoting phase, Event.Answered answer, DecisionContext context) {
     if (phase.renewal().isPresent()) {
       return renewed(
-          phase.withRenewal(phase.renewal().map(votes -> votes.answered(answer, context))), context);
+          phase.withRenewal(phase.renewal().map(votes -> votes.answered(answer, context))),
+          context);
     }
     Optional<ClusterStateUpdate> recorded = phase.update().answered(answer, context);
     if (recorded.isEmpty()) {

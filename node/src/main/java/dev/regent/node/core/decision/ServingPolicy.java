@@ -1,5 +1,11 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.ClientAccessPolicy;
+import dev.regent.node.core.decision.primary.ClusterStateChange;
+import dev.regent.node.core.decision.primary.InSyncPolicy;
+import dev.regent.node.core.decision.primary.MembershipPolicy;
+import dev.regent.node.core.decision.primary.SuccessorPolicy;
+import dev.regent.node.core.decision.primary.VoterPolicy;
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;

@@ -1,5 +1,7 @@
 package dev.regent.node.core.decision;
 
+import dev.regent.node.core.decision.primary.MembershipPolicy;
+import dev.regent.node.core.decision.primary.PrimaryCopy;
 import dev.regent.node.core.decision.state.Crashes;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;

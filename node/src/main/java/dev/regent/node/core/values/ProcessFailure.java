@@ -11,7 +11,9 @@ import java.util.List;
  *     in use, a full disk or a lack of memory
  * @param restartMayHelp whether a restart of PostgreSQL may help
  */
-@RecordBuilder public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp)  implements ProcessFailureBuilder.With {
+@RecordBuilder
+public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp)
+    implements ProcessFailureBuilder.With {
   private static final String WAL_REMOVED = "has already been removed";
 
   /**
@@ -50,11 +52,13 @@ import java.util.List;
    * failure.
    */
   public ProcessFailure withLimit() {
-    return withSentence(sentence + " (the primary keeps no more than its max_slot_wal_keep_size)"); }
+    return withSentence(sentence + " (the primary keeps no more than its max_slot_wal_keep_size)");
+  }
 
   /** Marks the failure as one that a restart may repair. */
   public ProcessFailure withRestart() {
-    return withRestartMayHelp(true); }
+    return withRestartMayHelp(true);
+  }
 
   /**
    * Classifies the last message of a process. Everything from the first double quote on is ignored,

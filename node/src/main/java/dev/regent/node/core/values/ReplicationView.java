@@ -1,8 +1,8 @@
 package dev.regent.node.core.values;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,8 @@ import java.util.Optional;
  * @param replayed on a standby, the replayed position; zero if it accepts no queries
  * @param remote on a standby whose primary is in another site, its replay delay and WAL source
  */
-@RecordBuilder public record ReplicationView(
+@RecordBuilder
+public record ReplicationView(
     boolean inRecovery,
     int timeline,
     Lsn lsn,
@@ -30,7 +31,8 @@ import java.util.Optional;
     boolean receiving,
     Lsn sourceEnd,
     Lsn replayed,
-    Remote remote)  implements ReplicationViewBuilder.With {
+    Remote remote)
+    implements ReplicationViewBuilder.With {
 
   /** Creates the view of a server that is not a remote standby. */
   public ReplicationView(
@@ -62,11 +64,13 @@ import java.util.Optional;
 
   /** Returns this view with the settings of a remote standby. */
   public ReplicationView following(Remote how) {
-    return withRemote(how); }
+    return withRemote(how);
+  }
 
   /** Returns this view marked as receiving WAL, even though no WAL receiver is streaming. */
   public ReplicationView asReceiving() {
-    return withReceiving(true); }
+    return withReceiving(true);
+  }
 
   /**
    * One replication session.
@@ -75,8 +79,10 @@ import java.util.Optional;
    * @param confirmed how far the standby has written, flushed or replayed WAL, depending on {@code
    *     synchronous_commit}
    */
-@RecordBuilder   public record Standby(
-      String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed)  implements StandbyBuilder.With {
+  @RecordBuilder
+  public record Standby(
+      String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed)
+      implements StandbyBuilder.With {
     /** Creates a standby whose replayed position equals its confirmed position. */
     public Standby(String applicationName, String state, Lsn confirmed, Lsn flushed) {
       this(applicationName, state, confirmed, flushed, confirmed);
@@ -87,7 +93,8 @@ import java.util.Optional;
      * replay.
      */
     public Standby confirmingReceipt() {
-      return withConfirmed(flushed); }
+      return withConfirmed(flushed);
+    }
 
     /** Whether the standby has caught up, and receives WAL as it is written. */
     public boolean isStreaming() {

@@ -1,9 +1,9 @@
 package dev.regent.node.observation.report;
 
 import dev.regent.node.core.decision.PossibleLoss;
-import dev.regent.node.core.decision.PrimaryCopy;
 import dev.regent.node.core.decision.SiteRestartPolicy;
 import dev.regent.node.core.decision.SnapshotPolicy;
+import dev.regent.node.core.decision.primary.PrimaryCopy;
 import dev.regent.node.core.decision.state.ClientAccess;
 import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Moment;

@@ -4,7 +4,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.catalog.DatabaseLocale;
 import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.postgres.config.FormerSettings;
-import dev.regent.node.postgres.process.LastLines;
+import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;

@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
  * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
  *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
-@RecordBuilder public record RuntimeSettings(
+@RecordBuilder
+public record RuntimeSettings(
     String primaryConninfo,
     String primarySlotName,
     String synchronousStandbyNames,
@@ -29,7 +30,8 @@ import java.util.regex.Pattern;
     String restoreCommand,
     String replayDelay,
     String retryInterval,
-    String clients)  implements RuntimeSettingsBuilder.With {
+    String clients)
+    implements RuntimeSettingsBuilder.With {
   public static final String CLIENTS = "regent.clients";
   public static final RuntimeSettings EMPTY = new RuntimeSettings("", "", "", "", "", "", "", "");
 
@@ -109,7 +111,8 @@ import java.util.regex.Pattern;
   }
 
   public RuntimeSettings delayed(String millis) {
-    return withReplayDelay(millis); }
+    return withReplayDelay(millis);
+  }
 
   /**
    * Removes the upstream. {@code synchronous_standby_names} is kept, because clearing it would
@@ -131,13 +134,19 @@ import java.util.regex.Pattern;
 
   /** Sets the standbys that confirm commits, and their slots. */
   public RuntimeSettings waitingFor(String names, String slots) {
-    return RuntimeSettingsBuilder.from(this).synchronousStandbyNames(names).synchronizedStandbySlots(slots).build(); }
+    return RuntimeSettingsBuilder.from(this)
+        .synchronousStandbyNames(names)
+        .synchronizedStandbySlots(slots)
+        .build();
+  }
 
   RuntimeSettings retryingAfter(String interval) {
-    return withRetryInterval(interval); }
+    return withRetryInterval(interval);
+  }
 
   public RuntimeSettings admitting(String order) {
-    return withClients(order); }
+    return withClients(order);
+  }
 
   /** Formats a line of a configuration file. */
   public static String line(String name, String value) {

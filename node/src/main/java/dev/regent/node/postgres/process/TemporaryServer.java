@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.log.LastLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,14 +1,15 @@
 package dev.regent.node.postgres.wal;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.protocol.values.Lsn;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * A WAL file, numbered and named as in PostgreSQL's {@code xlog_internal.h}.
  *
  * @param size in bytes, the same for all files of a cluster
  */
-@RecordBuilder public record WalSegment(int timeline, long number, int size)  implements WalSegmentBuilder.With {
+@RecordBuilder
+public record WalSegment(int timeline, long number, int size) implements WalSegmentBuilder.With {
   private static final long BYTES_PER_LOG_ID = 1L << 32;
 
   /** The segment that contains this position. */
@@ -40,10 +41,12 @@ import dev.regent.protocol.values.Lsn;
   }
 
   WalSegment next() {
-    return withNumber(number + 1); }
+    return withNumber(number + 1);
+  }
 
   WalSegment previous() {
-    return withNumber(number - 1); }
+    return withNumber(number - 1);
+  }
 
   /** The offset of a position in the file. */
   int offsetOf(Lsn lsn) {

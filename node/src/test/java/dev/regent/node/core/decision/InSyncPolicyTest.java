@@ -2,7 +2,8 @@ package dev.regent.node.core.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.InSyncPolicy.Step;
+import dev.regent.node.core.decision.primary.InSyncPolicy;
+import dev.regent.node.core.decision.primary.InSyncPolicy.Step;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import java.util.ArrayDeque;

@@ -6,6 +6,7 @@ import static dev.regent.node.core.decision.Fixtures.SLAVE;
 import static dev.regent.node.core.decision.Fixtures.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.core.decision.primary.VoterPolicy;
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.cli.command.Json;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.BackupException;
@@ -9,6 +8,7 @@ import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

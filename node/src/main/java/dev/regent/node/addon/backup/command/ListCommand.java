@@ -1,8 +1,5 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.cli.command.Json;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.Catalog;
@@ -10,7 +7,7 @@ import dev.regent.node.addon.backup.repository.Catalog.Range;
 import dev.regent.node.addon.backup.repository.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.protocol.text.PlainJson;
+import dev.regent.node.cli.command.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +32,14 @@ final class ListCommand extends RepositoryCommand {
     Repository repository = repository();
     Catalog catalog = repository.catalog();
     if (json) {
-      print(Json.line(new Output(repository.toString(), catalog.backups().stream().map(BackupOutput::of).toList(), catalog.ranges().stream().map(range -> new Period(range.from().toString(), range.until().toString())).toList())));
+      print(
+          Json.line(
+              new Output(
+                  repository.toString(),
+                  catalog.backups().stream().map(BackupOutput::of).toList(),
+                  catalog.ranges().stream()
+                      .map(range -> new Period(range.from().toString(), range.until().toString()))
+                      .toList())));
     } else if (catalog.backups().isEmpty()) {
       print("The repository %s has no backup.".formatted(repository));
     } else {
@@ -87,11 +91,9 @@ final class ListCommand extends RepositoryCommand {
         verified + (backup.hasPageErrors() ? ", has pages with wrong checksums" : ""));
   }
 
-  
+  /** The output of {@code --json}. */
+  record Output(String repository, List<BackupOutput> backups, List<Period> ranges) {}
 
-/** The output of {@code --json}. */
-record Output(String repository, List<BackupOutput> backups, List<Period> ranges) {}
-
-/** A period to which the cluster can be restored. */
-record Period(String from, String until) {}
+  /** A period to which the cluster can be restored. */
+  record Period(String from, String until) {}
 }

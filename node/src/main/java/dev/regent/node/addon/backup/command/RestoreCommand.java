@@ -1,7 +1,5 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.cli.command.Json;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Formats;
@@ -10,7 +8,7 @@ import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.addon.backup.restore.KeptCopies;
 import dev.regent.node.addon.backup.restore.Restored;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.protocol.text.PlainJson;
+import dev.regent.node.cli.command.Json;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
@@ -153,7 +151,12 @@ public final class RestoreCommand extends RepositoryCommand {
     KeptCopies.Connection copy = copies.keep(repository, plan(repository, target), this::progress);
     if (json) {
       print(
-          Json.line(new Kept(target.toString(), copies.directory(target).toString(), copy.socketDirectory().toString(), copy.user())));
+          Json.line(
+              new Kept(
+                  target.toString(),
+                  copies.directory(target).toString(),
+                  copy.socketDirectory().toString(),
+                  copy.user())));
     }
     say(
         "A read-only PostgreSQL as of %s is running on this member."
@@ -175,10 +178,10 @@ public final class RestoreCommand extends RepositoryCommand {
     if (time != null) {
       chosen.retainAll(List.of(copies.directory(target())));
     }
-    
+
     for (Path copy : chosen) {
       copies.remove(copy);
-      
+
       say("Removed " + copy + ".");
     }
     if (json) {
@@ -195,9 +198,9 @@ public final class RestoreCommand extends RepositoryCommand {
     }
   }
 
-/** The output of {@code --json}. */
-record Kept(String time, String directory, String host, String user) {}
+  /** The output of {@code --json}. */
+  record Kept(String time, String directory, String host, String user) {}
 
-/** The output of {@code --json}. */
-record Removed(List<String> removed) {}
+  /** The output of {@code --json}. */
+  record Removed(List<String> removed) {}
 }

@@ -1,15 +1,15 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.cli.command.Json;
-import java.util.Optional;
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 

@@ -8,7 +8,7 @@ import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.process.LastLines;
+import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,9 @@
 package dev.regent.node.addon.upgrade.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.cli.view.FindingText;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.PlainJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +77,6 @@ record CheckResult(
     return findings.stream().map(finding -> FindingText.of(finding).stripTrailing()).toList();
   }
 
-/** The output of {@code --json}. */
-record Output(int to, boolean possible, Optional<Long> outageMillis, List<Finding> findings) {}
+  /** The output of {@code --json}. */
+  record Output(int to, boolean possible, Optional<Long> outageMillis, List<Finding> findings) {}
 }

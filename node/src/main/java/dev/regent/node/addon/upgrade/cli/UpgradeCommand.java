@@ -1,11 +1,11 @@
 package dev.regent.node.addon.upgrade.cli;
 
-import dev.regent.node.cli.command.Json;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.admin.RepeatedRequest;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Terminal;
@@ -18,7 +18,6 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.PlainJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,7 +191,9 @@ public final class UpgradeCommand extends ResultCommand {
         endProgress();
         if (json) {
           print(
-              Json.line(new Upgraded(to, primary.member(), primary.postgres().orElse(""), blockedMillis, safe)));
+              Json.line(
+                  new Upgraded(
+                      to, primary.member(), primary.postgres().orElse(""), blockedMillis, safe)));
         }
         say("regent status lists any remaining work, such as a new backup");
         say(
@@ -244,7 +245,8 @@ public final class UpgradeCommand extends ResultCommand {
             primary -> {
               print(
                   json
-                      ? Json.line(new RolledBack(primary.member(), primary.postgres().orElse(""))) : "%s serves clients with PostgreSQL %s and the data from before the upgrade"
+                      ? Json.line(new RolledBack(primary.member(), primary.postgres().orElse("")))
+                      : "%s serves clients with PostgreSQL %s and the data from before the upgrade"
                           .formatted(primary.member(), primary.postgres().orElse("")));
               return ExitStatus.OK;
             })
@@ -267,10 +269,7 @@ public final class UpgradeCommand extends ResultCommand {
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
-    print(
-        json
-            ? Json.line(new Finished(true))
-            : "the data from before the upgrade is deleted");
+    print(json ? Json.line(new Finished(true)) : "the data from before the upgrade is deleted");
     return ExitStatus.OK;
   }
 
@@ -304,12 +303,12 @@ public final class UpgradeCommand extends ResultCommand {
     }
   }
 
-/** The output of {@code --json}. */
-record Upgraded(int to, String primary, String postgres, long blockedMillis, boolean inSync) {}
+  /** The output of {@code --json}. */
+  record Upgraded(int to, String primary, String postgres, long blockedMillis, boolean inSync) {}
 
-/** The output of {@code --json}. */
-record RolledBack(String primary, String postgres) {}
+  /** The output of {@code --json}. */
+  record RolledBack(String primary, String postgres) {}
 
-/** The output of {@code --json}. */
-record Finished(boolean finished) {}
+  /** The output of {@code --json}. */
+  record Finished(boolean finished) {}
 }

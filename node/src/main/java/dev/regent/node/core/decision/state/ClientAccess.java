@@ -12,19 +12,22 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * @param admittedUntil the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
-@RecordBuilder public record ClientAccess(boolean shown, Moment lease, Moment admittedUntil, boolean open)  implements ClientAccessBuilder.With {
+@RecordBuilder
+public record ClientAccess(boolean shown, Moment lease, Moment admittedUntil, boolean open)
+    implements ClientAccessBuilder.With {
   public static ClientAccess blocked(Moment now) {
     return new ClientAccess(false, now, now, false);
   }
 
   public ClientAccess shownNow() {
-    return withShown(true); }
+    return withShown(true);
+  }
 
   public ClientAccess lease(Moment until) {
-    return withLease(Moment.later(lease, until)); }
-
-
+    return withLease(Moment.later(lease, until));
+  }
 
   public ClientAccess changed(boolean isOpen) {
-    return withOpen(isOpen); }
+    return withOpen(isOpen);
+  }
 }

@@ -25,7 +25,8 @@ public record DatabaseHealth(
     String reason,
     boolean exited,
     boolean killed,
-    Crashes crashes)  implements DatabaseHealthBuilder.With {
+    Crashes crashes)
+    implements DatabaseHealthBuilder.With {
   public static final DatabaseHealth NONE =
       new DatabaseHealth(
           Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, Crashes.NONE);
@@ -70,7 +71,8 @@ public record DatabaseHealth(
   }
 
   public DatabaseHealth seenKilled() {
-    return withKilled(true); }
+    return withKilled(true);
+  }
 
   /** Clears the failed probes, because all processes of the probed server have exited. */
   public DatabaseHealth ended() {

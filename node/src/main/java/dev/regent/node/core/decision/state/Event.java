@@ -1,6 +1,5 @@
 package dev.regent.node.core.decision.state;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
@@ -16,6 +15,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -267,12 +267,14 @@ public sealed interface Event {
    *     belongs to another cluster
    * @param timelineStarts the LSN at which each timeline of its history began
    */
-@RecordBuilder   record Directory(
+  @RecordBuilder
+  record Directory(
       Optional<Copy> copy,
       Optional<String> systemId,
       Optional<BegunPromotion> promotion,
       Optional<String> foreignReason,
-      Map<Integer, Lsn> timelineStarts)  implements DirectoryBuilder.With {
+      Map<Integer, Lsn> timelineStarts)
+      implements DirectoryBuilder.With {
     /** There is no data directory. */
     public static final Directory ABSENT =
         new Directory(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -291,7 +293,8 @@ public sealed interface Event {
     }
 
     public Directory promoting(BegunPromotion begun) {
-      return withPromotion(Optional.of(begun)); }
+      return withPromotion(Optional.of(begun));
+    }
 
     Directory withTimeline(PromotionRecord promotion) {
       Map<Integer, Lsn> all = new HashMap<>(timelineStarts);

@@ -47,7 +47,8 @@ public record Facts(
     SiteCheck siteCheck,
     SnapshotCheck snapshotCheck,
     Optional<ForcedPromotion> forced,
-    long round)  implements FactsBuilder.With {
+    long round)
+    implements FactsBuilder.With {
 
   /** Whether the fence admits clients, and since when. */
   public record FenceReport(boolean open, Moment since) {
@@ -91,7 +92,8 @@ public record Facts(
       Moment shortageSince,
       Optional<Source> source,
       Lsn replayed,
-      ReplicationView.Remote remote)  implements DataBuilder.With {
+      ReplicationView.Remote remote)
+      implements DataBuilder.With {
 
     public Data of(Directory found) {
       return DataBuilder.from(this)
@@ -104,20 +106,13 @@ public record Facts(
       return DataBuilder.from(this).position(seen).receiving(nowReceiving).build();
     }
 
-
-
-
-
-
-
-
-
     public Data replayed(Lsn seen, ReplicationView.Remote how) {
       return DataBuilder.from(this).replayed(seen).remote(how).build();
     }
 
     public Data receivesOf(Source from) {
-      return withSource(Optional.of(from)); }
+      return withSource(Optional.of(from));
+    }
 
     public Data shortage(Optional<String> why, Moment now) {
       return DataBuilder.from(this)
@@ -312,10 +307,9 @@ public record Facts(
     return clusterState().filter(newest -> newest.epoch().isAfter(of.epoch())).isPresent();
   }
 
-
-
   public Facts asked() {
-    return withRound(round + 1); }
+    return withRound(round + 1);
+  }
 
   /**
    * Notes that read-only clients may be connected. They can connect as soon as the fence has been
@@ -399,11 +393,14 @@ public record Facts(
   }
 
   public Facts with(WitnessKnowledge next) {
-    return withWitnesses(next); }
+    return withWitnesses(next);
+  }
 
   private Facts with(Data next) {
-    return withData(next); }
+    return withData(next);
+  }
 
   private Facts with(DatabaseHealth next) {
-    return withHealth(next); }
+    return withHealth(next);
+  }
 }

@@ -122,7 +122,7 @@ public sealed interface Phase {
       Moment inquiredAt,
       Optional<Moment> leaving,
       Optional<CandidacyRequest> candidacyRequest)
-      implements InRecovery , StandbyBuilder.With {
+      implements InRecovery, StandbyBuilder.With {
 
     @Override
     public boolean isRunning() {
@@ -179,16 +179,14 @@ public sealed interface Phase {
           .build();
     }
 
-
-
-
-
     public Standby leavingSince(Moment now) {
-      return withLeaving(Optional.of(now)); }
+      return withLeaving(Optional.of(now));
+    }
 
     /** Describes the standby after a planned stop was cancelled. */
     public Standby staying() {
-      return withLeaving(Optional.empty()); }
+      return withLeaving(Optional.empty());
+    }
 
     /** Describes the standby after a request to become a candidate. */
     public Standby candidacyRequest(Moment from, CandidacyRequest next) {
@@ -199,7 +197,8 @@ public sealed interface Phase {
     }
 
     public Standby withoutCandidacyRequest() {
-      return withCandidacyRequest(Optional.empty()); }
+      return withCandidacyRequest(Optional.empty());
+    }
 
     public boolean isCandidacyRequested(Moment now) {
       return candidacyRequest.filter(it -> now.isBefore(it.until())).isPresent();
@@ -241,13 +240,14 @@ public sealed interface Phase {
       Optional<Position> own,
       Map<MemberId, Answer.Detached> detachedStandbys,
       Moment until)
-      implements InRecovery , ElectedBuilder.With {
+      implements InRecovery, ElectedBuilder.With {
     public Elected {
       detachedStandbys = Map.copyOf(detachedStandbys);
     }
 
     public Elected detached(Position position) {
-      return withOwn(Optional.of(position)); }
+      return withOwn(Optional.of(position));
+    }
 
     public Elected detachedStandbys(MemberId member, Answer.Detached answer) {
       Map<MemberId, Answer.Detached> all = new HashMap<>(detachedStandbys);
@@ -303,7 +303,7 @@ public sealed interface Phase {
       ClusterStateUpdate update,
       Optional<PromotionRecord> promotion,
       Optional<VoteRound> renewal)
-      implements Writable , PromotingBuilder.With {
+      implements Writable, PromotingBuilder.With {
     public static Promoting begin(ClusterStateUpdate election) {
       return new Promoting(
           PromotionStep.RECORDING_ELECTION, election, Optional.empty(), Optional.empty());
@@ -315,7 +315,8 @@ public sealed interface Phase {
     }
 
     public Promoting at(PromotionStep next) {
-      return withStep(next); }
+      return withStep(next);
+    }
 
     public Promoting update(ClusterStateUpdate next) {
       return PromotingBuilder.from(this).update(next).renewal(Optional.empty()).build();
@@ -327,8 +328,6 @@ public sealed interface Phase {
           .promotion(Optional.of(made))
           .build();
     }
-
-
   }
 
   /**
@@ -349,7 +348,7 @@ public sealed interface Phase {
       SyncReplication replication,
       ClientAccess access,
       Moment votersSince)
-      implements Writable, Serving , PrimaryBuilder.With {
+      implements Writable, Serving, PrimaryBuilder.With {
     @Override
     public ClusterState clusterState() {
       return update.map(ClusterStateUpdate::clusterState).orElse(committed);
@@ -369,10 +368,6 @@ public sealed interface Phase {
       return PrimaryBuilder.from(this).update(Optional.of(next)).renewal(Optional.empty()).build();
     }
 
-
-
-
-
     /**
      * Whether this is a lone primary (S11): the in-sync set is empty both in the cluster state in
      * force and in any newer revision that has been proposed.
@@ -381,8 +376,6 @@ public sealed interface Phase {
       return committed.inSync().isEmpty()
           && update.map(sent -> sent.clusterState().inSync().isEmpty()).orElse(true);
     }
-
-
   }
 
   /**
@@ -434,14 +427,15 @@ public sealed interface Phase {
       Optional<Event.Directory> made,
       Optional<VoteRound> votes,
       Moment until)
-      implements Writable, WithoutServer , UpgradingBuilder.With {
+      implements Writable, WithoutServer, UpgradingBuilder.With {
     @Override
     public ClusterState clusterState() {
       return update.clusterState();
     }
 
     public Upgrading update(ClusterStateUpdate next) {
-      return withUpdate(next); }
+      return withUpdate(next);
+    }
 
     public Upgrading electing(Event.Directory upgraded, VoteRound round) {
       return UpgradingBuilder.from(this)
@@ -451,11 +445,10 @@ public sealed interface Phase {
           .build();
     }
 
-
-
     /** Describes a rollback after every process of PostgreSQL has exited. */
     public Upgrading ended() {
-      return withStep(UpgradeStep.ELECTING); }
+      return withStep(UpgradeStep.ELECTING);
+    }
   }
 
   enum HandoverStep {
@@ -488,7 +481,7 @@ public sealed interface Phase {
       Optional<Moment> until,
       Optional<Moment> poolersUntil,
       Optional<UpgradeRequest> upgrade)
-      implements Serving , HandingOverBuilder.With {
+      implements Serving, HandingOverBuilder.With {
 
     public enum Expected {
       /** PostgreSQL makes checkpoints while it serves clients, so that the shutdown is short. */
@@ -523,7 +516,8 @@ public sealed interface Phase {
     }
 
     public HandingOver toUpgrade(UpgradeRequest request) {
-      return withUpgrade(Optional.of(request)); }
+      return withUpgrade(Optional.of(request));
+    }
 
     public ClusterState clusterState() {
       return before.clusterState();
@@ -534,26 +528,25 @@ public sealed interface Phase {
       return before.access();
     }
 
-
-
     public HandingOver expecting(Expected next) {
-      return withServer(next); }
+      return withServer(next);
+    }
 
     public HandingOver at(HandoverStep next, long asked) {
       return HandingOverBuilder.from(this).step(next).round(asked).build();
     }
 
     public HandingOver until(Moment then) {
-      return withUntil(Optional.of(then)); }
+      return withUntil(Optional.of(then));
+    }
 
     public HandingOver withoutDeadline() {
-      return withUntil(Optional.empty()); }
+      return withUntil(Optional.empty());
+    }
 
     public boolean isOverdue(Moment now) {
       return until.filter(now::isAfter).isPresent();
     }
-
-
 
     /**
      * Whether poolers should queue their clients. Clients that connect directly are still served.
@@ -561,8 +554,6 @@ public sealed interface Phase {
     public boolean asksPoolersToPause() {
       return poolersUntil.isPresent();
     }
-
-
 
     public HandingOver notified(MemberId member) {
       Set<MemberId> all = new HashSet<>(notified);

@@ -34,7 +34,8 @@ public record RejoinAttempts(
     Optional<String> failure,
     Optional<Moment> retryAt,
     long discardedBytes,
-    Optional<String> kept)  implements RejoinAttemptsBuilder.With {
+    Optional<String> kept)
+    implements RejoinAttemptsBuilder.With {
   public static final RejoinAttempts NONE =
       new RejoinAttempts(
           0,
@@ -65,7 +66,8 @@ public record RejoinAttempts(
   private static final int MAX_REWINDS = 3;
 
   public RejoinAttempts rewinding() {
-    return withRewinds(rewinds + 1); }
+    return withRewinds(rewinds + 1);
+  }
 
   /** Whether all attempts to rewind are used up. */
   public boolean areRewindsUsedUp() {
@@ -73,7 +75,8 @@ public record RejoinAttempts(
   }
 
   public RejoinAttempts restarting() {
-    return withRestarted(true); }
+    return withRestarted(true);
+  }
 
   public RejoinAttempts cloning(boolean thePrimary) {
     return RejoinAttemptsBuilder.from(this)
@@ -114,7 +117,8 @@ public record RejoinAttempts(
   }
 
   public RejoinAttempts withError(ProcessFailure newest) {
-    return withLastError(Optional.of(newest)); }
+    return withLastError(Optional.of(newest));
+  }
 
   public RejoinAttempts started() {
     return RejoinAttemptsBuilder.from(this).failedStarts(0).lastError(Optional.empty()).build();
@@ -139,10 +143,12 @@ public record RejoinAttempts(
   }
 
   public RejoinAttempts discarding(long bytes) {
-    return withDiscardedBytes(bytes); }
+    return withDiscardedBytes(bytes);
+  }
 
   public RejoinAttempts keeping(Optional<String> reason) {
-    return withKept(reason); }
+    return withKept(reason);
+  }
 
   public boolean isDue(Moment now) {
     return retryAt.filter(now::isBefore).isEmpty();

@@ -1,8 +1,8 @@
 package dev.regent.node.core.decision.state;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
@@ -14,12 +14,14 @@ import java.util.Optional;
  * @param effectiveAfter an LSN that was read after the list had come into force
  * @param again when to retry a change that failed. The failed change may still have taken effect
  */
-@RecordBuilder public record SyncReplication(
+@RecordBuilder
+public record SyncReplication(
     InSyncSet syncStandbys,
     Optional<InSyncSet> pending,
     Optional<Lsn> effectiveAfter,
     Optional<Moment> again,
-    Standbys standbys)  implements SyncReplicationBuilder.With {
+    Standbys standbys)
+    implements SyncReplicationBuilder.With {
 
   /** Returns the initial state for a new primary, whose in-sync standbys have not connected yet. */
   public static SyncReplication unknown(InSyncSet list, Rules rules, Moment now) {
@@ -32,7 +34,11 @@ import java.util.Optional;
   }
 
   public SyncReplication pending(InSyncSet list) {
-    return SyncReplicationBuilder.from(this).pending(Optional.of(list)).again(Optional.empty()).build(); }
+    return SyncReplicationBuilder.from(this)
+        .pending(Optional.of(list))
+        .again(Optional.empty())
+        .build();
+  }
 
   public SyncReplication syncStandbys(InSyncSet list, Lsn after) {
     return new SyncReplication(
@@ -40,7 +46,6 @@ import java.util.Optional;
   }
 
   public SyncReplication withRetryAt(Moment then) {
-    return withAgain(Optional.of(then)); }
-
-
+    return withAgain(Optional.of(then));
+  }
 }

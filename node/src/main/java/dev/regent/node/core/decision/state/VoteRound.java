@@ -33,7 +33,8 @@ public record VoteRound(
     Map<MemberId, Answer.VoteGranted> granted,
     Map<MemberId, Refusal> refusals,
     Moment askedAt,
-    Moment until)  implements VoteRoundBuilder.With {
+    Moment until)
+    implements VoteRoundBuilder.With {
 
   public enum Stage {
     /**
@@ -241,7 +242,8 @@ public record VoteRound(
   }
 
   private VoteRound elected() {
-    return withStage(Stage.ELECTED); }
+    return withStage(Stage.ELECTED);
+  }
 
   /** Whether this round can no longer succeed, or has timed out. */
   public boolean hasFailed(DecisionContext context) {

@@ -2,6 +2,7 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;

@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
@@ -23,13 +23,13 @@ import java.util.Set;
  * marked as leaving, it is removed from the voters and the in-sync set, and finally it is removed
  * from the member list.
  */
-final class MembershipPolicy {
+public final class MembershipPolicy {
   private MembershipPolicy() {}
 
   private static final int MIN_DATA_MEMBERS = 2;
 
   /** The member list with the added member; the current list if there is nothing to do. */
-  static MemberList wanted(OperatorCommand.Add command, DecisionContext context) {
+  public static MemberList wanted(OperatorCommand.Add command, DecisionContext context) {
     return context.rules().memberList().with(command.member());
   }
 
@@ -37,7 +37,7 @@ final class MembershipPolicy {
    * The member list in which the member is marked as leaving; the current list if there is nothing
    * to do.
    */
-  static MemberList wanted(OperatorCommand.Remove command, DecisionContext context) {
+  public static MemberList wanted(OperatorCommand.Remove command, DecisionContext context) {
     MemberList now = context.rules().memberList();
     return now.member(command.member())
         .map(configured -> now.with(configured.asLeaving()))
@@ -45,7 +45,7 @@ final class MembershipPolicy {
   }
 
   /** The member list with the arbiter's new address. */
-  static MemberList wanted(OperatorCommand.Move command, DecisionContext context) {
+  public static MemberList wanted(OperatorCommand.Move command, DecisionContext context) {
     MemberList now = context.rules().memberList();
     return now.member(command.member())
         .map(before -> now.with(MemberBuilder.from(before).host(command.host()).build()))
@@ -56,7 +56,7 @@ final class MembershipPolicy {
    * Why the arbiter cannot be moved; empty if it can. An arbiter does not vote while it is being
    * moved, so the other voters must form a majority without it.
    */
-  static Optional<String> objection(
+  public static Optional<String> objection(
       OperatorCommand.Move command, Primary primary, DecisionContext context) {
     MemberId member = command.member();
     Optional<Member> before = context.rules().memberList().member(member);
@@ -93,7 +93,7 @@ final class MembershipPolicy {
    * Why the member cannot be added; empty if it can. A member that is being removed may be added
    * again.
    */
-  static Optional<String> objection(OperatorCommand.Add command, DecisionContext context) {
+  public static Optional<String> objection(OperatorCommand.Add command, DecisionContext context) {
     Member configured = command.member();
     Optional<Member> before = context.rules().memberList().member(configured.name());
     if (before.filter(it -> it.role() != configured.role()).isPresent()) {
@@ -123,7 +123,7 @@ final class MembershipPolicy {
   }
 
   /** Why the member cannot be removed; empty if it can. */
-  static Optional<String> objection(
+  public static Optional<String> objection(
       OperatorCommand.Remove command, Primary primary, DecisionContext context) {
     MemberId member = command.member();
     if (member.equals(context.me())) {
@@ -167,7 +167,7 @@ final class MembershipPolicy {
    * Returns empty if there is no such member, or if the voters changed within the last lease
    * period.
    */
-  static Optional<MemberList> next(Primary phase, DecisionContext context) {
+  public static Optional<MemberList> next(Primary phase, DecisionContext context) {
     if (!phase.votersSince().isOlderThan(context.rules().lease(), context.now())) {
       return Optional.empty();
     }
@@ -193,7 +193,7 @@ final class MembershipPolicy {
         || clusterState.inSync().copyOf(member).isPresent();
   }
 
-  static Primary change(Primary phase, MemberList next, DecisionContext context) {
+  public static Primary change(Primary phase, MemberList next, DecisionContext context) {
     context.log("changing the members to %s", next);
     return phase.update(ClusterStateUpdate.begin(phase.committed().withMemberList(next), context));
   }
@@ -201,7 +201,7 @@ final class MembershipPolicy {
   /**
    * Whether this node was removed from the cluster, and is neither a voter nor in sync any more.
    */
-  static boolean isRemovalComplete(DecisionContext context) {
+  public static boolean isRemovalComplete(DecisionContext context) {
     boolean marked = !context.rules().isMember() || context.rules().isLeaving(context.me());
     return marked
         && context

@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.protocol.values.ClusterState;
@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Describes a new revision of the cluster state in sentences for the operator's log. */
-final class ClusterStateChange {
+public final class ClusterStateChange {
   private ClusterStateChange() {}
 
   /** Describes changes of epoch, in-sync set and voters; other changes are logged elsewhere. */
-  static List<String> describe(ClusterState before, ClusterState now, Rules rules) {
+  public static List<String> describe(ClusterState before, ClusterState now, Rules rules) {
     List<String> sentences = new ArrayList<>();
     if (!now.epoch().equals(before.epoch())) {
       sentences.add("re-elected primary for epoch %s".formatted(now.epoch()));
@@ -30,7 +30,7 @@ final class ClusterStateChange {
   }
 
   /** Describes which standbys can take over from a new primary. */
-  static String standbys(ClusterState clusterState, Rules rules) {
+  public static String standbys(ClusterState clusterState, Rules rules) {
     if (!clusterState.inSync().isEmpty()) {
       return "in sync: " + names(members(clusterState.inSync().copies()));
     }

@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.process;
+package dev.regent.node.postgres.log;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,11 +31,11 @@ public final class LastLines {
     return all.reason();
   }
 
-  synchronized void clear() {
+  public synchronized void clear() {
     lines.clear();
   }
 
-  synchronized void add(String line) {
+  public synchronized void add(String line) {
     if (lines.size() == MAX_LINES) {
       lines.removeFirst();
     }
@@ -43,7 +43,7 @@ public final class LastLines {
   }
 
   /** The errors with their hints; all lines if there are no errors. */
-  synchronized String reason() {
+  public synchronized String reason() {
     List<String> reasons = new ArrayList<>();
     boolean isReason = false;
     for (String line : lines) {
@@ -56,7 +56,7 @@ public final class LastLines {
   }
 
   /** The message before the last line, with its detail if it has one. */
-  synchronized String beforeLast() {
+  public synchronized String beforeLast() {
     return lines.stream()
         .skip(Math.max(0, lines.size() - 3))
         .limit(2)

@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
@@ -13,10 +13,10 @@ import java.util.Optional;
  * <p>The design follows Patroni's quorum resolver: a pure function returns the next step, and every
  * step is checked against the invariant in {@code covers}.
  */
-final class InSyncPolicy {
+public final class InSyncPolicy {
   private InSyncPolicy() {}
 
-  sealed interface Step {
+  public sealed interface Step {
     /** Set {@code synchronous_standby_names} to this list. */
     record SetSyncStandbys(InSyncSet list) implements Step {}
 
@@ -33,7 +33,7 @@ final class InSyncPolicy {
    * @param set the in-sync set R of a cluster state that may be in force, with its number of
    *     confirmations kR
    */
-  static boolean covers(InSyncSet list, InSyncSet set) {
+  public static boolean covers(InSyncSet list, InSyncSet set) {
     long strangers = list.copies().stream().filter(copy -> !set.contains(copy)).count();
     // An empty set is always safe, because no standby can be elected.
     return set.isEmpty() || list.acks() - strangers >= set.acks();
@@ -47,7 +47,7 @@ final class InSyncPolicy {
    * @param acks how many should confirm a commit; fewer if there are fewer copies
    * @return empty when there is nothing to do
    */
-  static Optional<Step> next(InSyncSet record, InSyncSet list, List<Copy> wanted, int acks) {
+  public static Optional<Step> next(InSyncSet record, InSyncSet list, List<Copy> wanted, int acks) {
     return candidate(record, list, InSyncSet.of(wanted, acks))
         .filter(
             step ->

@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
@@ -16,14 +16,14 @@ import java.util.Set;
  * are at least three. If there are only two, just one of them votes, because with two voters the
  * loss of either would leave no majority. S1 in docs/design/elections.md explains why this is safe.
  */
-final class VoterPolicy {
+public final class VoterPolicy {
   private VoterPolicy() {}
 
   /** The smallest number of voters that still has a majority after losing one voter. */
   static final int MIN_VOTERS = 3;
 
   /** What to do about the list of voters. */
-  sealed interface Change {
+  public sealed interface Change {
     /** The voters stay as they are, because no change is needed or possible now. */
     record None() implements Change {}
 
@@ -39,7 +39,7 @@ final class VoterPolicy {
    * After one change, every new majority still includes a voter that granted the current lease.
    * After two changes that is no longer certain.
    */
-  static Change change(Primary phase, MemberId soleVoter, DecisionContext context) {
+  public static Change change(Primary phase, MemberId soleVoter, DecisionContext context) {
     if (phase.committed().paused()) {
       return new Change.None();
     }
@@ -52,7 +52,7 @@ final class VoterPolicy {
         : new Change.Later();
   }
 
-  static Primary apply(Primary phase, Voters next, DecisionContext context) {
+  public static Primary apply(Primary phase, Voters next, DecisionContext context) {
     logChange(phase.committed().voters(), next, context);
     return phase.update(ClusterStateUpdate.begin(phase.committed().withVoters(next), context));
   }
@@ -84,7 +84,7 @@ final class VoterPolicy {
    * all other changes. A new revision proposes the current voters again. The two lists of voters
    * differ by only one member, so the proof of S1 still holds.
    */
-  static Primary withdrawn(Primary phase, DecisionContext context) {
+  public static Primary withdrawn(Primary phase, DecisionContext context) {
     Voters inForce = phase.committed().voters();
     Optional<ClusterStateUpdate> unrecorded =
         phase
@@ -110,7 +110,7 @@ final class VoterPolicy {
    *
    * @param soleVoter the only voter when just two members are left
    */
-  static Optional<Voters> next(Voters current, MemberId soleVoter, DecisionContext context) {
+  public static Optional<Voters> next(Voters current, MemberId soleVoter, DecisionContext context) {
     Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
     answering.add(context.me());
     Set<MemberId> eligible = eligible(current, answering, context);

@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.process;
+package dev.regent.node.postgres.log;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -11,7 +11,7 @@ import java.util.Set;
  * message is passed on once every five seconds, which is PostgreSQL's default retry interval. Not
  * thread-safe.
  */
-final class RetryMessages {
+public final class RetryMessages {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Set<String> seen = new HashSet<>();
@@ -19,7 +19,7 @@ final class RetryMessages {
   private boolean repeated;
 
   /** Whether this line belongs to a message that was logged a moment ago. */
-  boolean isRepeated(String line, long nowNanos) {
+  public boolean isRepeated(String line, long nowNanos) {
     if (line.startsWith("\t")) {
       return repeated;
     }

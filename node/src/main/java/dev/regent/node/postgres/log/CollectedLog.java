@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.process;
+package dev.regent.node.postgres.log;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads PostgreSQL's log from files, if the operator has enabled {@code logging_collector}. */
-final class CollectedLog {
+public final class CollectedLog {
   /** The file in which PostgreSQL lists its current log files. */
   private static final String CURRENT = "current_logfiles";
 
@@ -43,7 +43,7 @@ final class CollectedLog {
    *
    * @param reader receives each line in the format of PostgreSQL's standard output
    */
-  CollectedLog(Path data, Consumer<String> reader) throws IOException {
+  public CollectedLog(Path data, Consumer<String> reader) throws IOException {
     this.data = data;
     this.reader = reader;
     this.records = new LogRecords("", reader);
@@ -60,7 +60,7 @@ final class CollectedLog {
   }
 
   /** Reads new lines as long as the condition holds. */
-  void follow(BooleanSupplier wanted) {
+  public void follow(BooleanSupplier wanted) {
     try {
       while (wanted.getAsBoolean()) {
         readNewLines();
@@ -73,7 +73,7 @@ final class CollectedLog {
   }
 
   /** Reads the lines that were added since the last call. */
-  synchronized void readNewLines() {
+  public synchronized void readNewLines() {
     try {
       readAll();
     } catch (IOException e) {

@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.process;
+package dev.regent.node.postgres.log;
 
 import dev.regent.node.core.values.ProcessFailure;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param writer the beginning of the line, as set by {@code log_line_prefix}
  */
-record LogLine(String writer, String severity, String message) {
+public record LogLine(String writer, String severity, String message) {
   /** Matches the first line of a message. PostgreSQL begins all further lines with a tab. */
   private static final Pattern LINE =
       Pattern.compile(
@@ -35,12 +35,12 @@ record LogLine(String writer, String severity, String message) {
       Pattern.compile("^\\d{4}-\\d\\d-\\d\\d [\\d:.]+ \\S+ (?=\\[)");
 
   /** Removes the timestamp, so that a failure that repeats is reported with the same text. */
-  static String withoutTime(String line) {
+  public static String withoutTime(String line) {
     return TIME.matcher(line).replaceFirst("");
   }
 
   /** Parses a line; empty if it does not begin a message. */
-  static Optional<LogLine> parse(String line) {
+  public static Optional<LogLine> parse(String line) {
     Matcher matcher = LINE.matcher(withoutTime(line));
     return matcher.find()
         ? Optional.of(new LogLine(matcher.group(1), matcher.group(2), matcher.group(3)))
@@ -48,7 +48,7 @@ record LogLine(String writer, String severity, String message) {
   }
 
   /** Whether the line comes from the process that replays WAL or the one that receives it. */
-  boolean isOfRecovery() {
+  public boolean isOfRecovery() {
     return RECOVERY.matcher(writer).matches();
   }
 
@@ -57,7 +57,7 @@ record LogLine(String writer, String severity, String message) {
   }
 
   /** The failure of one of the server's own processes, if the line reports one. */
-  Optional<ProcessFailure> failure() {
+  public Optional<ProcessFailure> failure() {
     boolean ends = severity.equals("FATAL") || severity.equals("PANIC");
     return ends && isOfServer() ? Optional.of(ProcessFailure.of(message)) : Optional.empty();
   }
@@ -66,7 +66,7 @@ record LogLine(String writer, String severity, String message) {
    * Whether the line indicates that the replication state has changed: it comes from a WAL sender,
    * or it reports that the primary has ended the stream.
    */
-  boolean isOfReplication() {
+  public boolean isOfReplication() {
     return WALSENDER.matcher(writer).matches()
         || (isOfServer() && message.startsWith(UPSTREAM_ENDED));
   }
@@ -75,7 +75,7 @@ record LogLine(String writer, String severity, String message) {
    * Whether the server reports that it could not load new certificates. The line before has the
    * reason.
    */
-  boolean saysThatCertificateIsOld() {
+  public boolean saysThatCertificateIsOld() {
     return isOfServer() && message.equals(OLD_CERTIFICATE);
   }
 }

@@ -1,15 +1,15 @@
-package dev.regent.node.settings;
+package dev.regent.node.settings.syntax;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
 /** Suggests the correct spelling of a mistyped word. */
-final class Spelling {
+public final class Spelling {
   private Spelling() {}
 
   /** Returns the most similar word, or empty if no word is similar enough. */
-  static Optional<String> closest(String written, Collection<String> words) {
+  public static Optional<String> closest(String written, Collection<String> words) {
     return words.stream()
         .min(Comparator.comparingInt(word -> distance(written, word)))
         .filter(word -> distance(written, word) <= Math.max(1, word.length() / 3));

@@ -1,4 +1,4 @@
-package dev.regent.node.settings;
+package dev.regent.node.settings.syntax;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Substitutes environment variables. An empty {@code REGENT_…} variable counts as unset, as it does
  * in docker-compose.yml.
  */
-record Variables(ConfigObject environment) implements ConfigResolver {
-  Config resolve(Config config) {
+public record Variables(ConfigObject environment) implements ConfigResolver {
+  public Config resolve(Config config) {
     if (environment.keySet().stream().noneMatch(this::countsAsUnset)) {
       return config.resolve();
     }

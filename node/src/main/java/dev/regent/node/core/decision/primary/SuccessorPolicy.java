@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.node.core.decision.state.DatabaseHealth;
 import dev.regent.node.core.decision.state.DecisionContext;
@@ -15,24 +15,24 @@ import java.util.Optional;
  * Chooses the standby that can take over from this primary without losing commits, and says why
  * others cannot.
  */
-final class SuccessorPolicy {
+public final class SuccessorPolicy {
   private SuccessorPolicy() {}
 
   /**
    * The member that should be the only voter if two members are left and this primary is stopping.
    * That is the successor, which can then elect itself. Without a successor it is this member.
    */
-  static MemberId soleVoter(Primary phase, DecisionContext context) {
+  public static MemberId soleVoter(Primary phase, DecisionContext context) {
     return successor(phase, context).orElse(context.me());
   }
 
   /** The standby that takes over when this node stops; empty during a pause. */
-  static Optional<MemberId> successor(Primary phase, DecisionContext context) {
+  public static Optional<MemberId> successor(Primary phase, DecisionContext context) {
     return phase.committed().paused() ? Optional.empty() : target(phase, context);
   }
 
   /** The in-sync standby that has confirmed the most WAL. Among equals the higher priority wins. */
-  static Optional<MemberId> target(Primary phase, DecisionContext context) {
+  public static Optional<MemberId> target(Primary phase, DecisionContext context) {
     Standbys standbys = phase.replication().standbys();
     return phase.committed().inSync().copies().stream()
         .filter(copy -> standbys.fault(copy, context.rules()).isEmpty())
@@ -47,13 +47,14 @@ final class SuccessorPolicy {
    * Whether no change of the cluster state is pending. A revision that is stuck at this member's
    * own witness does not count, because no other witness has seen it.
    */
-  static boolean isSettled(Primary primary, DecisionContext context) {
+  public static boolean isSettled(Primary primary, DecisionContext context) {
     return primary.update().filter(it -> !it.isStuck(context)).isEmpty()
         && primary.renewal().isEmpty();
   }
 
   /** Why an accepted switchover would lose commits or stall now; empty if it would not. */
-  static Optional<String> hindrance(MemberId target, Primary primary, DecisionContext context) {
+  public static Optional<String> hindrance(
+      MemberId target, Primary primary, DecisionContext context) {
     return health(context).or(() -> objection(target, primary, context));
   }
 
@@ -61,7 +62,7 @@ final class SuccessorPolicy {
    * Why PostgreSQL is not healthy enough for a handover; empty if it is. Failed probes do not count
    * if the disk is full, because that is a reason to hand over.
    */
-  static Optional<String> health(DecisionContext context) {
+  public static Optional<String> health(DecisionContext context) {
     DatabaseHealth health = context.facts().health();
     return health
         .since()
@@ -70,7 +71,8 @@ final class SuccessorPolicy {
   }
 
   /** Why the member cannot take over without a loss or a delay; empty if it can. */
-  static Optional<String> objection(MemberId target, Primary primary, DecisionContext context) {
+  public static Optional<String> objection(
+      MemberId target, Primary primary, DecisionContext context) {
     if (target.equals(context.me())) {
       return Optional.of("%s is already the primary".formatted(target));
     }
@@ -103,7 +105,7 @@ final class SuccessorPolicy {
    * Whether the reason for rejecting this member as a successor may be temporary. Gossip notices a
    * standby's return some seconds later than replication does.
    */
-  static boolean mayBeTemporary(MemberId target, DecisionContext context) {
+  public static boolean mayBeTemporary(MemberId target, DecisionContext context) {
     return context.facts().lost().contains(target) || canTakeOverOnceCaughtUp(target, context);
   }
 
@@ -182,7 +184,7 @@ final class SuccessorPolicy {
    * The successor's data directory. A successor in this site must be in sync, and a successor in
    * another site must be streaming; otherwise the result is empty.
    */
-  static Optional<Copy> copyOf(MemberId target, Primary primary, DecisionContext context) {
+  public static Optional<Copy> copyOf(MemberId target, Primary primary, DecisionContext context) {
     return context.rules().isRemote(target)
         ? primary.replication().standbys().streaming(target)
         : primary.committed().inSync().copyOf(target);

@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.process;
+package dev.regent.node.postgres.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

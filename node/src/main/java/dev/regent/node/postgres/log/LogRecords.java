@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.process;
+package dev.regent.node.postgres.log;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * Converts a log file in plain, CSV or JSON format to lines in the format of PostgreSQL's stderr
  * log. Long fields are truncated. Text that a client supplies cannot start a new record.
  */
-final class LogRecords {
+public final class LogRecords {
   private static final int MAX_LENGTH = 4096;
   private static final int LONGEST_JSON = 1 << 20;
   private static final char SEPARATOR = '\u001f';
@@ -35,14 +35,14 @@ final class LogRecords {
    *
    * @param file the file name, whose extension determines the format
    */
-  LogRecords(String file, Consumer<String> reader) {
+  public LogRecords(String file, Consumer<String> reader) {
     this.csv = file.endsWith(".csv");
     this.json = file.endsWith(".json");
     this.reader = reader;
   }
 
   /** Reads the next part of the file, which may end anywhere. */
-  void add(String text) {
+  public void add(String text) {
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
       if (csv && each == '"') {

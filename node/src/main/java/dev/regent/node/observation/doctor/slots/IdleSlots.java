@@ -1,4 +1,4 @@
-package dev.regent.node.observation.doctor.check;
+package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;

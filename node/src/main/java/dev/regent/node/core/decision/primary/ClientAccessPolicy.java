@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.node.core.decision.state.ClientAccess;
 import dev.regent.node.core.decision.state.DecisionContext;
@@ -13,10 +13,10 @@ import dev.regent.protocol.values.Lsn;
 import java.time.Duration;
 
 /** Decides whether the primary admits clients, and until when (S9, S10, S11). */
-final class ClientAccessPolicy {
+public final class ClientAccessPolicy {
   private ClientAccessPolicy() {}
 
-  static Primary updated(Primary before, Event event, DecisionContext context) {
+  public static Primary updated(Primary before, Event event, DecisionContext context) {
     Primary phase =
         before.access().shown() || !mayAdmitClients(before, context)
             ? before
@@ -42,7 +42,7 @@ final class ClientAccessPolicy {
     return !before.access().shown() && phase.access().shown();
   }
 
-  static Primary open(Primary phase, Moment until, DecisionContext context) {
+  public static Primary open(Primary phase, Moment until, DecisionContext context) {
     context.emit(new Effect.OpenClientAccess(until));
     return phase.withAccess(phase.access().withAdmittedUntil(until));
   }
@@ -71,7 +71,7 @@ final class ClientAccessPolicy {
    * standby. From then on, clients are admitted only under a lease that a majority has granted
    * (S10).
    */
-  static Primary endLoneLease(Primary phase, InSyncSet next, DecisionContext context) {
+  public static Primary endLoneLease(Primary phase, InSyncSet next, DecisionContext context) {
     if (!phase.isAlone() || next.isEmpty() || !phase.access().shown()) {
       return phase;
     }

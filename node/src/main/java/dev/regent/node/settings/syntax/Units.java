@@ -1,4 +1,4 @@
-package dev.regent.node.settings;
+package dev.regent.node.settings.syntax;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses durations and sizes. Accepts HOCON's units and other unambiguous spellings of them. */
-final class Units {
+public final class Units {
   private static final Pattern QUANTITY = Pattern.compile("([\\d.]+)\\h*([a-zA-Z]{2,}|[SHD])");
   private static final String KEY = "value";
 
@@ -36,7 +36,7 @@ final class Units {
   private Units() {}
 
   /** Throws a {@code ConfigException} if the value is not a duration. */
-  static Duration duration(Config config, String key) {
+  public static Duration duration(Config config, String key) {
     try {
       return config.getDuration(key);
     } catch (ConfigException.BadValue e) {
@@ -45,7 +45,7 @@ final class Units {
   }
 
   /** Throws a {@code ConfigException} if the value is not a size. */
-  static long bytes(Config config, String key) {
+  public static long bytes(Config config, String key) {
     try {
       return config.getBytes(key);
     } catch (ConfigException.BadValue e) {

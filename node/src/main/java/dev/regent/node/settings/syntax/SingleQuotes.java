@@ -1,19 +1,19 @@
-package dev.regent.node.settings;
+package dev.regent.node.settings.syntax;
 
 import java.io.File;
 import java.util.regex.Pattern;
 
 /** Reads single-quoted values as {@code postgresql.conf} does. HOCON keeps the quotes. */
-final class SingleQuotes {
+public final class SingleQuotes {
   /** A quoted value. A quote inside it is doubled or escaped with a backslash. */
-  static final String VALUE = "'(?:[^'\\\\]|''|\\\\.)*+'";
+  public static final String VALUE = "'(?:[^'\\\\]|''|\\\\.)*+'";
 
   private static final Pattern QUOTED = Pattern.compile(VALUE, Pattern.DOTALL);
 
   private SingleQuotes() {}
 
   /** Returns the value without its enclosing quotes, or unchanged if it has none. */
-  static String removed(String value) {
+  public static String removed(String value) {
     String text = value.strip();
     return QUOTED.matcher(text).matches()
         ? text.substring(1, text.length() - 1).replace("''", "'").replaceAll("\\\\(['\\\\])", "$1")
@@ -24,7 +24,7 @@ final class SingleQuotes {
    * Like {@link #removed}, for a shell command. The quotes stay if they enclose the path of a
    * program, because the shell needs them if that path contains a space.
    */
-  static String removedFromCommand(String command) {
+  public static String removedFromCommand(String command) {
     String unquoted = removed(command);
     return new File(unquoted).isFile() ? command : unquoted;
   }

@@ -1,4 +1,4 @@
-package dev.regent.node.core.decision;
+package dev.regent.node.core.decision.primary;
 
 import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Facts;
@@ -21,7 +21,7 @@ public final class PrimaryCopy {
    * primary's copy. Until the cluster's database has been created, the cluster state names no copy,
    * and only the member's name is compared.
    */
-  static boolean isHere(ClusterState clusterState, DecisionContext context) {
+  public static boolean isHere(ClusterState clusterState, DecisionContext context) {
     return isHere(clusterState, context.facts(), context.me());
   }
 
@@ -36,7 +36,7 @@ public final class PrimaryCopy {
    * Whether the local data directory is the one that {@code pg_upgrade} created, and the upgraded
    * primary has not accepted clients yet.
    */
-  static boolean isUpgraded(ClusterState clusterState, Facts facts) {
+  public static boolean isUpgraded(ClusterState clusterState, Facts facts) {
     return clusterState
         .nextSystem()
         .flatMap(DatabaseSystem::primaryCopy)
@@ -45,7 +45,7 @@ public final class PrimaryCopy {
   }
 
   /** Logs once that the primary's data directory is missing or was replaced, and what to do. */
-  static void logProblemOnce(Facts before, DecisionContext context) {
+  public static void logProblemOnce(Facts before, DecisionContext context) {
     Optional<String> trouble = problem(context.facts(), context.me());
     if (!trouble.equals(problem(before, context.me()))) {
       trouble.ifPresent(sentence -> context.warn("%s", sentence));
