@@ -132,11 +132,11 @@ final class Offered {
       add("regent writer", find(OPTION, text));
       add("regent writer exits", find("\"(\\d):", text));
     }
-    add(
-        "regent writer prints",
-        find(
-            "\\.put\\(\\s*\"(\\w+)\"",
-            read("writer/src/main/java/dev/regent/writer/report/JsonReport.java")));
+    String report = read("writer/src/main/java/dev/regent/writer/report/JsonReport.java");
+    for (String components : find("record \\w+\\(([^)]*)\\)", report)) {
+      String keys = components.replaceAll("@JsonUnwrapped \\w+ \\w+", "");
+      add("regent writer prints", find("(\\w+)(?:,|$)", keys));
+    }
     add(
         "./regent demo",
         find(OPTION, read("playground/src/main/java/dev/regent/playground/DemoCommand.java")));

@@ -57,7 +57,7 @@ final class StreamingPolicy {
     if (mismatch.isPresent() && doubt.isEmpty() && !named) {
       return due
               && !mayHaveDelayedWal(phase, context)
-              && KeptDataPolicy.isWalSafe(mismatch, clusterState, context)
+              && SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
           ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context)
           : phase;
     }
@@ -104,7 +104,7 @@ final class StreamingPolicy {
         KeptDataPolicy.reasonToKeepBrokenCopy(
             data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
     if (doubt.isEmpty()) {
-      return KeptDataPolicy.isWalSafe(mismatch, clusterState, context)
+      return SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
           ? RejoinPolicy.replace(problem, context)
           : phase;
     }
