@@ -18,8 +18,7 @@ public interface ServerExtension {
   }
 
   /**
-   * Offers a data directory of this major version in place of the current one. The first add-on
-   * that makes an offer supplies the directory.
+   * Returns a way to replace the current data directory with one of the given major version; empty if this add-on has none. The member uses the first add-on that returns a replacement.
    */
   default Optional<Replacement> replacement(int version) {
     return Optional.empty();
@@ -30,7 +29,9 @@ public interface ServerExtension {
     return false;
   }
 
-  /** Prepares the directory from before a replacement for its use. The server is stopped. */
+  /**
+   * Prepares the data directory that was kept from before a replacement, so that the server can use it again. Called while the server is stopped.
+   */
   default void prepareFormer() throws Exception {}
 
   /**
@@ -38,7 +39,9 @@ public interface ServerExtension {
    */
   default void cancel() throws Exception {}
 
-  /** Creates a data directory in {@code SideFolder.upgrade}, from where the member moves it. */
+  /**
+   * Creates a new data directory in {@code SideFolder.upgrade}. The member then moves that directory into place.
+   */
   interface Replacement {
     /** Does the part of the work that is possible while the server is running. */
     void prepare(int version) throws Exception;

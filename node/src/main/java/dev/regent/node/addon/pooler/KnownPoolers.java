@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The doctor's check of the poolers that poll the primary. Each pooler tests its own logins on
- * request, as {@link DoctorReplies} describes. Poolers of earlier releases cannot, and are left
- * out.
+ * The doctor's check of the poolers that poll the primary. Each pooler tests its own logins on request, as {@link DoctorReplies} describes. Poolers of earlier releases cannot run that test, so the check skips them.
  */
 final class KnownPoolers implements Check {
   /** A pooler that has not polled for this long has been stopped. */
@@ -33,7 +31,9 @@ final class KnownPoolers implements Check {
   /** The ID of the check that poolers are asked to run; empty if there is none. */
   private String request = "";
 
-  /** The query parameters of a pooler's last poll. The route needs no authentication. */
+  /**
+   * The query parameters of a pooler's last poll. They are untrusted, because the route needs no authentication.
+   */
   private record Poll(Map<String, String> query, long at) {
     String get(String name) {
       return PlainText.of(query.getOrDefault(name, ""), MAX_TEXT_LENGTH);

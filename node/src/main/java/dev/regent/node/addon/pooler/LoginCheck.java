@@ -18,9 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Tests whether clients get through this pooler, by logging in with its password files. Each role
- * also logs in directly, because a pooled server connection keeps working after its password was
- * changed.
+ * Tests whether clients can connect through this pooler, by logging in with the passwords in the pooler's password files. Each role also logs in to PostgreSQL directly, because a pooled server connection keeps working after the role's password was changed.
  *
  * @param passwords the password of each role
  */
@@ -46,7 +44,8 @@ record LoginCheck(
       return Optional.of("PgBouncer does not answer: " + e.getMessage());
     }
     return passwords.keySet().stream()
-        .filter(role -> !passwordOf(role).startsWith("SCRAM-SHA-256$")) // A client cannot use it.
+        // A client cannot log in with a SCRAM verifier.
+        .filter(role -> !passwordOf(role).startsWith("SCRAM-SHA-256$"))
         .limit(MAX_ROLES)
         .map(
             role ->

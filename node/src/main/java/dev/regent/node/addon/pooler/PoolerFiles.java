@@ -55,7 +55,9 @@ final class PoolerFiles {
     this.version = version;
   }
 
-  /** Writes the files that point PgBouncer at the primary, through the statement filter if on. */
+  /**
+   * Writes the files that point PgBouncer at the primary. If the statement filter is enabled, PgBouncer connects through the filter.
+   */
   void writeServer(Endpoint server) throws IOException {
     String destination = usesFilter() ? throughFilter(server) : connectionString(server);
     Files.writeString(

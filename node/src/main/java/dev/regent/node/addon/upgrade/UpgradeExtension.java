@@ -69,7 +69,9 @@ final class UpgradeExtension implements MemberExtension {
     return examination.map(UpgradeExamination::now).orElseGet(() -> UpgradeReport.none(me.name()));
   }
 
-  /** Runs one at a time, because the check locks the old data directory for a moment. */
+  /**
+   * Computes the rollback report. The method is synchronized, because the check briefly locks the old data directory.
+   */
   private synchronized RollbackReport rollbackReport() {
     return member.server().isEmpty()
         ? RollbackReport.ARBITER

@@ -69,7 +69,9 @@ abstract class RepositoryCommand extends ResultCommand {
     return catalog.plan(time);
   }
 
-  /** Has the primary archive its newest WAL. Returns false, and says why, if that fails. */
+  /**
+   * Makes the primary archive its newest WAL. If that fails, prints the reason and returns false.
+   */
   boolean archiveNow(Repository repository) throws IOException, InterruptedException {
     try {
       LiveCluster cluster = LiveCluster.of(repository);

@@ -37,15 +37,16 @@ final class WholeCluster implements Dialog {
     command.progress(sentence);
   }
 
-  /** With {@code --json}, nothing is asked, because standard output must have only the result. */
+  /**
+   * Asks the operator for confirmation. With {@code --json}, no question is printed, because standard output must contain only the result.
+   */
   @Override
   public boolean confirm(String question) {
     return yes || (!json && Confirmation.ask(spec, question + " Type yes:").equals("yes"));
   }
 
   /**
-   * Restores the cluster. On new machines the time is parsed only after the node has been told to
-   * wait for a restore, so that a mistyped time cannot lead to an empty cluster.
+   * Restores the cluster. On new machines, this method first tells the node to wait for a restore, and parses the time only afterwards. Otherwise a mistyped time would leave the node free to create an empty cluster.
    */
   int restore(Supplier<Instant> parsedTime) throws IOException, InterruptedException {
     BackupSettings settings = command.backupSettings();

@@ -41,7 +41,9 @@ public final class BackupExtension implements MemberExtension {
   private final ScheduledWork work;
   private final BackupReport report;
 
-  /** The settings from which {@link #settings} was read. A reload replaces the object. */
+  /**
+   * The configuration from which {@link #settings} was read. Each reload produces a new object, which is how a reload is detected.
+   */
   private WrittenSettings written;
 
   private volatile BackupSettings settings;
@@ -58,7 +60,9 @@ public final class BackupExtension implements MemberExtension {
     openRepository(); // PostgreSQL may need the configuration file as soon as it starts.
   }
 
-  /** Creates the extension. The members of a shared arbiter get none, because they cost threads. */
+  /**
+   * Creates the extension. The members of a shared arbiter get no backup extension, because its background jobs would need threads for every cluster.
+   */
   public static MemberExtension of(MemberContext member) {
     return member.isShared() ? MemberExtension.NONE : new BackupExtension(member);
   }

@@ -28,7 +28,9 @@ final class BackupReport {
     this.problems = problems;
   }
 
-  /** Adds this member's problems. Only the primary adds those of the backups themselves. */
+  /**
+   * Adds this member's backup problems to its status. Only the primary also adds problems with the stored backups, such as a failed restore test.
+   */
   MemberStatus describe(MemberStatus status) {
     List<Finding> findings = new ArrayList<>(problems.all());
     if (status.role().equals("primary")) {

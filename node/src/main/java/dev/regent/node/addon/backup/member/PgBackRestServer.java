@@ -24,11 +24,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code pgbackrest server} for the data members. A standby needs the primary's server to take
- * a backup, and all data members need the server of an arbiter that has the repository.
+ * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby connects to the pgBackRest server of the primary. If the repository is on an arbiter, all data members connect to the pgBackRest server of that arbiter.
  */
 final class PgBackRestServer implements AutoCloseable {
-  /** A server that runs this long has opened its port. */
+  /**
+   * A server that is still running after this time is assumed to have opened its port.
+   */
   private static final Duration STARTUP = Duration.ofMillis(500);
 
   private final Problems problems;
@@ -97,7 +98,8 @@ final class PgBackRestServer implements AutoCloseable {
     Durable.write(file, new PgBackRestOptions(settings).ofServer(chosen, clients));
     lastOutput = "";
     Output output = Output.lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
-    // The processes that serve clients read the configuration again, so an option is not enough.
+    // The server's child processes read the configuration again. The file is therefore named in an
+    // environment variable, because a command-line option is not enough.
     Map<String, String> environment = Map.of("PGBACKREST_CONFIG", file.toString());
     ChildProcess started =
         new ChildProcess(

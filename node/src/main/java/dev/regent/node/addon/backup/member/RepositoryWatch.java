@@ -32,7 +32,9 @@ final class RepositoryWatch {
 
   private static final Duration BACKUPS_INTERVAL = Duration.ofSeconds(30);
 
-  /** How often the archive is listed. That is slow, because it has a file for every segment. */
+  /**
+   * How often the WAL archive is listed. A listing is slow, because the archive has a file for every segment.
+   */
   private static final Duration ARCHIVE_INTERVAL = Duration.ofMinutes(5);
 
   /** How long a standby waits for the primary to create the stanza before it reports a problem. */
@@ -111,7 +113,9 @@ final class RepositoryWatch {
     }
   }
 
-  /** Makes the stanza accept this system, if that is allowed. Returns whether it was changed. */
+  /**
+   * Creates or upgrades the stanza so that it accepts this member's database system, if that is allowed. Returns whether the stanza was changed.
+   */
   private boolean prepare(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
       throws InterruptedException {
@@ -151,9 +155,7 @@ final class RepositoryWatch {
   }
 
   /**
-   * Whether this database came from the stanza's current one, by an upgrade, a restore or their
-   * reversal. Any other database must not take over the stanza, because its backups would in time
-   * expire those of the rightful owner.
+   * Whether this member's database system replaced the stanza's current system through an upgrade, a restore, or the rollback of either. No other system may take over the stanza, because its backups would eventually expire the backups of the cluster that owns the stanza.
    */
   private boolean isSuccessor(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {
@@ -161,9 +163,13 @@ final class RepositoryWatch {
     Path mark = repository.settings().node().postgres().dataDirectory().resolve(RestoreMark.NAME);
     boolean isRelated = status.clusterState().filter(state -> state.hasHad(current)).isPresent();
     if (stanza.systems().containsValue(own)) {
-      return isRelated; // Otherwise another cluster has taken over the stanza since.
+      // This system has used the stanza before. If the stanza's current system never belonged to
+      // this cluster, another cluster has taken over the stanza since then.
+      return isRelated;
     }
-    // An empty cluster whose restore was undone is related too, but has neither of these.
+    // A system that is new to the stanza must come from a restore or a major upgrade. Being related
+    // is not enough: an empty cluster that was restored and then returned to its empty database is
+    // related too.
     return Files.exists(mark)
         || (isRelated && own.major() > stanza.current().orElseThrow().major());
   }

@@ -21,8 +21,7 @@ record Schedule(BackupSettings.Schedule settings) {
   /**
    * A backup that is due.
    *
-   * @param expires whether old backups may be deleted afterwards. That is not done after a restore
-   *     or an upgrade, which the operator may still want to repeat or undo
+   * @param expires whether old backups may be deleted afterwards. They are kept after a restore or an upgrade, because the operator may still want to repeat or undo that operation
    */
   record DueBackup(String type, boolean expires, String reason) {}
 
@@ -49,12 +48,14 @@ record Schedule(BackupSettings.Schedule settings) {
     if (!newest.stop().isBefore(lastSlot(interval, now))) {
       return Optional.empty();
     }
-    // The half interval keeps a full backup that started late from being postponed by a whole one.
+    // A full backup counts as due half a backup interval early. Otherwise, if the last full backup
+    // started slightly late, the next one would be postponed by a whole interval.
     Instant fullSince = now.minus(settings.fullInterval()).plus(interval.dividedBy(2));
     boolean hasFailed = newest.verification().flatMap(Backup.Verification::failure).isPresent();
     boolean hasRecentFull =
         backups.stream().anyMatch(it -> it.isFull() && it.start().isAfter(fullSince));
-    // While the newest backup is known to be bad, an older one may be the only good one.
+    // If the newest backup failed its restore test, do not expire older backups, because one of
+    // them may be the only good backup.
     return Optional.of(
         new DueBackup(
             hasRecentFull && !hasFailed ? "diff" : "full", !hasFailed, "it is scheduled"));

@@ -35,7 +35,9 @@ import org.slf4j.LoggerFactory;
 final class ScheduledWork {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledWork.class);
 
-  /** How long the primary leaves a due backup to the standby, which may be unable to take it. */
+  /**
+   * How long the primary waits for the standby to take a due backup. The primary then takes the backup itself, because the standby may be unable to.
+   */
   private static final Duration STANDBY_GRACE = Duration.ofMinutes(5);
 
   private final MemberContext member;
@@ -141,7 +143,9 @@ final class ScheduledWork {
     if (catalog.isEmpty()) {
       return;
     }
-    verifications.failed(); // The pause ends as soon as the result is in the repository.
+    // Count the attempt as failed in advance. The backoff is reset as soon as the test's result is
+    // in the repository.
+    verifications.failed();
     try {
       LOG.info("starting a restore test of the newest backup");
       Backup.Verification result =
@@ -187,7 +191,9 @@ final class ScheduledWork {
         || lacksTablespace(repository, catalog.backups().getLast());
   }
 
-  /** Such a backup is of little use, because a restore cannot replay a tablespace's creation. */
+  /**
+   * Whether the database has a tablespace that the backup lacks. Such a backup is of little use, because a restore cannot replay {@code CREATE TABLESPACE}.
+   */
   private boolean lacksTablespace(Repository repository, Backup backup)
       throws InterruptedException {
     File folder = member.settings().postgres().dataDirectory().resolve("pg_tblspc").toFile();
@@ -200,7 +206,8 @@ final class ScheduledWork {
       try {
         tablespaces = Map.of(backup.label(), repository.tablespaces(backup).keySet());
       } catch (IOException e) {
-        tablespaces = Map.of(backup.label(), Set.of(links)); // The watch reports the failure.
+        // Assume that no tablespace is missing. RepositoryWatch reports an unreadable repository.
+        tablespaces = Map.of(backup.label(), Set.of(links));
       }
     }
     return !tablespaces.getOrDefault(backup.label(), Set.of()).containsAll(List.of(links));

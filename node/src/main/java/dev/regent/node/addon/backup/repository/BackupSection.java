@@ -118,9 +118,11 @@ public final class BackupSection {
     parameters.put("archive_mode", "on");
     parameters.put("archive_command", command + " archive-push %p");
     parameters.put("restore_command", command + " archive-get %f \"%p\"");
-    // An adopted database may have a library, which PostgreSQL would use instead of the command.
+    // An adopted database may have archive_library set, and PostgreSQL would then use that library
+    // instead of archive_command.
     parameters.put("archive_library", "");
-    // This limits the commits that are lost with the whole cluster. An idle server ignores it.
+    // Archiving at least every five minutes limits the data loss if all members are destroyed. An
+    // idle server does not switch segments.
     parameters.put("archive_timeout", "5min");
     parameters.keySet().removeAll(own.keySet());
     return parameters;

@@ -63,8 +63,7 @@ final class FetchedWal implements WalArchive {
   }
 
   /**
-   * Fetches a file. pgBackRest selects the archive by the control file of a data directory, and
-   * this machine may have none of that system. The scratch directory therefore gets a stand-in.
+   * Fetches a file from the archive. pgBackRest reads a data directory's {@code pg_control} to decide which database system's archive to use. This machine may have no data directory of that system, so a minimal control file is written to the scratch directory.
    */
   private Path fetch(DatabaseSystem system, String name, Scratch scratch)
       throws IOException, InterruptedException {

@@ -22,7 +22,9 @@ public final class LiveCluster {
   private final Repository repository;
   private final boolean isPrimary;
 
-  /** The options that add the primary; empty if this member is the primary. */
+  /**
+   * The options that tell pgBackRest how to reach the primary; empty if this member is the primary.
+   */
   private final List<String> primary;
 
   private LiveCluster(Repository repository, List<String> primary) {
@@ -104,7 +106,9 @@ public final class LiveCluster {
             percent -> files.report("Copied %d %% of the files.".formatted(percent)),
             () -> {});
     Backup backup = repository.stanza().backups().getLast();
-    // Without a later time in the archive, no time after the backup would be known as complete.
+    // A time counts as restorable only if the archive has a WAL record with that time or a later
+    // one. Wait until the backup's first restorable time has passed, and then archive a restore
+    // point.
     Duration untilRestorable = Duration.between(Instant.now(), backup.restorableFrom());
     if (untilRestorable.isPositive() && untilRestorable.toSeconds() <= 1) {
       Thread.sleep(untilRestorable);

@@ -70,7 +70,9 @@ public final class PgBackRestOptions {
     return text.toString();
   }
 
-  /** Returns the command-line options that add another member's PostgreSQL. */
+  /**
+   * Returns the command-line options that tell pgBackRest how to reach another member's PostgreSQL.
+   */
   public List<String> ofRemoteDatabase(String host, DatabaseHost database) {
     Map<String, String> options = remote("pg2", host, database.backupPort());
     options.putAll(database("pg2", database));
@@ -102,7 +104,7 @@ public final class PgBackRestOptions {
         options.put(
             "repo1-s3-endpoint",
             bucket.endpoint().orElse("s3.%s.amazonaws.com".formatted(bucket.region())));
-        // Other stores rarely have a DNS name for each bucket.
+        // Stores other than Amazon S3 rarely have a DNS name for each bucket.
         options.put("repo1-s3-uri-style", bucket.endpoint().isPresent() ? "path" : "host");
       }
     }

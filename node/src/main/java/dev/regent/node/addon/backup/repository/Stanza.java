@@ -113,7 +113,9 @@ public record Stanza(
     }
   }
 
-  /** Finds the size for which the backup's start position lies in the segment with this name. */
+  /**
+   * Derives the WAL segment size: the size at which the backup's start position falls into the segment with this name.
+   */
   private static int segmentSize(String name, Backup backup) {
     long position = backup.startLsn().value();
     if (WalSegment.named(name, USUAL_SEGMENT_SIZE).number() != position / USUAL_SEGMENT_SIZE) {

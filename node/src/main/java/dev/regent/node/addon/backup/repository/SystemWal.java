@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 
 /** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
 final class SystemWal {
-  /** A forced promotion skips at least this many timeline numbers, and an election skips few. */
+  /**
+   * A forced promotion skips at least this many timeline numbers. An election skips only a few, so the size of the gap tells the two apart.
+   */
   private static final int FORCED_GAP = 50;
 
   private final DatabaseSystem system;
@@ -33,10 +35,9 @@ final class SystemWal {
   /**
    * A timeline on which the cluster served clients.
    *
-   * @param path the history along which the most of this timeline's WAL can be read
-   * @param end the position at which that WAL ends
-   * @param completeUntil the time of the election that continued this timeline, if there was one.
-   *     After a forced promotion or a restore, the archive may lack the timeline's last commits
+   * @param path the timeline history to follow in order to read as much of this timeline's WAL as possible
+   * @param end the position at which the readable WAL of this timeline ends
+   * @param completeUntil the time at which an elected primary took over from this timeline. The archive has all of the timeline's commits up to that time. Empty after a forced promotion or a restore, because the archive may then lack the timeline's last commits
    */
   record Period(
       DatabaseSystem system,
@@ -58,7 +59,8 @@ final class SystemWal {
       histories.put(timeline, history);
       long first = history.start().value() / segmentSize;
       if (files.has(timeline, first)) {
-        // The segment also has the promotions of timelines that ended before it was complete.
+        // A timeline's first segment also contains the promotion records of earlier timelines that
+        // started and ended within that segment.
         summary(history, first, new Lsn(Long.MAX_VALUE))
             .promotions()
             .forEach(promotions::putIfAbsent);
@@ -70,7 +72,9 @@ final class SystemWal {
     return files.highestTimeline();
   }
 
-  /** Returns the periods. If the WAL of a promotion has expired, a backup dates its timeline. */
+  /**
+   * Returns the periods. If the WAL with a timeline's promotion record has expired, the period starts with the oldest backup on that timeline.
+   */
   List<Period> periods(List<Backup> backups) {
     Map<Integer, Instant> starts = new TreeMap<>(promotions);
     backups.stream()
@@ -142,7 +146,9 @@ final class SystemWal {
     return backup.stopLsn().isAfter(reach) ? Optional.empty() : Optional.of(reach);
   }
 
-  /** Searches backwards from a position to the end of a backup, for the last value of a kind. */
+  /**
+   * Searches the segments backwards, from {@code before} to the end of the backup. Returns the value from the newest segment for which {@code kind} returns one.
+   */
   <T> Optional<T> last(
       Function<SegmentSummary, Optional<T>> kind, TimelineHistory path, Backup backup, Lsn before)
       throws IOException, InterruptedException {

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The timelines that lead to a timeline, as its history file lists them.
+ * A timeline and its ancestors, as listed in the timeline's history file.
  *
- * @param starts the position at which each timeline starts. The last one is the file's own
+ * @param starts the position at which each timeline starts. The last entry is the timeline to which the history file belongs
  */
 public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
 

@@ -38,7 +38,9 @@ final class WalFiles {
     return histories.contains(timeline);
   }
 
-  /** Returns the first segment, from the given one on, that this timeline lacks. */
+  /**
+   * Returns the number of the first segment at or after {@code number} that is missing from this timeline.
+   */
   long firstMissing(int timeline, long number) {
     NavigableMap<Long, Long> own = ranges.get(timeline);
     Map.Entry<Long, Long> range = own == null ? null : own.floorEntry(number);

@@ -24,7 +24,9 @@ public record Dump(String database, List<String> tables) {
   /** The first version whose {@code pg_dump} can include the partitions of a table. */
   private static final int WITH_CHILDREN = 16;
 
-  /** Restores the plan, and writes the dump as SQL with that version's {@code pg_dump}. */
+  /**
+   * Restores a temporary copy according to the plan, and dumps it as SQL. Uses the {@code pg_dump} of the backup's major version.
+   */
   public Restored write(
       Repository repository, RestorePlan plan, OutputStream out, Consumer<String> progress)
       throws IOException, InterruptedException {
@@ -43,7 +45,8 @@ public record Dump(String database, List<String> tables) {
 
   private void copy(SideClient client, int major, OutputStream out)
       throws IOException, InterruptedException {
-    // In a connection string, a name that contains "=" cannot select another server.
+    // Pass the name inside a connection string. pg_dump would treat a bare name that contains "="
+    // as a connection string, which could select another server.
     String quoted = database.replace("\\", "\\\\").replace("'", "\\'");
     List<String> arguments =
         new ArrayList<>(List.of("--dbname=dbname='" + quoted + "'", "--strict-names"));
@@ -74,7 +77,8 @@ public record Dump(String database, List<String> tables) {
     } catch (BackupException e) {
       dumpFailure = e;
     }
-    // The reader of the output may be slow, so the end of pg_dump is not the end of the dump.
+    // Wait until all output is written. If the reader is slow, that can be long after pg_dump has
+    // exited.
     if (!failure.join().isEmpty()) {
       throw new BackupException(
           "the dump is incomplete, because writing it failed: " + failure.join());
@@ -83,7 +87,9 @@ public record Dump(String database, List<String> tables) {
     }
   }
 
-  /** Lists a table's partitions, without which its dump would have no rows. */
+  /**
+   * Lists a table's partitions. Without them, the dump of a partitioned table would have no rows.
+   */
   private static List<String> partitions(SideClient client, String database, String table)
       throws IOException, InterruptedException {
     List<String> names = new CopyOnWriteArrayList<>();

@@ -78,7 +78,7 @@ public final class KeptCopies {
         remove(home);
         throw e;
       }
-      // A standby without a source of WAL cannot be made writable by a session.
+      // Run the copy as a standby without a WAL source, so that no session can make it writable.
       Durable.write(data.resolve("standby.signal"), "");
       Durable.write(home.resolve(COMPLETE), "");
     }

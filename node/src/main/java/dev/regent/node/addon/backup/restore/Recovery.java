@@ -56,8 +56,9 @@ final class Recovery {
    * @param timeline the number of the new timeline; 0 for the next one
    */
   void prepare(int timeline) throws IOException {
-    // The target goes into the file that is read last. On the command line, it would conflict
-    // with the empty targets in the backup's configuration.
+    // Write the recovery target to postgresql.auto.conf, which PostgreSQL reads last. On the
+    // command line, the target would conflict with the empty recovery_target settings in the
+    // backup's configuration.
     Durable.write(
         directory.resolve(AUTOMATIC),
         (restoredSettings()
@@ -122,9 +123,7 @@ final class Recovery {
   }
 
   /**
-   * Returns a command that fetches only segments. PostgreSQL would otherwise ask the archive for
-   * the history file of every skipped timeline number. An error other than a missing file aborts
-   * the recovery, because PostgreSQL would continue with the segment of an older timeline.
+   * Returns a {@code restore_command} that fetches WAL segments but no history files. PostgreSQL would otherwise ask the archive for the history file of every skipped timeline number. The command aborts the recovery on any error other than a missing file. Otherwise PostgreSQL would treat the segment as missing and continue with the segment of an older timeline.
    */
   private String restoreCommand(PgBackRest pgBackRest) {
     String fetch =
@@ -139,7 +138,9 @@ final class Recovery {
         + " %f \"%p\" || { test $? = 1 && exit 1; exit 255; }";
   }
 
-  /** PostgreSQL's log omits a commit that is itself the target record, so the plan comes first. */
+  /**
+   * Returns the time of the last replayed commit. The plan's value takes precedence over PostgreSQL's log, because the log omits a commit that is itself the target record.
+   */
   Optional<Instant> lastCommit() {
     return plan.lastCommit().or(() -> lastCommit);
   }
@@ -166,7 +167,9 @@ final class Recovery {
         cause);
   }
 
-  /** Removes the links that replay could not remove from the read-only directory. */
+  /**
+   * Removes the links of dropped tablespaces. Replay could not remove them, because {@code pg_tblspc} was read-only.
+   */
   private void removeDroppedTablespaces() throws IOException {
     try (Stream<Path> links = Files.list(tablespaceLinks)) {
       for (Path link : links.filter(Files::isSymbolicLink).toList()) {

@@ -63,7 +63,9 @@ public final class Restore {
     }
   }
 
-  /** Creates the engine. It reports each step as a sentence, possibly from other threads. */
+  /**
+   * Prepares to run restores. {@code progress} receives a sentence for each step, possibly from other threads.
+   */
   public Restore(Repository repository, Consumer<String> progress) {
     this.postgres = repository.settings().node().postgres();
     this.repository = repository;
@@ -143,7 +145,8 @@ public final class Restore {
                 "--pg1-path=" + destination.directory(),
                 "--tablespace-map-all=" + destination.tablespaces(),
                 "--no-link-all",
-                // With any other type, pgBackRest insists on a path to the newest timeline.
+                // With any other recovery type, pgBackRest rejects a backup from which the newest
+                // timeline cannot be reached.
                 "--type=immediate"));
     if (!repository.settings().options().containsKey("process-max")) {
       arguments.add(
@@ -169,7 +172,8 @@ public final class Restore {
             .formatted(Formats.time(plan.time()), plan.timeline()));
     recovery.prepare(destination.timeline());
     Map<String, String> settings = recovery.settings(repository.pgBackRest());
-    // Replay needs a slot for each prepared transaction, and the limit may have been raised.
+    // Replay fails if the WAL has more prepared transactions than max_prepared_transactions allows,
+    // and that setting may have been raised since the backup.
     String configured = postgres.own().getOrDefault(PREPARED, "").strip();
     if (configured.matches("\\d{1,6}")
         && Integer.parseInt(configured)

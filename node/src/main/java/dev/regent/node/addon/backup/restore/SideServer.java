@@ -32,7 +32,9 @@ final class SideServer implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int KEPT_LOG_LINES = 20;
 
-  /** These override the backup's configuration, which describes the member that it came from. */
+  /**
+   * These settings override the backup's configuration, which was written for the member from which the backup was taken.
+   */
   private static final Map<String, String> ISOLATION =
       Map.ofEntries(
           Map.entry("listen_addresses", ""),
@@ -55,7 +57,8 @@ final class SideServer implements AutoCloseable {
           Map.entry("huge_pages", "off"),
           Map.entry("max_wal_size", "1GB"),
           Map.entry("wal_keep_size", "0"),
-          // pgBackRest has synced the files, and syncfs would wait for the member's writes too.
+          // pgBackRest has already synced the restored files. The syncfs method would also wait for
+          // the writes of the member's own server.
           Map.entry("recovery_init_sync_method", "fsync"),
           Map.entry("logging_collector", "off"),
           Map.entry("log_destination", "stderr"),
@@ -149,7 +152,9 @@ final class SideServer implements AutoCloseable {
     log.addLast(line);
   }
 
-  /** Returns PostgreSQL's errors, after those that {@code restore_command} printed. */
+  /**
+   * Returns why the server failed: the errors that {@code restore_command} printed, followed by PostgreSQL's own errors.
+   */
   private synchronized String reason() {
     return LastLines.reason(String.join("\n", log));
   }

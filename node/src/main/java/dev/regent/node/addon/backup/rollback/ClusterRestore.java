@@ -22,7 +22,9 @@ import java.util.Optional;
  * asks the operator, and then has the primary switch to it. Each step can be repeated.
  */
 public final class ClusterRestore {
-  /** The checkpoint before the switch may take long, but clients are served meanwhile. */
+  /**
+   * This timeout is long, because the checkpoint before the switch may be slow. The primary serves clients during that checkpoint.
+   */
   private static final Duration SWITCH_TIMEOUT = Duration.ofHours(1);
 
   private final Repository repository;
@@ -164,7 +166,8 @@ public final class ClusterRestore {
                   + " reason, and run the same command again")
               .formatted(cluster.me()));
     }
-    // Only a synchronous standby counts as a second copy of the data from before the restore.
+    // Wait for a synchronous standby, because no other standby counts as a second copy of the data
+    // from before the restore.
     var unused = cluster.awaitStandby();
   }
 

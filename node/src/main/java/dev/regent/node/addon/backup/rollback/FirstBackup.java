@@ -64,7 +64,9 @@ final class FirstBackup {
     }
   }
 
-  /** Tells the operator if deleting this database would destroy the last copy of its commits. */
+  /**
+   * Warns before an undo if the restored database has no backup. The undo deletes that database, so its commits since the restore could not be recovered.
+   */
   static void warnIfMissing(BackupSettings settings, String systemId, Dialog dialog)
       throws InterruptedException {
     try {
@@ -82,7 +84,9 @@ final class FirstBackup {
     }
   }
 
-  /** Returns empty if another backup is running. */
+  /**
+   * Takes the backup. Returns empty if another backup is already running.
+   */
   private Optional<Backup> backUpUnlessLocked() throws IOException, InterruptedException {
     try {
       return Optional.of(LiveCluster.of(repository).backUp("full", false, dialog::tell));
@@ -95,7 +99,7 @@ final class FirstBackup {
   }
 
   /**
-   * Waits out the last second of the backup, so that every time after the command is restorable.
+   * Waits until the backup's first restorable time, which is at most a second away. Every time after this command has returned can then be restored.
    */
   private static void awaitRestorable(Backup backup) throws InterruptedException {
     Duration left = Duration.between(Instant.now(), backup.restorableFrom());

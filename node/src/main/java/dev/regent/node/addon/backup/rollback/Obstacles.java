@@ -32,7 +32,8 @@ final class Obstacles {
           "%s is not a synchronous standby, so it cannot become the primary: run this command on %s"
               .formatted(me, primary.get().member()));
     }
-    // S16: the member would clone the restored database, and could then lose its diverged data.
+    // S16: a member with diverged data would clone the restored database, and could then lose the
+    // diverged data.
     return status.members().stream()
         .filter(
             row -> row.findings().stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED))

@@ -70,8 +70,7 @@ public final class Staging {
   }
 
   /**
-   * Leaves the database as of this time in {@link RestoreFolder#ready}. Reuses the work of an
-   * earlier command for the same time.
+   * Restores the database as of this time into {@link RestoreFolder#ready}. Reuses the work of an earlier command that had the same target time.
    *
    * @param roles the roles that get their passwords from the secrets directory
    */
@@ -123,7 +122,8 @@ public final class Staging {
               new Restore.Destination(
                   folder.work, folder.root.resolve("unmapped"), 0, tablespaces));
     } catch (IOException | PostgresException e) {
-      // The engine has deleted the directory, which tells clear() that the tablespaces are unused.
+      // The failed restore has deleted the work directory. Create it again, because clear() deletes
+      // the restored tablespaces only if that directory exists.
       OwnerOnly.makeFolder(folder.work);
       workspace.clear();
       throw e;
@@ -162,14 +162,16 @@ public final class Staging {
     Configuration configuration = new Configuration(me, postgres, List.of());
     configuration.changeRuntime(work, old -> RuntimeSettings.EMPTY);
     configuration.generate(work, recovered.postgres(), Map.of());
-    // This loads the preloaded libraries, so a missing one is found before clients are blocked.
+    // This call loads shared_preload_libraries, so a missing library is detected before clients are
+    // blocked.
     var unused = new OfflineSettings(programs, work).sharedMemory();
     // The first start also replaces the limits and wal_level that pg_resetwal put into pg_control.
     SingleUser server = new SingleUser(programs);
     new RolesAndDatabases(new Secrets(postgres.secrets(), postgres.dataDirectory()), server)
         .setPasswords(work, roles);
     List<String> prepared = server.ask(work, DATABASE, "select gid from pg_prepared_xacts");
-    // A publisher does not send changes again that were confirmed after the target time.
+    // Disable the subscriptions, because they would silently miss changes. A publisher does not
+    // resend the changes that this cluster confirmed after the target time.
     List<String> subscriptions =
         server.ask(
             work,

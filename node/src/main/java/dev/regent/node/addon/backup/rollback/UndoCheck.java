@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
  * An undo without that data would leave the cluster without a primary.
  */
 public final class UndoCheck {
-  /** A node must answer a command within 10 seconds. */
+  /**
+   * The timeout for asking the members. It is short, because a node must answer a command within 10 seconds.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   /** The part of {@code GET /regent/rollback} that an undo needs. */
@@ -33,7 +35,8 @@ public final class UndoCheck {
     List<CompletableFuture<Optional<String>>> answers =
         holders.stream().map(member -> obstacle(member, settings, status)).toList();
     List<String> obstacles = answers.stream().flatMap(answer -> answer.join().stream()).toList();
-    // Every commit is on the old primary and on a standby, so one of several copies may be missing.
+    // Every commit is on the old primary and on a standby. If several members kept the old data,
+    // the undo can therefore proceed without one of them.
     return obstacles.size() > Math.min(1, holders.size() - 1)
         ? Optional.of(
             "too few members have the data from before the restore, so nothing was changed: "

@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Gives one command at a time the use of this member's {@link RestoreFolder}. */
+/**
+ * Locks this member's {@link RestoreFolder}, so that only one command uses it at a time.
+ */
 final class Workspace implements AutoCloseable {
   final RestoreFolder folder;
 
@@ -36,7 +38,9 @@ final class Workspace implements AutoCloseable {
     }
   }
 
-  /** Returns the last restore that was recovered here and has not been completed. */
+  /**
+   * Returns the description of the last restore on this member, if its WAL replay has finished but the restore as a whole is not yet complete.
+   */
   Optional<StagedRestore> staged() throws IOException {
     return Files.exists(description)
         ? Optional.of(PlainJson.mapper().readValue(description.toFile(), StagedRestore.class))

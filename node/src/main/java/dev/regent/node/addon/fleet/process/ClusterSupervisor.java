@@ -141,7 +141,8 @@ final class ClusterSupervisor {
         record.close().join();
       }
     } catch (CompletionException e) {
-      // Any other error means that the start failed too, and was logged then.
+      // Log only I/O errors. Any other error means that the arbiter had already failed to start,
+      // and that failure was logged.
       if (e.getCause() instanceof UncheckedIOException) {
         LOG.warn(
             "cannot copy the witness's record from the journal to its own file, so do not"

@@ -65,19 +65,25 @@ record SharedProcess(
         ActorSystems.resource("shared.conf"));
   }
 
-  /** The observers wait, because other clusters may still be holding elections. */
+  /**
+   * Returns false. The history, the hooks and the metrics learn of a change later, because other clusters may still need the CPU for their elections.
+   */
   @Override
   public boolean observesPromptly() {
     return false;
   }
 
-  /** With the heartbeats, one brief stall of the process would make it suspect all primaries. */
+  /**
+   * Returns false. If the failure detector monitored the primaries' heartbeats, one brief stall of this process would make it suspect the primaries of all clusters.
+   */
   @Override
   public boolean monitorsHeartbeats() {
     return false;
   }
 
-  /** {@code FleetOverview} polls all clusters instead. */
+  /**
+   * Returns false, because {@code FleetOverview} polls the status of all clusters instead.
+   */
   @Override
   public boolean pollsStatus() {
     return false;

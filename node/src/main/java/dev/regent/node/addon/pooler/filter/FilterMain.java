@@ -25,7 +25,9 @@ import java.util.regex.Pattern;
  * that a package upgrade interrupts no transaction.
  */
 public final class FilterMain {
-  /** Sent instead of the length of a startup packet, this makes the filter exit. */
+  /**
+   * The filter exits when it receives this value in place of a startup packet's length.
+   */
   public static final int EXIT = 0;
 
   private static final int MAX_STARTUP_LENGTH = 10_000;
@@ -132,7 +134,9 @@ public final class FilterMain {
     }
   }
 
-  /** Logs an error unless it repeats the last one. The empty text resets that. */
+  /**
+   * Logs an error unless it is the same as the previous error. After a call with an empty string, the same error is logged again.
+   */
   private synchronized void log(String error) {
     if (!error.isEmpty() && !error.equals(lastError)) {
       System.err.println("statement filter: " + error);

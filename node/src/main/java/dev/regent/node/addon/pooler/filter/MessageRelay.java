@@ -18,10 +18,7 @@ import java.util.regex.Pattern;
 /**
  * Copies the protocol messages of one direction of a connection.
  *
- * <p>A rejected statement is replaced with a string constant, which is a syntax error. PostgreSQL
- * thus executes nothing of that message, aborts the transaction and answers in the right order,
- * even in a pipeline. The other direction then replaces that error with one that explains the
- * cause.
+ * <p>A rejected statement is replaced with a string constant, which is a syntax error. PostgreSQL therefore executes nothing of that message, aborts the transaction and answers in the right order, even in a pipeline. The relay for the opposite direction then replaces the syntax error with an error that explains the rejection.
  */
 final class MessageRelay {
   private static final int BUFFER_SIZE = 16 * 1024;
@@ -42,7 +39,9 @@ final class MessageRelay {
     in = new DataInputStream(new BufferedInputStream(new Flushing(from, out), BUFFER_SIZE));
   }
 
-  /** Flushes the output before each read, because the read may wait for an answer to it. */
+  /**
+   * Flushes the output before each read, because the peer may send nothing more until the buffered output has been delivered and answered.
+   */
   private static final class Flushing extends InputStream {
     private final InputStream from;
     private final OutputStream out;
@@ -65,7 +64,9 @@ final class MessageRelay {
     }
   }
 
-  /** A long statement needs a session. The connection must be closed before it is complete. */
+  /**
+   * Thrown if a rejected statement is too long to be replaced. Part of it may already have been forwarded, so the connection must be closed before PostgreSQL receives the rest.
+   */
   static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
 

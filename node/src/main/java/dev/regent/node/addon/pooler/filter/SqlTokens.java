@@ -8,7 +8,9 @@ import java.io.IOException;
  * long token.
  */
 final class SqlTokens {
-  /** The maximum length of an identifier, and so of a dollar quote's tag that is compared. */
+  /**
+   * The maximum length of an identifier. The tags of dollar quotes are also compared only up to this length.
+   */
   private static final int MAX_LENGTH = 63;
 
   enum Kind {

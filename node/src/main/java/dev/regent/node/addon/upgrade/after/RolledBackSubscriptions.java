@@ -16,11 +16,12 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Disables this cluster's subscriptions after a rollback. Their publishers do not send the changes
- * again that the new version has confirmed, so the subscriptions would continue with a silent gap.
+ * Disables this cluster's subscriptions after a rollback. A publisher does not resend the changes that the upgraded cluster has already confirmed, so an enabled subscription would silently miss those changes.
  */
 public final class RolledBackSubscriptions {
-  /** Marks data whose subscriptions must be disabled. It has the copy id, so clones ignore it. */
+  /**
+   * The marker file of a data directory whose subscriptions must be disabled. The file contains the directory's copy id, so it has no effect in a clone, which has another id.
+   */
   private static final String PENDING = "regent.rolled-back";
 
   /** Lists the OIDs of the subscriptions that were disabled. */

@@ -23,7 +23,9 @@ import java.util.concurrent.CompletableFuture;
  * the cluster without a primary.
  */
 public final class RollbackCheck {
-  /** A node must answer a command within 10 seconds. */
+  /**
+   * The timeout for asking the members. It is short, because a node must answer a command within 10 seconds.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private final List<String> obstacles = new ArrayList<>();

@@ -173,7 +173,8 @@ final class CatalogCopy {
     if (!relation.matches()) {
       return size <= SMALL_FILE || name.startsWith("global/") || name.startsWith("pg_");
     }
-    // The catalogs of template0 cannot be listed, because it accepts no connections.
+    // The catalogs of template0 cannot be listed, because it accepts no connections. They are
+    // recognized by their low file numbers, which initdb assigned.
     boolean hasInitialNumber =
         relation.group(1).matches(".*/(?!2613$|2683$)(\\d{1,4}|1[0-5]\\d{3})");
     return size <= PAGE || hasInitialNumber || catalogs.contains(relation.group(1));
@@ -204,7 +205,8 @@ final class CatalogCopy {
     if (!Files.isSameFile(Path.of(configured), copy)) {
       throw new PostgresException("postgresql.conf sets data_directory: remove that line");
     }
-    // Replaying CREATE TABLESPACE would link the copy to the real tablespace directory.
+    // Reject WAL that changes tablespaces, because replaying CREATE TABLESPACE would link the copy
+    // to the real tablespace directory.
     WalTail wal = new WalTail(copy, ControlFile.of(copy));
     if (wal.read(start, record -> !record.changesTablespaces()).isEmpty()) {
       throw new PostgresException(

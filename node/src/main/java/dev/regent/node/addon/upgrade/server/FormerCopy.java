@@ -109,7 +109,9 @@ public final class FormerCopy {
     }
   }
 
-  /** The file is tested again, because {@code versions} remembers the programs that it has seen. */
+  /**
+   * Returns the directory with this version's programs. Checks that {@code postgres} is still there, because {@code versions} remembers programs that may have been uninstalled since.
+   */
   private Optional<Path> programs(int major) {
     return versions.folder(major).filter(folder -> Files.isExecutable(folder.resolve("postgres")));
   }

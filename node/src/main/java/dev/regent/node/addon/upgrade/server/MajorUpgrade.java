@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * the disk space depends on the amount of data.
  */
 public final class MajorUpgrade implements ServerExtension.Replacement {
-  /** If no shutdown follows a drain within this time, the upgrade was cancelled. */
+  /**
+   * If the server is not shut down within this time after {@code drain}, the upgrade counts as cancelled and writers are admitted again.
+   */
   private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(5);
 
   private final MemberId me;

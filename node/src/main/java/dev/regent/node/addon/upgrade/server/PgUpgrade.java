@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs {@code pg_upgrade --link} on a stopped data directory, and migrates the subscriptions, slots
- * and files that it leaves behind. The upgrade and its rehearsal both use this class, so that the
- * rehearsal fails, succeeds and takes time as the upgrade would.
+ * Runs {@code pg_upgrade --link} on a stopped data directory, and migrates the subscriptions, slots and files that {@code pg_upgrade} leaves behind. The upgrade and its rehearsal both use this class, so that the rehearsal predicts the outcome and the duration of the upgrade.
  */
 final class PgUpgrade {
   /** Only a backstop: the upgrade policy cancels the upgrade much earlier if it takes too long. */
@@ -74,7 +72,8 @@ final class PgUpgrade {
     Map<String, List<String>> subscriptions =
         migratesReplication ? Map.of() : OwnSubscriptions.export(old);
     if (migratesReplication && !slots.isEmpty()) {
-      // pg_upgrade also rejects a slot that is followed only by aborted transactions.
+      // Advance the slots to the end of the WAL. pg_upgrade would reject a slot even if the WAL
+      // after its position contained only aborted transactions.
       List<String> statements = slots.stream().map(LogicalSlot::advanceStatement).toList();
       old.run("template1", statements, "synchronized_standby_slots=");
     }
@@ -121,8 +120,7 @@ final class PgUpgrade {
   }
 
   /**
-   * {@code pg_upgrade} starts its servers with {@code pg_ctl}, so they are not its descendants and
-   * survive when it is killed. The owner of the old directory kills the old version's server.
+   * Kills the new version's server. {@code pg_upgrade} starts its servers with {@code pg_ctl}, so they are not its descendants and keep running when it is killed. The code that manages the old data directory kills the old version's server.
    */
   private void killNewServer() throws Exception {
     Processes.end(next.directory());

@@ -54,7 +54,9 @@ final class WriterBlock {
   private final Path settings;
   private final HbaClientAccess access;
 
-  /** Increases whenever a pending {@link #endAfter} must not take effect any more. */
+  /**
+   * Incremented to cancel a pending {@link #endAfter}.
+   */
   private final AtomicLong generation = new AtomicLong();
 
   /** The original content of the settings file while writers are blocked. */
@@ -65,7 +67,9 @@ final class WriterBlock {
     this.access = access;
   }
 
-  /** Returns when no transaction can write any more. Follow it with {@link #endAfter}. */
+  /**
+   * Blocks writers, and returns when no transaction can write any more. Call {@link #endAfter} afterwards.
+   */
   void begin(Session session) throws Exception {
     synchronized (this) {
       generation.incrementAndGet();
