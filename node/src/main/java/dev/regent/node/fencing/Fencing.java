@@ -22,9 +22,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that sends commands to the fence one at a time, and reports whether client access is
- * open. A command to open or block access replaces an older such command that is still queued. A
- * failed command is retried until a newer command replaces it, except that a command to open access
- * is not retried. If blocking fails, the lease still expires.
+ * open. A command to open or block access replaces an older such command that is still queued.
+ *
+ * <p>A failed command to open access is not retried. Any other failed command is retried until a
+ * newer command replaces it. Even if the command to block access fails, access ends when the lease
+ * expires.
  */
 public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 

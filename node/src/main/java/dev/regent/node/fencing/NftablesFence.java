@@ -25,8 +25,8 @@ public final class NftablesFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFence.class);
 
   /**
-   * How much longer an nft call may take than the previous call. If it takes longer still, the
-   * timeout that it set must be corrected.
+   * How much longer an nft call may take than the previous call. If a call exceeds this allowance,
+   * the timeout that the call has set must be corrected.
    */
   private static final Duration SLACK = Duration.ofMillis(50);
 

@@ -37,9 +37,9 @@ final class Ruleset {
           "(set (?:lease|may_open|readers|detached4|detached6) \\{[^}]*?)elements = \\{[^}]*\\}\\s*");
 
   /**
-   * Turns an outgoing segment into a reset (S10). Some kernels silently ignore the first rule. The
-   * second writes only the byte with the flags. The third ensures that the segment never leaves
-   * unchanged.
+   * Turns an outgoing TCP segment into a reset (S10). The first rule sets the RST flag, but some
+   * kernels silently ignore that rule. The second rule therefore writes the flags byte directly.
+   * The third rule drops the segment if it is still not a reset.
    */
   private static final String TO_RESET =
       """

@@ -178,13 +178,19 @@ record LocalDatabase(
     }
   }
 
-  /** The version of the server's last start. An upgrade changes it while the node runs. */
+  /**
+   * Returns the version with which PostgreSQL was last started. An upgrade changes that version
+   * while the node runs.
+   */
   String runningVersion() {
     String running = postgres.running().version();
     return running.isEmpty() ? version : running;
   }
 
-  /** Passes on the part of a restart command that concerns only PostgreSQL's settings. */
+  /**
+   * If the request is a restart command, tells PostgreSQL whether its next start may use lower
+   * limits, such as {@code max_connections}, than the primary.
+   */
   void prepareFor(Request request) {
     if (request instanceof Request.ExecuteCommand(OperatorCommand.Restart restart)) {
       postgres.lowerLimitsAtNextStart(restart.lowerLimits());

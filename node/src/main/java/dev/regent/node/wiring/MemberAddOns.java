@@ -19,7 +19,9 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts that the add-ons contribute to one member. */
+/**
+ * The extensions of one member. Each add-on contributes one {@code MemberExtension}.
+ */
 final class MemberAddOns {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddOns.class);
 
@@ -31,7 +33,10 @@ final class MemberAddOns {
     this.all = List.copyOf(all);
   }
 
-  /** Creates every add-on's part of the member, and connects it to PostgreSQL. */
+  /**
+   * Creates each add-on's extension for this member. On a data member, it also registers the
+   * extensions with PostgreSQL.
+   */
   static MemberAddOns of(
       NodeContext node,
       Optional<LocalDatabase> data,
@@ -55,7 +60,9 @@ final class MemberAddOns {
     return new MemberAddOns(all);
   }
 
-  /** Collects one kind of contribution from all add-ons. */
+  /**
+   * Calls {@code kind} on every extension, and concatenates the results.
+   */
   <T> List<T> collect(Function<MemberExtension, List<T>> kind) {
     return all.stream().flatMap(each -> kind.apply(each).stream()).toList();
   }

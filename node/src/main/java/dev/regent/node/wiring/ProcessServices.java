@@ -42,7 +42,10 @@ public interface ProcessServices {
   /** Returns the executor for the history, the hooks and the metrics. It runs tasks in order. */
   Executor observerThread();
 
-  /** Whether the observers learn of a change quickly, instead of with the routine decisions. */
+  /**
+   * Whether the history, the hooks and the metrics receive a change after a short delay. If false,
+   * they receive it after the longer delay of routine decisions.
+   */
   boolean observesPromptly();
 
   /** Whether the primary's heartbeats are passed to the failure detector of the gossip ring. */
@@ -51,7 +54,10 @@ public interface ProcessServices {
   /** Whether the member checks the cluster for problems periodically. */
   boolean pollsStatus();
 
-  /** Returns the handler of the HTTP port, which it may create later. */
+  /**
+   * Returns the request handler of the HTTP port. An implementation may postpone the call of {@code
+   * routes} until the first request.
+   */
   Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler(
       Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> routes);
 

@@ -47,8 +47,8 @@ final class RemoteWrite {
 
   /**
    * Asks the standbys to write their markers, and enables {@code remote_write} if all of them have.
-   * Does nothing if another level is configured or {@code remote_write} is already in effect.
-   * Blocks. A standby that connects later asks this member's server for the level.
+   * Does nothing if another level is configured or {@code remote_write} is already in effect. This
+   * method blocks. A standby that connects later reads the level from this member's PostgreSQL.
    *
    * @return the condition that is not met yet, as text; empty if the configured level is in effect
    */

@@ -59,8 +59,9 @@ public sealed interface Answer {
    * The witness granted its vote and recorded the promise. In reply to a pre-vote, it means that
    * the witness would grant its vote.
    *
-   * @param restarted whether the witness has acknowledged no heartbeat since its node started, so
-   *     that its record may come from a snapshot (S16); versions before 0.4.0 do not send this
+   * @param restarted true if the witness has not acknowledged a heartbeat since its node started.
+   *     Its record may then have been restored from a snapshot (S16). Versions before 0.4.0 do not
+   *     send this field
    */
   record VoteGranted(
       Epoch epoch,
@@ -117,8 +118,9 @@ public sealed interface Answer {
    * @param leaseNanos the lease that its witness last granted; 0 if there was none
    * @param heardPrimary whether its witness has acknowledged a heartbeat since its node started;
    *     versions before 0.4.0 do not send this
-   * @param walEnd the end of a complete record in the WAL of its server in recovery, at or shortly
-   *     before the end of that WAL (S16); empty if unknown, and in versions before 0.4.0
+   * @param walEnd how far its WAL reaches, if its PostgreSQL is in recovery (S16). The position is
+   *     the end of a complete WAL record, and may be slightly before the actual end of the WAL. It
+   *     is empty if unknown, and versions before 0.4.0 do not send it
    * @param starting whether its PostgreSQL is starting, so that {@code walEnd} will soon be known
    */
   @RecordBuilder

@@ -71,8 +71,9 @@ public sealed interface OperatorCommand {
   /**
    * Restarts PostgreSQL on a standby. A primary is restarted through a switchover instead.
    *
-   * @param lowerLimits whether a switchover to this standby follows, so that it may start with a
-   *     lower {@code max_connections} than the primary. Earlier versions ignore this
+   * @param lowerLimits whether the standby may start with a lower {@code max_connections} (and
+   *     related limits) than the primary. It is true if a switchover to this standby follows the
+   *     restart. Earlier versions of Regent ignore this field
    */
   record Restart(MemberId member, boolean lowerLimits) implements OperatorCommand {
     public Restart(MemberId member) {

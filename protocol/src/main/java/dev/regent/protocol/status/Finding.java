@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * check, the metrics and the log all use this type.
  *
  * @param members the affected members; empty if the problem concerns the whole cluster
- * @param problem what is wrong, in words that stay the same while the problem lasts
+ * @param problem what is wrong; this text does not change while the problem lasts
  * @param remedy how to fix the problem; empty if it resolves without intervention
  * @param meaning the consequence for clients and for the data
  * @param command a command that helps and can be run on any member

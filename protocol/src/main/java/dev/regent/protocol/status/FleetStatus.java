@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * The clusters of a shared arbiter, those with problems first: {@code GET /regent/clusters}.
  *
- * @param warning describes an overload, because of which this arbiter should take no more clusters
- *     or some should be moved away
- * @param room its remaining capacity; empty until that has been estimated
+ * @param warning present if this arbiter is overloaded. The operator should then add no more
+ *     clusters to it, or move some to another arbiter
+ * @param room the arbiter's remaining capacity; empty until that has been estimated
  */
 public record FleetStatus(List<Line> clusters, Optional<String> warning, Optional<Capacity> room) {
   /** Fills in the fields that another version does not send. */
@@ -27,8 +27,8 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       new FleetStatus(List.of(), Optional.empty(), Optional.empty());
 
   /**
-   * Capacity is low when the number of clusters that still fit is less than the current number
-   * divided by this.
+   * Capacity is low when the arbiter can take fewer additional clusters than one fifth of the
+   * number that it serves now.
    */
   private static final int LOW_CAPACITY_DIVISOR = 5;
 

@@ -41,7 +41,8 @@ public record ClusterState(
   private static final String NO_COPY = "0".repeat(16);
 
   /**
-   * How many promotions of the former system are kept, for members that return after a rollback.
+   * How many promotions of the former system (the database from before an upgrade or a restore) are
+   * kept. A member that returns after a rollback compares its data with these promotions.
    */
   private static final int FORMER_PROMOTIONS = 10;
 
@@ -181,7 +182,10 @@ public record ClusterState(
     return upgrade.flatMap(Upgrade::to).isPresent();
   }
 
-  /** Whether the primary is switching to a restored database. This counts as an upgrade too. */
+  /**
+   * Whether the primary is switching to a restored database. During that switch, {@code
+   * isUpgrading} is true as well.
+   */
   public boolean isRestoring() {
     return upgrade.flatMap(Upgrade::to).equals(Optional.of(Upgrade.RESTORE));
   }
@@ -226,17 +230,21 @@ public record ClusterState(
             primaryCopy,
             inSync,
             history.subList(Math.max(0, history.size() - FORMER_PROMOTIONS), history.size()));
-    // A repeated restore keeps the data from before the first attempt.
+    // If the cluster is restored several times, the data from before the first restore is kept.
     DatabaseSystem wayBack =
         isRestoring() ? formerSystem().orElseGet(present::keptByPrimary) : present;
     return inSystem(next, List.of(promotion), Optional.of(wayBack));
   }
 
   /**
-   * Returns the next revision, in which the system of the old major version is current again. The
-   * old primary's data directory was upgraded, so no member has it in the old version any more.
-   * Only a standby that was in sync before the upgrade can therefore be elected. After a restore,
-   * the old primary is a member of that in-sync set, and is elected like any other member.
+   * Returns the next revision, in which the database from before an upgrade or a restore is the
+   * current one again.
+   *
+   * <p>After an upgrade, the primary's own data directory no longer exists in the old version. Only
+   * a standby that was in sync before the upgrade can therefore be elected.
+   *
+   * <p>After a restore, the primary still has its old data directory. That directory is in the
+   * in-sync set, so the primary can be elected like any other member of the set.
    */
   public ClusterState rolledBack() {
     DatabaseSystem former = formerSystem().orElseThrow();
@@ -251,8 +259,10 @@ public record ClusterState(
   }
 
   /**
-   * Returns a state in which this database system is the current one, for a forced promotion.
-   * Promoting the former system rolls the upgrade back. The history of any other system is unknown.
+   * Returns a state whose current database system has the identifier {@code id}, for a forced
+   * promotion. If {@code id} is the database from before an upgrade or a restore, the result is a
+   * rollback. If {@code id} is neither that database nor the current one, its past is unknown, so
+   * the result has an empty history and an empty in-sync set.
    */
   public ClusterState withCurrentSystem(String id) {
     if (systemId.isEmpty() || systemId.get().equals(id)) {
@@ -297,7 +307,11 @@ public record ClusterState(
     return history.isEmpty() ? 0 : history.getLast().timeline();
   }
 
-  /** Whether a forced promotion began this generation, and is not in the history yet. */
+  /**
+   * Whether a forced promotion has begun but is not in the history yet. A forced promotion starts a
+   * new generation of epochs (see {@link Epoch}), so the last promotion in the history then belongs
+   * to an earlier generation than the current epoch.
+   */
   public boolean isForcedPromotionPending() {
     return !history.isEmpty() && history.getLast().epoch().generation() != epoch.generation();
   }

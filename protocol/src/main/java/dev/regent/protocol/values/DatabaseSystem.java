@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster state's record of a database system other than the current one: the next system
- * during a major version upgrade, or the former system after it.
+ * A database system, other than the current one, that the cluster state lists. During a major
+ * version upgrade or a restore, this is the new database (the "next system"). Afterwards, it is the
+ * old database (the "former system").
  *
  * @param id PostgreSQL's system identifier
  * @param primaryCopy the primary's data directory in this system
@@ -20,16 +21,17 @@ public record DatabaseSystem(
   }
 
   /**
-   * Whether the primary has kept its own data directory of this system. That is the case after a
-   * restore, but not after an upgrade, which reuses the primary's files.
+   * Whether this system was replaced by a restore rather than by an upgrade. Only a restore leaves
+   * the primary's data directory intact, because an upgrade reuses its files. So only after a
+   * restore is that directory in the in-sync set.
    */
   public boolean precedesRestore() {
     return primaryCopy.filter(inSync::contains).isPresent();
   }
 
   /**
-   * Returns this system with the primary's data directory in the in-sync set. That directory has
-   * every commit, so each commit is on one more member of the set than before.
+   * Returns this system with the primary's data directory added to the in-sync set. The number of
+   * confirmations increases by one, because that directory has every commit.
    */
   DatabaseSystem keptByPrimary() {
     return new DatabaseSystem(

@@ -6,9 +6,9 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 /**
  * A promotion: which member begins which timeline, and at which LSN (S13).
  *
- * @param unverified whether this was a failover in which the elected member or one of its voters
- *     had restarted since the old primary was last heard. A restore from a snapshot would then not
- *     have been noticed, so the failover does not prove that no commit was left behind (S16)
+ * @param unverified whether this was a failover that may have lost acknowledged commits unnoticed
+ *     (S16). That is the case if the elected member or one of its voters had restarted since its
+ *     last contact with the old primary, because that member may have been restored from a snapshot
  */
 @RecordBuilder
 public record PromotionRecord(

@@ -1,12 +1,13 @@
 package dev.regent.protocol.values;
 
 /**
- * Derives the number of a promotion's timeline from its epoch, so that two promotions never start
- * timelines with the same number, even if one of them was never recorded (S13).
+ * Derives the number of a promotion's timeline from its epoch (S13). Two promotions therefore never
+ * start timelines with the same number, even if one of them was never recorded in the cluster
+ * state.
  *
- * <p>The last recorded promotion is the base: each later epoch of its generation adds one. All
- * promotions of a generation therefore keep the same distance between epoch and timeline, and it
- * does not matter which of them a member uses as the base.
+ * <p>The calculation starts from the last promotion in the history, and adds one to its timeline
+ * for each later epoch. Within a generation of epochs, the difference between epoch and timeline is
+ * therefore constant. Members get the same result even if they start from different promotions.
  */
 public final class TimelineNumbers {
   /**
@@ -31,7 +32,8 @@ public final class TimelineNumbers {
     }
     PromotionRecord base = state.history().getLast();
     if (state.isForcedPromotionPending()) {
-      // The generation varies the gap, because two isolated sites may both be promoted by force.
+      // The size of the gap depends on the generation, so that two isolated sites that are both
+      // promoted by force are unlikely to choose the same timeline.
       long gap = GAP + epoch.generation() % 10;
       return Math.toIntExact(Math.max(current, base.timeline()) + gap + epoch.place());
     }
@@ -40,12 +42,13 @@ public final class TimelineNumbers {
   }
 
   /**
-   * Returns the epoch of a forced promotion. The epochs that have passed since the last recorded
-   * promotion are carried over into the new generation, so that the gap begins above every timeline
-   * that those epochs may have started.
+   * Returns the epoch of a forced promotion. Each epoch since the last promotion in the history may
+   * have started a timeline that was never recorded. The number of those epochs is therefore added
+   * to the first epoch of the new generation, so that the gap in the timeline numbers begins above
+   * all of those timelines.
    *
    * @param promise the highest epoch that a witness is known to have promised
-   * @param generation a lower bound for the new generation
+   * @param generation a lower bound for the number of the new generation
    */
   public static Epoch forcedEpoch(ClusterState last, Epoch promise, long generation) {
     Epoch newest = Epoch.max(promise, last.epoch());

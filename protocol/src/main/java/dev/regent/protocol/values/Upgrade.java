@@ -11,9 +11,9 @@ import java.util.stream.Stream;
  * the whole cluster creates a new system too, and uses the same record.
  *
  * @param to the major version to which the primary is currently upgrading, or {@link #RESTORE}
- * @param next the upgraded system, until clients are admitted to it; before that, the cluster can
- *     still continue with the current system instead
- * @param former the system of the old version, which is kept for a rollback
+ * @param next the upgraded or restored system, until clients are admitted to it. As long as this is
+ *     present, the cluster can still continue with the current system instead
+ * @param former the system from before the upgrade or restore, which is kept for a rollback
  * @param systems the identifiers of all other systems that this cluster has had
  */
 @RecordBuilder

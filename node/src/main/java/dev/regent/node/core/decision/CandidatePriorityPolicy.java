@@ -114,10 +114,10 @@ final class CandidatePriorityPolicy {
   }
 
   /**
-   * Chooses the member to promote: the one with the most WAL (S4). In a tie the higher priority
-   * wins, with two exceptions in which this member wins. Either this member was asked to become
-   * primary, or the election has already taken one lease, so the preferred member may be unable to
-   * win.
+   * Chooses the member to promote: the one with the most WAL (S4). In a tie, the higher priority
+   * normally wins. However, this member wins a tie if it was asked to become primary. It also wins
+   * a tie if the election has already taken one lease period, because the member with the higher
+   * priority may be unable to get elected.
    */
   static Answer.Detached winner(
       Collection<Answer.Detached> told,
@@ -144,7 +144,7 @@ final class CandidatePriorityPolicy {
   private static boolean isDesignated(
       Standby phase, ClusterState clusterState, DecisionContext context) {
     return phase.isCandidacyRequested(context.now())
-        // An operator's request counts for a whole vote round, even if it expires earlier.
+        // An operator's request counts for a whole vote round, even if the request expires earlier.
         || isRequestedByOperator(phase)
         || clusterState.primary().equals(context.me())
         || target(clusterState, context).filter(context.me()::equals).isPresent();

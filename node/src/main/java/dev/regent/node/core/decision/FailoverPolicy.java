@@ -128,7 +128,11 @@ public final class FailoverPolicy {
         && !view.inRecovery();
   }
 
-  /** The successor may name this same member, if its own record was restored from a snapshot. */
+  /**
+   * Returns the cluster state that supersedes this primary's own, if one is known. That state may
+   * name this same member as the primary, if this member's witness record was restored from a
+   * snapshot.
+   */
   private static Optional<ClusterState> successorOf(ClusterState own, DecisionContext context) {
     return context
         .facts()
@@ -138,15 +142,17 @@ public final class FailoverPolicy {
   }
 
   /**
-   * Whether another promotion was recorded for the same epoch. That happens only if a majority of
-   * the witness records has gone back in time (S16).
+   * Whether the newest cluster state contains a different primary or promotion for this primary's
+   * own epoch. That happens only if a majority of the witness records were restored to an earlier
+   * state, for example from snapshots (S16).
    */
   private static boolean isRival(ClusterState newest, ClusterState own) {
     return !newest.primary().equals(own.primary())
         || (!own.history().isEmpty()
             && own.history().getLast().epoch().equals(own.epoch())
             && newest.systemId().equals(own.systemId())
-            // A witness of release 0.3.0 drops the mark, so the comparison ignores it.
+            // A witness that runs Regent 0.3.0 drops the flag "unverified", so the comparison
+            // ignores that flag.
             && newest.history().stream()
                 .noneMatch(it -> it.asUnverified().equals(own.history().getLast().asUnverified())));
   }

@@ -206,7 +206,8 @@ final class HandoverPolicy {
     if (phase.server() == Expected.DRAIN) {
       return phase;
     }
-    // A drain blocks writers only briefly, so it is repeated unless the shutdown follows at once.
+    // DrainConsumers blocks writers only for a few seconds. If the shutdown cannot begin right
+    // after that step, the step has to be repeated later.
     return before.server() == Expected.DRAIN && isReady(phase, context)
         ? demote(phase, context)
         : demoteUnlessHindered(phase, context);
@@ -222,7 +223,10 @@ final class HandoverPolicy {
             .isEmpty();
   }
 
-  /** Before an upgrade, logical replication consumers must confirm the last change. */
+  /**
+   * Shuts PostgreSQL down. Before an upgrade, it first waits until the logical replication
+   * consumers have confirmed the last change.
+   */
   private static Phase drainOrDemote(HandingOver phase, DecisionContext context) {
     return phase.upgrade().isEmpty() || phase.isRestore() || context.facts().stopping()
         ? demote(phase, context)
@@ -379,10 +383,10 @@ final class HandoverPolicy {
   }
 
   /**
-   * Whether it is pointless to wait for a new primary: no successor is left, and a majority or
-   * every reachable member knows of the resignation. An unreachable target still gets time for an
-   * election, because a standby that has just restarted may be in sync before gossip reports it as
-   * reachable.
+   * Whether it is pointless to wait for a new primary. That is the case if no successor is left,
+   * and either a majority or every reachable member knows of the resignation. A target that gossip
+   * reports as unreachable still gets time for an election, because a standby that has just
+   * restarted may be in sync before gossip notices its return.
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();

@@ -22,9 +22,11 @@ import java.util.stream.IntStream;
  *
  * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
  * only proof of that is a regular failover, in which another member of the in-sync set was elected
- * (S4) and neither that member nor its voters can have been restored from a snapshot. Each {@code
- * doubt} method returns empty if that proof exists. Otherwise it returns the reason to keep the
- * data, as a clause for a message to the operator.
+ * (S4). The proof holds only if neither that member nor its voters can have been restored from a
+ * snapshot.
+ *
+ * <p>Each {@code reasonToKeep} method returns empty if that proof exists. Otherwise it returns the
+ * reason to keep the data, as a clause for a message to the operator.
  */
 final class KeptDataPolicy {
   private KeptDataPolicy() {}
@@ -46,8 +48,9 @@ final class KeptDataPolicy {
   }
 
   /**
-   * The doubt about a copy that reaches beyond the promotion at this index. A later promotion can
-   * branch off at an even earlier LSN, and then leaves more of the copy's WAL behind.
+   * The reason to keep a data directory whose WAL extends beyond the promotion at index {@code
+   * first} of the history. Later promotions are checked too if they branched off at an even earlier
+   * LSN, because the primary then lacks even more of the local WAL.
    */
   static Optional<String> reasonToKeepExtraWal(
       List<PromotionRecord> history, int first, Position confirmed) {
@@ -102,7 +105,8 @@ final class KeptDataPolicy {
   static Optional<String> reasonToKeepOwnPromotion(
       BegunPromotion begun, Position confirmed, MemberId me, List<PromotionRecord> history) {
     Epoch epoch = begun.epoch();
-    // A position is confirmed only after the promotion was recorded, so the record has been lost.
+    // A primary stores a confirmed position only after its promotion is in the history. If such a
+    // position exists for this timeline, the history has lost the promotion.
     boolean served = !confirmed.equals(Position.NONE) && confirmed.timeline() == begun.timeline();
     boolean usedByAnother =
         history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));

@@ -52,9 +52,9 @@ final class OldPrimary {
   }
 
   /**
-   * Whether the successor may have stopped waiting for the shutdown. The old primary calls this
-   * method. A successor that has stopped waiting receives no more WAL, so the old primary must not
-   * announce a final position that the successor can never reach.
+   * Whether the successor may have stopped waiting for the old primary's shutdown. This method runs
+   * on the old primary. A successor that has stopped waiting receives no more WAL, so the old
+   * primary must not announce a final position that the successor can never reach.
    */
   static boolean mayBeGivenUp(DecisionContext context) {
     return !context.facts().witnesses().resignedAt().isNewerThan(SHUTDOWN_STAGE, context.now());

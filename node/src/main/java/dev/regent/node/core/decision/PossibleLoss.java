@@ -25,8 +25,8 @@ public final class PossibleLoss {
 
   /**
    * Describes which commits would be lost if this standby were promoted by force now. Returns empty
-   * while the primary's heartbeats arrive. After a forced promotion of this member, it returns the
-   * final statement for as long as that epoch lasts.
+   * while the primary's heartbeats arrive. After a forced promotion of this member, this method
+   * returns the description that {@code conclude} stored, for as long as that epoch lasts.
    */
   public static Optional<String> of(Rules rules, State state, Moment now) {
     if (state.phase() instanceof Phase.Writable writable) {
@@ -53,7 +53,10 @@ public final class PossibleLoss {
     return describe(last, ", unless the WAL archive or a running member has them", context);
   }
 
-  /** States the loss again, after all WAL within reach has been replayed. */
+  /**
+   * Logs and stores the final description of the loss, after this member has replayed all WAL that
+   * it could fetch from the archive and from other members.
+   */
   static void conclude(ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
     Optional<ForcedPromotion> forced =
@@ -118,8 +121,9 @@ public final class PossibleLoss {
                         .filter(it -> it.epoch().equals(last.epoch()))
                         .map(Facts.Source::end))
             .filter(it -> it.timeline() == mine.timeline());
-    // LSNs of different timelines cannot be compared. And a standby that has all the WAL that it
-    // was told of knows nothing about what the primary wrote later.
+    // The amount is unknown in two cases. LSNs of different timelines cannot be compared. And if
+    // this standby has all the WAL that the primary last reported, it cannot know how much the
+    // primary wrote after that report.
     if (end.isEmpty() || (ended.isEmpty() && !end.get().isAfter(mine))) {
       return "the amount is unknown" + missingTime(last, context);
     }

@@ -287,8 +287,9 @@ final class PromotionPolicy {
   }
 
   /**
-   * Fetches the WAL of every data member that may be running. If this node has restarted since the
-   * command, it no longer knows which members are off, and asks those of its own site.
+   * Fetches WAL from every data member that the operator has not listed in {@code --off}. If this
+   * node has restarted since the forced promotion was requested, it no longer has that list. It
+   * then asks the data members of its own site, except the old primary.
    */
   private static Effect fetchWal(ClusterState state, DecisionContext context) {
     Optional<Set<MemberId>> off = context.facts().forced().map(ForcedPromotion::off);

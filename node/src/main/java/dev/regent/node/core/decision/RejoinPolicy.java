@@ -175,8 +175,8 @@ final class RejoinPolicy {
 
   /**
    * Whether this data directory has begun a promotion that is missing from the history in the
-   * cluster state. A promotion that is older than the whole history is ignored here, because the
-   * directory is then detected by its old timeline.
+   * cluster state. A promotion that is older than the whole history is ignored here, because
+   * another check detects that the directory's timeline is missing from the history.
    */
   private static boolean hasUnknownPromotion(
       Facts.Data data, ClusterState clusterState, MemberId me) {

@@ -17,12 +17,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Starts the switch to a database that was restored from a backup, or the return to the data from
- * before it. A restored database has a system identifier of its own, so {@link UpgradePolicy}
- * carries out both like a major upgrade and its rollback (S15).
+ * Starts the switch to a database that was restored from a backup, and starts the undo of that
+ * switch. Like an upgraded database, a restored database has a new system identifier. {@link
+ * UpgradePolicy} therefore carries out the switch like a major upgrade, and the undo like a
+ * rollback (S15).
  */
 final class RestorePolicy {
-  /** How long the stopped primary may take to be re-elected before it cancels the switch. */
+  /**
+   * How long the primary waits for its re-election, with PostgreSQL stopped, before it cancels the
+   * switch.
+   */
   private static final Duration ELECTION_LIMIT = Duration.ofMinutes(1);
 
   private static final String PAUSED = "the cluster is paused: run regent resume first";

@@ -13,16 +13,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Saves a member's extra WAL before its data is replaced, unless no commit in it can have been
- * acknowledged (S16).
+ * Saves a member's extra WAL (WAL that the primary lacks) before its data directory is rewound or
+ * replaced (S16). The WAL is not saved if it is certain to contain no acknowledged commit.
  */
 final class SavedWalPolicy {
   private SavedWalPolicy() {}
 
   /**
-   * Whether the data may be replaced now, as far as its extra WAL is concerned. If a failover
-   * neither proves that this WAL was unacknowledged nor shows the opposite, the WAL is saved first,
-   * so that the member can rejoin without an operator.
+   * Whether the data directory may be replaced now, because its extra WAL has been saved or need
+   * not be saved. Otherwise this method requests that the WAL is saved. Saving is needed if it is
+   * unknown whether that WAL contains acknowledged commits. The member can then rejoin without
+   * waiting for an operator.
    */
   static boolean isWalSafe(
       Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
@@ -40,7 +41,10 @@ final class SavedWalPolicy {
     return false;
   }
 
-  /** If it is not known where the local WAL branches off, every recorded promotion counts. */
+  /**
+   * The reason to save the extra WAL; empty if there is none. If it is unknown where the local WAL
+   * diverged, every promotion in the history is checked.
+   */
   private static Optional<String> reasonToSaveWal(
       Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
     Facts.Data data = context.facts().data();

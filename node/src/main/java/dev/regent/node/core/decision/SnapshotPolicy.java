@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets the copy that reaches furthest win after members may have been restored from snapshots
- * (S16).
+ * Gives priority to the data directory with the most WAL if members may have been restored from
+ * snapshots (S16).
  *
  * <p>A member whose {@link SnapshotCheck} has not passed compares its WAL with that of the
  * reachable members before it becomes a candidate. A standby that has been streaming has passed the
@@ -38,7 +38,9 @@ public final class SnapshotPolicy {
 
   private SnapshotPolicy() {}
 
-  /** Updates the check with what the event shows. */
+  /**
+   * Updates this member's {@code SnapshotCheck} from the event.
+   */
   static void learn(State before, Event event, DecisionContext context) {
     SnapshotCheck check =
         context
@@ -69,7 +71,9 @@ public final class SnapshotPolicy {
         Optional.of(reached).filter(it -> running && !it.equals(Position.NONE)), starting);
   }
 
-  /** Whether this member must not be a candidate yet, because another copy may reach further. */
+  /**
+   * Whether this member must not be a candidate yet, because another member may have more WAL.
+   */
   static boolean mustWait(Phase.Standby phase, ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();
@@ -83,20 +87,27 @@ public final class SnapshotPolicy {
         phase.candidacyRequest().isPresent()
             || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
     Report primary = check.reports().get(state.primary());
-    // The old primary has at least the WAL of any other member, or will fetch it.
+    // Yield to the old primary, because it either has the most WAL or will fetch the WAL that it
+    // lacks.
     return !invited
         && primary != null
         && isAwaited(primary, context)
         && (primary.expected() || (primary.end().isPresent() && !ahead(state, check).isEmpty()));
   }
 
-  /** The wait is limited, because a member's PostgreSQL may take very long to start. */
+  /**
+   * Whether this member still waits for the member that sent this report. The wait is limited,
+   * because PostgreSQL may take a very long time to start on that member.
+   */
   private static boolean isAwaited(Report report, DecisionContext context) {
     return report.isRecent(context.now())
         && report.since().isNewerThan(context.rules().timing().timeout(), context.now());
   }
 
-  /** Whether an awaited member has answered since the last inquiry, but without its position. */
+  /**
+   * Whether to repeat the inquiry now, because an awaited member has answered the last inquiry
+   * without its WAL position.
+   */
   static boolean isFollowUpDue(Phase.Standby phase, DecisionContext context) {
     return phase.inquiredAt().isOlderThan(FOLLOW_UP, context.now())
         && context.facts().snapshotCheck().reports().values().stream()
@@ -121,7 +132,10 @@ public final class SnapshotPolicy {
     }
   }
 
-  /** Why the last primary is not re-elected although it has the recorded copy; otherwise empty. */
+  /**
+   * Describes why this member, the last primary, cannot be re-elected: its data directory has less
+   * WAL than it once had. Returns empty if there is no such problem.
+   */
   public static Optional<String> problem(Facts facts, MemberId me) {
     SnapshotCheck check = facts.snapshotCheck();
     Optional<ClusterState> known = facts.clusterState().filter(it -> wasLastPrimary(it, facts, me));
@@ -152,8 +166,9 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Whether this member wrote the newest timeline, and may have lost some of it. No other member
-   * can have more of that timeline, unless this member's disk has gone back in time.
+   * Whether this member was the primary of the newest timeline, and has not passed the snapshot
+   * check yet. If another member has more WAL of that timeline, this member's disk must have been
+   * restored to an earlier state.
    */
   private static boolean wasLastPrimary(ClusterState state, Facts facts, MemberId me) {
     SnapshotCheck check = facts.snapshotCheck();
@@ -165,7 +180,10 @@ public final class SnapshotPolicy {
         && state.history().getLast().primary().equals(me);
   }
 
-  /** The members whose WAL continues the local WAL, the furthest first. */
+  /**
+   * The members that have more WAL than this member on the cluster's timeline history. The member
+   * with the most WAL comes first.
+   */
   private static List<MemberId> ahead(ClusterState state, SnapshotCheck check) {
     return check.reports().keySet().stream()
         .filter(
@@ -186,7 +204,8 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Whether the position is on the recorded history, and not in WAL that a promotion left behind.
+   * Whether the position is part of the cluster's timeline history. That is false if its timeline
+   * is unknown, or if a later timeline branched off before the position.
    */
   private static boolean isRecorded(Position position, ClusterState state) {
     return state.history().stream().anyMatch(it -> it.timeline() == position.timeline())
@@ -196,14 +215,21 @@ public final class SnapshotPolicy {
                     it.timeline() > position.timeline() && position.lsn().isAfter(it.switchLsn()));
   }
 
-  /** A voter that has restarted may have forgotten that this member had left the in-sync set. */
+  /**
+   * Marks the snapshot check as not passed if one of the voters has just restarted. That voter may
+   * have been restored from a snapshot, and may then not know that this member has left the in-sync
+   * set.
+   */
   static void checkVoters(VoteRound votes, DecisionContext context) {
     if (votes.granted().values().stream().anyMatch(Answer.VoteGranted::restarted)) {
       context.recordSnapshotCheck(context.facts().snapshotCheck().withPassed(false));
     }
   }
 
-  /** Marks a failover after which the old primary's extra WAL must not simply be discarded. */
+  /**
+   * Marks a failover as unverified if the snapshot check has not passed. Any WAL that only the old
+   * primary has is then saved before that member rejoins.
+   */
   static PromotionRecord marked(PromotionRecord promotion, ClusterState state, Facts facts) {
     boolean failover =
         !state.history().isEmpty()
@@ -212,7 +238,10 @@ public final class SnapshotPolicy {
     return failover && !facts.snapshotCheck().passed() ? promotion.asUnverified() : promotion;
   }
 
-  /** Stores the position that every possible successor has, whenever that position advances. */
+  /**
+   * Stores the confirmed position in the data directory whenever that position advances. Every
+   * member that could be elected next has the WAL up to that position.
+   */
   static void recordConfirmed(Phase.Primary before, Phase.Primary now, DecisionContext context) {
     Lsn confirmed = confirmed(now);
     if (confirmed.isAfter(confirmed(before)) && confirmed.isAfter(now.promotion().switchLsn())) {
@@ -221,8 +250,10 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Replayed positions count, because a flushed position may lie inside a record that a promotion
-   * cuts off. A lone primary's own position counts, because any later successor confirms it (S7).
+   * Returns the confirmed position: the LSN that all in-sync standbys have replayed. Their flushed
+   * positions are not used, because a flushed position may be inside an incomplete WAL record,
+   * which a promotion discards. A lone primary uses its own position, because a standby must
+   * confirm that WAL before it can join the in-sync set (S7).
    */
   private static Lsn confirmed(Phase.Primary phase) {
     SyncReplication replication = phase.replication();

@@ -162,8 +162,8 @@ public final class StandbyPolicy {
   }
 
   /**
-   * Whether PostgreSQL stays down because it exited unexpectedly during a pause. A server that
-   * Regent stopped is restarted even then.
+   * Whether PostgreSQL stays down because it exited unexpectedly during a pause. If Regent itself
+   * stopped PostgreSQL, it restarts PostgreSQL even during a pause.
    */
   private static boolean isLeftDown(Standby phase, DecisionContext context) {
     return isPaused(phase, context) && context.facts().health().exitedUnexpectedly();
@@ -246,7 +246,10 @@ public final class StandbyPolicy {
         : StreamingPolicy.follow(idle, clusterState, context);
   }
 
-  /** Asks the other members now and then, because this member's knowledge may be outdated. */
+  /**
+   * Periodically asks the other members what they know, because this member's cluster state may be
+   * outdated.
+   */
   private static Standby inquire(Standby phase, boolean atOnce, DecisionContext context) {
     if (!atOnce && !phase.inquiredAt().isOlderThan(INQUIRY_INTERVAL, context.now())) {
       return phase;

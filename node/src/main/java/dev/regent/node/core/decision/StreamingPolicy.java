@@ -65,8 +65,9 @@ final class StreamingPolicy {
   }
 
   /**
-   * Whether a rewind or a clone would skip the replay delay. After a start, that is known only once
-   * PostgreSQL has been polled.
+   * Whether this may be a delayed standby with WAL that it has not replayed yet. A rewind or a
+   * clone would bypass the replay delay. After PostgreSQL starts, the answer is unknown until the
+   * first poll, so a remote standby is assumed to have such WAL for a limited time.
    */
   private static boolean mayHaveDelayedWal(Standby phase, DecisionContext context) {
     Facts.Data data = context.facts().data();

@@ -178,9 +178,10 @@ final class UpgradePolicy {
   }
 
   /**
-   * Promotes the upgraded database once this member is re-elected (S15). Before the upgraded data
-   * directory is used, it is added to the cluster state next to the old one. Before clients are
-   * admitted, it replaces the old one in the cluster state.
+   * Promotes the upgraded database once this member is re-elected (S15). The cluster state changes
+   * in two steps. Before the upgraded data directory is used, the cluster state lists the new
+   * database next to the old one. Before clients are admitted, the cluster state makes the new
+   * database the current one.
    */
   private static Phase elected(Upgrading phase, DecisionContext context) {
     Directory made = phase.made().orElseThrow();

@@ -56,7 +56,8 @@ public final class RecordFile {
   }
 
   /**
-   * Returns the error for a record whose newest version may be in a journal that is not available.
+   * Returns the error for a record that refers to an unavailable journal. That journal may hold a
+   * newer version of the record.
    */
   public IllegalStateException incomplete(Bookmark bookmark, String how, IOException cause) {
     return new IllegalStateException(

@@ -41,8 +41,9 @@ public final class RecordFormat {
   private static final int BOOKMARK_FORMAT = 8;
 
   /**
-   * The format that adds unverified promotions, with or without a bookmark. It is written only if
-   * the record has such a promotion. The next new format is 10.
+   * The format that adds the {@code unverified} flag of promotions. A record in this format may
+   * also have a bookmark. The format is written only if the record contains an unverified
+   * promotion. Use the number 10 for the next new format.
    */
   private static final int UNVERIFIED_FORMAT = 9;
 

@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replaces the addresses in a stopped member's witness record. Members normally change the recorded
- * list through the primary, which cannot be elected once the whole cluster has moved.
+ * Replaces the members' addresses in the witness record of a stopped member. Normally the primary
+ * changes the member list. If all members have moved to new addresses, however, they cannot reach
+ * each other to elect a primary.
  */
 public final class RecordedAddresses {
   private RecordedAddresses() {}
 
   /**
-   * Gives each recorded member the address that it has in the configuration. Votes, epochs and the
-   * members' other properties stay as they are. The node must not be running.
+   * Gives each member in the record's member list the address that it has in the configuration.
+   * Votes, epochs and the members' other properties stay as they are. The node must not be running.
    *
    * @return the members whose addresses have changed
    * @throws IllegalStateException if the record cannot be used or belongs to another member

@@ -51,7 +51,7 @@ public final class CurrentMembers {
 
   private void remember(MemberList memberList) {
     for (Member member : memberList.members()) {
-      // This node listens on its configured address, even if another one is recorded.
+      // This node listens on its configured address, even if the cluster state lists another one.
       ever.put(member.name(), member.name().equals(me.name()) ? member.withAddressOf(me) : member);
     }
   }

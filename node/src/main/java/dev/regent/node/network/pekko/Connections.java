@@ -32,8 +32,9 @@ final class Connections {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * The shortest interval between two handshake requests on a connection. The interval grows: it is
-   * this value plus the connection's age at the previous request, so it roughly doubles each time.
+   * The shortest interval between two handshake requests on a connection. Each interval is this
+   * value plus the age that the connection had at the previous request, so the intervals roughly
+   * double.
    */
   private static final Duration MIN_HANDSHAKE_INTERVAL = Duration.ofSeconds(1);
 

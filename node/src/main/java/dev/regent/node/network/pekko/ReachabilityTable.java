@@ -25,7 +25,10 @@ public final class ReachabilityTable {
   /** The observer's failure detector considers the subject unreachable. */
   public record Missing(UniqueAddress observer, UniqueAddress subject) {}
 
-  /** Sends the actor a message with all observations whenever one of them changes. */
+  /**
+   * Subscribes the actor to reachability changes. After each change, the actor receives the
+   * complete set of {@code Missing} observations.
+   */
   public static <M> void subscribe(ActorContext<M> context, Function<Set<Missing>, M> message) {
     Cluster.get(context.getSystem())
         .subscriptions()

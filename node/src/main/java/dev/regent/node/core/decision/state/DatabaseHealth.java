@@ -32,9 +32,9 @@ public record DatabaseHealth(
           Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, Crashes.NONE);
 
   /**
-   * The most that the gap between two failed probes counts toward the timeout. A longer gap means
-   * that this node itself was suspended or got no CPU time, so the state of PostgreSQL during the
-   * gap is unknown.
+   * The longest interval between two failed probes that counts toward the timeout. A longer
+   * interval means that this node itself was suspended or got no CPU time, so the state of
+   * PostgreSQL during that time is unknown.
    */
   private static final Duration LONGEST_GAP = Duration.ofSeconds(4);
 

@@ -28,7 +28,8 @@ public final class Durations {
   }
 
   /**
-   * Returns an exponential backoff: {@code first}, doubled this often, but at most {@code limit}.
+   * Returns an exponential backoff: {@code first}, doubled {@code doublings} times, but at most
+   * {@code limit}.
    */
   public static Duration backoff(Duration first, int doublings, Duration limit) {
     return min(limit, times(1L << Math.clamp(doublings, 0, MAX_DOUBLINGS), first));

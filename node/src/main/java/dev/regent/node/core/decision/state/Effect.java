@@ -113,17 +113,25 @@ public sealed interface Effect {
   /** An instruction that keeps commits from being lost or destroyed (S16). */
   sealed interface ToWal extends ToServer {}
 
-  /** Detaches, then fetches and replays the further WAL of the archive and of these members. */
+  /**
+   * Stops streaming, then fetches and replays any additional WAL from the archive and from these
+   * members.
+   */
   record FetchWal(List<MemberId> members) implements ToWal {}
 
   /**
-   * Saves the local WAL that this history lacks, if it contains a commit.
+   * Saves the local WAL that is not part of this history of promotions, if that WAL contains a
+   * commit.
    *
-   * @param reason why the commits may have been acknowledged, as a clause
+   * @param reason why the commits may have been acknowledged, as a clause for a message to the
+   *     operator
    */
   record SaveWal(List<PromotionRecord> history, String reason) implements ToWal {}
 
-  /** Stores in the data directory that every possible successor has the WAL up to here. */
+  /**
+   * Stores the confirmed position in the data directory. Every member that could be elected next
+   * has the WAL up to this position.
+   */
   record RecordConfirmed(Position position) implements ToWal {}
 
   /** Sets {@code synchronous_standby_names} (S7). */
@@ -133,9 +141,9 @@ public sealed interface Effect {
   record Promote(Epoch epoch, int timeline) implements ToServer {}
 
   /**
-   * Prepares a handover. It waits at most {@code patience} until the successor has the replication
-   * slots that must survive the handover. It also runs checkpoints until few dirty buffers are
-   * left, so that the shutdown is short.
+   * Prepares a handover. The actuator waits, for at most {@code patience}, until the successor has
+   * the replication slots that must survive the handover. The actuator also runs checkpoints until
+   * few dirty buffers are left, so that the shutdown is short.
    */
   record Checkpoint(Optional<MemberId> successor, Duration patience) implements ToLifecycle {}
 
@@ -150,7 +158,8 @@ public sealed interface Effect {
    * Prepares the switch to a restored database while clients are still served. It checks that this
    * member has that database, and then does the same as {@link Checkpoint}.
    *
-   * @param keptSystemId the system whose data directories the members keep for an undo
+   * @param keptSystemId the system identifier of the database that the members keep, so that the
+   *     restore can be undone
    */
   record PrepareRestore(String systemId, String keptSystemId) implements ToLifecycle {}
 
@@ -185,7 +194,10 @@ public sealed interface Effect {
   /** Replaces the data directory by the upgraded one. */
   record UseUpgraded() implements ToRejoin {}
 
-  /** Describes the restored database of {@link PrepareRestore}, in an {@code Upgraded} event. */
+  /**
+   * Inspects the restored database that {@link PrepareRestore} named. The result is reported in an
+   * {@code Upgraded} event.
+   */
   record InspectRestored() implements ToRejoin {}
 
   /** Replaces the data directory by the restored one. */

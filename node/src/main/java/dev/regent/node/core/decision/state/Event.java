@@ -111,7 +111,8 @@ public sealed interface Event {
   /**
    * PostgreSQL runs in recovery, and has replayed all local WAL that is not delayed.
    *
-   * @param confirmed what {@link Effect.RecordConfirmed} has stored in this copy
+   * @param confirmed the position that {@link Effect.RecordConfirmed} last stored in this data
+   *     directory
    */
   record Started(Position end, Position confirmed) implements FromDatabase {
     public Started(Position end) {
@@ -119,7 +120,10 @@ public sealed interface Event {
     }
   }
 
-  /** PostgreSQL has replayed all WAL within reach, which ends at this position. */
+  /**
+   * PostgreSQL has replayed all WAL that could be fetched from the archive and from other members.
+   * Its WAL now ends at this position.
+   */
   record WalFetched(Position end) implements FromDatabase {}
 
   /** The WAL that the primary lacks has been saved, or contains no commit. */

@@ -9,10 +9,10 @@ import java.util.Set;
 /**
  * A forced promotion that this node has begun.
  *
- * @param last the cluster state that it replaces
- * @param witnesses what was known about the old primary at that time
+ * @param last the cluster state that the promotion replaces
+ * @param witnesses what was known about the old primary when the promotion began
  * @param off the members that the operator has confirmed to be powered off
- * @param loss which commits may be lost; empty until all WAL within reach has been replayed
+ * @param loss which commits may be lost; empty until all available WAL has been replayed
  */
 public record ForcedPromotion(
     Epoch epoch,

@@ -15,7 +15,10 @@ import java.time.Duration;
 public enum Pace {
   /** The old primary has shut down, and this member is waiting for the last of its WAL. */
   EAGER(Duration.ofMillis(20), Duration.ofMillis(5)),
-  /** Clients wait for this member's promotion, so PostgreSQL is not polled more than necessary. */
+  /**
+   * Clients are waiting for this member's promotion. PostgreSQL is polled rarely, so that polls do
+   * not slow the promotion down.
+   */
   BUSY(Duration.ofMillis(20), Duration.ofMillis(250)),
   /** A change is in progress, or a member is unreachable. */
   BRISK(Duration.ofMillis(20), Duration.ofMillis(50)),

@@ -280,7 +280,10 @@ public sealed interface Phase {
     RECORDING_SYSTEM,
     /** PostgreSQL is starting in recovery. */
     STARTING,
-    /** Before a forced promotion, all WAL within reach is being fetched and replayed. */
+    /**
+     * Before a forced promotion, all WAL that the archive and other members have is being fetched
+     * and replayed.
+     */
     FETCHING_WAL,
     /** The synchronous standbys that the new primary needs are being set. */
     SETTING_SYNC_STANDBYS,
@@ -381,7 +384,7 @@ public sealed interface Phase {
   /**
    * A major upgrade of PostgreSQL that an operator has requested.
    *
-   * @param limit how long clients may be blocked, in nanoseconds
+   * @param limit how long clients may be blocked
    */
   record UpgradeRequest(int version, Duration limit) {
     /** Whether the new database system comes from a backup instead of {@code pg_upgrade}. */
@@ -489,7 +492,9 @@ public sealed interface Phase {
       /** Writers are blocked, and logical replication consumers are confirming the last change. */
       DRAIN,
       NOTHING,
-      /** PostgreSQL is shut down, and its last processes are about to end. */
+      /**
+       * PostgreSQL is shut down, and its last processes are about to exit.
+       */
       EXIT
     }
 
@@ -576,10 +581,10 @@ public sealed interface Phase {
    * Clients are blocked, and every process of PostgreSQL is being killed.
    *
    * @param alone whether no other member can be elected meanwhile (S11)
-   * @param ended whether PostgreSQL has ended, and this member's witness is recording the
+   * @param ended whether PostgreSQL has exited, and this member's witness is recording the
    *     resignation
    * @param until when a stopping node gives up waiting for its witness to record the resignation;
-   *     empty before PostgreSQL has ended
+   *     empty before PostgreSQL has exited
    */
   record Demoting(
       DemotionReason reason,

@@ -20,7 +20,10 @@ import java.util.Set;
  * from {@code me}, the rules are the same on every member.
  */
 public final class Rules {
-  /** Detaching normally takes milliseconds. Several leases leave time for a busy machine. */
+  /**
+   * The timeout for detaching, in lease periods. Detaching normally takes milliseconds, but a busy
+   * machine needs more time.
+   */
   private static final int DETACH_LEASES = 5;
 
   /**

@@ -12,16 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What this member knows about whether its data directory has gone back in time (S16). A snapshot
- * keeps the copy id, so only a comparison with other members can reveal a restore.
+ * What this member knows about whether its data directory was restored from a snapshot (S16). A
+ * restored directory has the same copy id as before, so only a comparison with other members can
+ * reveal the restore.
  *
- * @param passed whether the directory is known to hold everything that it ever confirmed. That is
- *     unknown after a start of the node, until the member has been primary or has caught up with
- *     one
+ * @param passed whether the directory is known to hold all WAL that this member ever confirmed. It
+ *     is false after the node starts, until the member has been primary or has caught up with a
+ *     primary
  * @param reached the furthest position that the local WAL is known to have reached. In recovery it
  *     is always the end of a complete record
- * @param confirmed the position that every possible successor had when this copy was last primary
- * @param reports what the other data members have said while the check had not passed
+ * @param confirmed the position that this member stored when it was last the primary. Every member
+ *     that could have succeeded it had the WAL up to that position
+ * @param reports the answers that the other data members sent before the check passed
  * @param busy whether WAL is being fetched or saved
  * @param retryAt the earliest time at which WAL is fetched or saved again
  * @param saved the end of the local WAL when it was last saved
@@ -68,7 +70,10 @@ public record SnapshotCheck(
         : SnapshotCheckBuilder.from(this).passed(next).reports(Map.of()).build();
   }
 
-  /** Notes that WAL is being fetched or, if a position is given, saved up to that position. */
+  /**
+   * Notes that WAL is being fetched or saved. If {@code saving} is present, WAL is being saved up
+   * to that position.
+   */
   public SnapshotCheck working(Optional<Position> saving) {
     return SnapshotCheckBuilder.from(this).busy(true).saved(saving).build();
   }
@@ -77,7 +82,10 @@ public record SnapshotCheck(
     return !busy && retryAt.filter(now::isBefore).isEmpty();
   }
 
-  /** Adds a data member's answer. Any answer shows that the member is worth asking for its WAL. */
+  /**
+   * Adds a data member's answer. Even an answer without a WAL position shows that the member is
+   * running, so its position is expected to follow.
+   */
   public SnapshotCheck answered(MemberId from, Answer answer, Moment now) {
     Optional<Report> before = Optional.ofNullable(reports.get(from));
     Optional<Report> recent = before.filter(it -> it.isRecent(now));
@@ -89,14 +97,15 @@ public record SnapshotCheck(
         answer instanceof Answer.Known known
             ? new Report(since, now, known.starting(), known.walEnd().or(() -> end))
             : before
-                // A slow vote must not make the candidate wait for a position that it already has.
+                // Keep an older report that has a WAL position. Otherwise a late vote would make
+                // the candidate wait for that position again.
                 .filter(it -> it.isRecent(now) || it.end().isPresent())
                 .orElse(new Report(now, now, true, end)));
     return SnapshotCheckBuilder.from(this).reports(all).build();
   }
 
   /**
-   * Adds what an event of the local PostgreSQL shows.
+   * Updates the check from an event of the local PostgreSQL.
    *
    * @param source the end of the primary's WAL as of the previous poll
    */
@@ -136,7 +145,9 @@ public record SnapshotCheck(
   }
 
   /**
-   * Under load a standby never has the primary's very last WAL, so the previous poll counts too.
+   * Updates the check from a replication poll. The check passes once the standby has caught up with
+   * the primary. Under load a standby never has the primary's very latest WAL, so it is enough to
+   * reach the position that the primary had at the previous poll.
    */
   private SnapshotCheck seen(ReplicationView view, Optional<Position> source) {
     Lsn whole = view.inRecovery() ? view.replayed() : view.lsn();
