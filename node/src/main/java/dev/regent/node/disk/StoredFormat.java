@@ -28,8 +28,8 @@ public final class StoredFormat {
   /**
    * Checks that this version can read these files, without changing them.
    *
-   * @throws IllegalStateException if a file has a later format. The caller must not write to the
-   *     file then, because the later version would lose its contents
+   * @throws IllegalStateException if a file has a later format. The caller must then leave the file
+   *     unchanged, because overwriting it would destroy data that the later version of Regent needs
    */
   public static void verify(List<Path> files) {
     for (Path file : files) {

@@ -25,7 +25,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the database of a new cluster: an empty one, unless a backup was restored for it. */
+/**
+ * Creates the database of a new cluster. The database is empty, unless {@code regent restore} has
+ * prepared a backup for the new cluster.
+ */
 final class Bootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
 
@@ -61,7 +64,10 @@ final class Bootstrap {
     return run(new ImageVariables(System.getenv()), InitScripts.FOLDER);
   }
 
-  /** Creates the system as the official image's variables and scripts describe it. */
+  /**
+   * Creates the database system, using the environment variables and init scripts of the official
+   * PostgreSQL Docker image.
+   */
   DataDirectory.Present run(ImageVariables variables, Path scripts) throws Exception {
     if (!folder.isAbsent()) {
       throw new PostgresException(folder.data + " is not empty");

@@ -46,7 +46,8 @@ final class Diagnostics {
   }
 
   Optional<Finding> loginProblem() {
-    // A standby that is lowering its limits is expected to reject logins, and reports that itself.
+    // A standby that was started with lower limits is expected to reject logins. LowerLimits
+    // already reports that state.
     return components.postmaster.runs() && components.lowerLimits.finding().isEmpty()
         ? components.sessions.loginProblem()
         : Optional.empty();

@@ -3,11 +3,17 @@ package dev.regent.node.postgres;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Lets slow work find out whether a newer request has replaced the one that it carries out. */
+/**
+ * Numbers requests, so that a slow task can find out whether a newer request has superseded its
+ * own. This counter is unrelated to the generation of an epoch.
+ */
 final class Generation {
   private final AtomicLong number = new AtomicLong();
 
-  /** Replaces all earlier requests. The result is true until the next call. */
+  /**
+   * Supersedes all earlier requests. Returns a condition that is true until the next call of this
+   * method.
+   */
   BooleanSupplier next() {
     return is(number.incrementAndGet());
   }

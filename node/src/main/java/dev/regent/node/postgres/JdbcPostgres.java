@@ -52,7 +52,7 @@ public final class JdbcPostgres implements Postgres {
   public JdbcPostgres(MemberId me, PostgresSettings settings, List<Upstream> peers) {
 
     components = new PostgresComponents(me, settings, peers);
-    // Each start and stop begins a new generation, so that a request for one run of the server is
+    // Advances at each start and stop of the server, so that a request for one run of the server is
     // not applied to a later run.
     Generation runs = new Generation();
     directory = new DirectoryOperations(components, runs);
@@ -77,7 +77,9 @@ public final class JdbcPostgres implements Postgres {
         components.ownTransactions);
   }
 
-  /** Adds an add-on's part. Call this before the server is started. */
+  /**
+   * Registers an add-on's extension of this server. Call this before the server is started.
+   */
   public void extend(ServerExtension extension) {
     components.extensions.add(extension);
     maintenance = MaintenanceJobs.create(components, replication::upstream);

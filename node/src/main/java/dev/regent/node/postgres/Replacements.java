@@ -6,7 +6,10 @@ import dev.regent.node.postgres.api.PostgresException;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks the add-ons for a data directory that replaces the current one. All methods block. */
+/**
+ * Asks the add-ons for a data directory that replaces the current one, as in a major upgrade. All
+ * methods block.
+ */
 final class Replacements {
   private final List<ServerExtension> extensions;
   private volatile Optional<ServerExtension.Replacement> prepared = Optional.empty();

@@ -108,7 +108,10 @@ final class ReplicationOperations {
     upstreamLackingWalAtKill = upstreamLackingWal;
   }
 
-  /** Cancels earlier requests. The result is true until the next request to change the upstream. */
+  /**
+   * Clears the upstream, and cancels earlier requests to change it. Returns a condition that is
+   * true until the next such request.
+   */
   BooleanSupplier forgetUpstream() {
     BooleanSupplier isCurrent = upstreamRequests.next();
     changeUpstream(Optional.empty());

@@ -11,7 +11,10 @@ import java.util.regex.PatternSyntaxException;
 final class IdentLine {
   private static final String FIELD = "(?:\"[^\"\n]+\"|[^\\s\"#,])++";
 
-  /** The map {@code regent} is Regent's own, and the include directives would read other files. */
+  /**
+   * Matches a line, unless it uses the map {@code regent}, which is Regent's own, or is an include
+   * directive, which would read other files.
+   */
   private static final Pattern LINE =
       Pattern.compile(
           "(?!(?:regent|include|include_dir|include_if_exists)\\h)[\\w.-]+\\h+(%1$s)\\h+(%1$s)(?<!\\\\)\\h*"
@@ -24,7 +27,10 @@ final class IdentLine {
     return fields.matches() && isValidName(fields.group(1)) && isValidName(fields.group(2));
   }
 
-  /** A name that begins with a slash is a regular expression, and one with an at sign a file. */
+  /**
+   * Checks a user name. PostgreSQL reads a name that begins with a slash as a regular expression,
+   * and a name that begins with an at sign as a file to include.
+   */
   private static boolean isValidName(String field) {
     String name = field.replace("\"", "");
     if (!name.startsWith("/")) {

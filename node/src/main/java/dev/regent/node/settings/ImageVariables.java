@@ -22,7 +22,10 @@ public final class ImageVariables {
   private static final String PASSWORD = "POSTGRES_PASSWORD";
   private static final String FROM_FILE = "_FILE";
 
-  /** One word of a command line: unquoted characters and quoted parts, without a space between. */
+  /**
+   * Matches one word of a command line. A word may consist of unquoted characters and quoted parts,
+   * with no space between them.
+   */
   private static final Pattern WORD = Pattern.compile("(?:[^\\s'\"]|'[^']*'|\"[^\"]*\")++");
 
   private static final Pattern QUOTED = Pattern.compile("'([^']*)'|\"([^\"]*)\"");
@@ -40,7 +43,9 @@ public final class ImageVariables {
     return value(USER).orElse(SUPERUSER);
   }
 
-  /** The password of {@link #user}. Only the role {@code postgres} needs none. */
+  /**
+   * The password of {@link #user}. It is required unless that user is {@code postgres}.
+   */
   public Optional<String> password() throws IOException {
     Optional<String> password = value(PASSWORD);
     if (password.isEmpty() && !user().equals(SUPERUSER)) {

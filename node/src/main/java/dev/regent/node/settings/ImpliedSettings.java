@@ -15,7 +15,10 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
   /** The longest value that PostgreSQL accepts for {@code max_standby_streaming_delay}. */
   static final Duration LONGEST_STANDBY_DELAY = Duration.ofDays(24);
 
-  /** The default of {@code max-standby-delay}, and the longest delay for which commits wait. */
+  /**
+   * The default of {@code max-standby-delay}. With a longer delay, commits no longer wait for
+   * replay on the standbys.
+   */
   private static final Duration SHORT_STANDBY_DELAY = Duration.ofSeconds(1);
 
   /** The default number of keepalive probes, which are sent once per second. */
@@ -25,9 +28,9 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
   private static final int MAX_KEEPALIVE_PROBES = 127;
 
   /**
-   * Returns the commit level to use for the configured one. If replay may wait for long queries,
-   * commits must not wait for replay: they would stall until the standby left the in-sync set, and
-   * no standby could take over then.
+   * Returns the {@code synchronous_commit} level to use instead of the configured one. If replay
+   * may wait for long queries, commits must not wait for replay. Otherwise commits would stall
+   * until the standby left the in-sync set, and then no standby could take over.
    */
   String synchronousCommit(String configured) {
     return allowsLongQueries() && configured.equals("remote_apply") ? "on" : configured;
@@ -40,11 +43,13 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
       all.put("max_standby_streaming_delay", maxStandbyDelay.toMillis() + "ms");
     }
     if (allowsLongQueries()) {
-      // With feedback, vacuum on the primary keeps the rows that the queries need.
+      // With hot_standby_feedback, vacuum on the primary keeps the rows that queries on the standby
+      // need.
       all.put("hot_standby_feedback", "on");
     }
     if (lease.toSeconds() > KEEPALIVE_PROBES) {
-      // A pause that the lease survives must not end the clients' sessions either.
+      // An interruption that is too short to end the lease must not end the clients' sessions
+      // either.
       all.put(
           "tcp_keepalives_count", Long.toString(Math.min(lease.toSeconds(), MAX_KEEPALIVE_PROBES)));
     }

@@ -63,7 +63,10 @@ final class SettingsDraft {
   private final ConfiguredMembers members;
   private final NodeSettings settings;
 
-  /** Whether a node will derive {@code restore_command}, which commands do not do. */
+  /**
+   * Whether a backup repository is configured. A running node then derives {@code restore_command}
+   * from the repository, but command-line commands do not, so the setting may be missing here.
+   */
   private final boolean derivesRestoreCommand;
 
   /** Reads the configuration, and adds every unknown key and invalid value to the problems. */

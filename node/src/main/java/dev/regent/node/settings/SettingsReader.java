@@ -54,7 +54,8 @@ public final class SettingsReader {
    * would slow down every command.
    *
    * <p>This does not change the configuration that {@link #load} has cached. Gossip restarts with
-   * the cached configuration, so an error that was added to the file since cannot prevent that.
+   * the cached configuration, so an error that was added to the file later cannot prevent gossip
+   * from restarting.
    *
    * @throws SettingsException if the file cannot be read
    */

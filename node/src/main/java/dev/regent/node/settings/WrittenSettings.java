@@ -120,7 +120,8 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
             key ->
                 SAME_ON_ALL.stream().noneMatch(key::startsWith)
                     && !(data && SAME_ON_DATA.stream().anyMatch(key::startsWith)));
-    // Derived commands refer to a directory next to the data directory, which may differ.
+    // Commands that Regent derives refer to a directory next to the data directory. That path may
+    // differ between members, so it is replaced by a placeholder.
     String besideData = value("postgres.data-directory") + ".";
     shared.replaceAll(
         (key, text) -> key.endsWith("_command") ? text.replace(besideData, "DATA.") : text);

@@ -16,9 +16,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 
 /**
- * Watches for an operator's trigger file, which requests an election and cannot force a promotion.
- * The file must be a regular file owned by the user that runs the node. Any other file is ignored,
- * with one warning in the log.
+ * Watches for an operator's trigger file. The file only requests an election; it cannot force a
+ * promotion. It must be a regular file owned by the user that runs the node. Any other file is
+ * ignored, with one warning in the log.
  */
 public final class PromotionRequests {
   /** Checks for the file. */

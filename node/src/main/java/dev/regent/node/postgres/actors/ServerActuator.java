@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the decision's instructions on the local PostgreSQL and reports their results. Also
- * reports when PostgreSQL exits unexpectedly.
+ * Executes the failover logic's instructions on the local PostgreSQL and reports their results.
+ * Also reports when PostgreSQL exits unexpectedly.
  */
 public final class ServerActuator {
   private static final Logger LOG = LoggerFactory.getLogger(ServerActuator.class);
@@ -201,7 +201,10 @@ public final class ServerActuator {
     OperationResults.to(coordinator, operation, stage, event);
   }
 
-  /** Reports a data directory that has disappeared, before it passes on the failure. */
+  /**
+   * Handles a failed start. If the data directory has disappeared, this method tells the
+   * coordinator before it passes on the failure.
+   */
   private CompletionStage<Position> startFailed(Throwable failure) {
     return postgres
         .inspect()

@@ -57,7 +57,8 @@ public final class Adoption {
     // No server is running, so the lock file is stale. Its PID could now belong to a thread of this
     // process, which would prevent PostgreSQL from starting.
     Durable.delete(data.resolve("postmaster.pid"));
-    // The configuration is written before the first start, so that pg_control records its limits.
+    // The configuration is written before the first start, so that pg_control records Regent's
+    // values of max_connections and the related limits.
     configuration.changeRuntime(data, old -> RuntimeSettings.EMPTY);
     int majorVersion = folder.binariesMajorVersion();
     configuration.generate(data, majorVersion, ControlFile.of(data).limits());

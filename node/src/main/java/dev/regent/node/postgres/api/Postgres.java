@@ -79,8 +79,9 @@ public interface Postgres {
   CompletionStage<Void> prepareUpgrade(int version);
 
   /**
-   * Blocks writers, and waits until logical replication consumers have confirmed the last change.
-   * Writers are admitted again if this fails, or if the server is not stopped within a few seconds.
+   * Blocks clients that write, and waits until logical replication consumers have confirmed the
+   * last change. The clients are admitted again if this call fails, or if the server is not stopped
+   * within a few seconds.
    */
   CompletionStage<Void> drainConsumers();
 
@@ -97,8 +98,8 @@ public interface Postgres {
   /**
    * Checks that {@code regent restore} has prepared the database with this system identifier.
    *
-   * @param keptSystemId the system whose data directory a member keeps when it replaces the
-   *     directory by the restored database or by a clone of it
+   * @param keptSystemId the system identifier of the database from before the restore. Each member
+   *     keeps its data directory of that database, so that the restore can be undone
    */
   CompletionStage<Void> prepareRestore(String systemId, String keptSystemId);
 
@@ -133,23 +134,32 @@ public interface Postgres {
   Optional<Finding> cloneProblem();
 
   /**
-   * Detaches, then fetches and replays all further WAL that the archive and these members have
-   * (S16). Any replay delay ends. Returns the new end of the WAL.
+   * Detaches this standby, then fetches and replays all further WAL that the archive and these
+   * members have (S16). A delayed standby replays the WAL without its delay. Returns the new end of
+   * the WAL.
    */
   CompletionStage<Position> fetchWal(List<Upstream> members);
 
   /**
-   * Saves the WAL that the cluster's history lacks, if it contains a commit (S16).
+   * Saves the local WAL that is not part of the cluster's timeline history, if that WAL contains a
+   * commit (S16).
    *
    * @param recorded the LSN at which each timeline in the cluster state begins
-   * @param reason why the commits may have been acknowledged, as a clause
+   * @param reason why the commits may have been acknowledged, worded to follow "because" in a
+   *     message
    */
   CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason);
 
-  /** Records in the background that every possible successor has the WAL up to here (S16). */
+  /**
+   * Records on disk, in the background, that every standby that could be promoted has the WAL up to
+   * this position (S16).
+   */
   void recordConfirmed(Position confirmed);
 
-  /** The position that {@link #recordConfirmed} had recorded at the last start. */
+  /**
+   * Returns the position that {@link #recordConfirmed} had stored on disk when the server was last
+   * started.
+   */
   Position confirmed();
 
   /**
@@ -207,12 +217,16 @@ public interface Postgres {
    * Promotes PostgreSQL. The epoch is recorded in the data directory first (S8), and the operator's
    * trigger file is removed. Needs no login. The result is complete when writes are possible.
    *
-   * @param timeline the number that belongs to the epoch; a higher one is used if it is taken (S13)
-   * @return the new timeline, and where it began
+   * @param timeline the timeline number for this epoch. If that number is already in use, a higher
+   *     one is chosen (S13)
+   * @return the new timeline, and the LSN at which it began
    */
   CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline);
 
-  /** Promotes PostgreSQL on the timeline that this epoch has before any forced promotion. */
+  /**
+   * Promotes PostgreSQL with the timeline number that this epoch gets in a cluster that has never
+   * had a forced promotion.
+   */
   default CompletionStage<PromotionRecord> promote(Epoch epoch) {
     return promote(epoch, Math.toIntExact(epoch.place() + 1));
   }
@@ -301,13 +315,16 @@ public interface Postgres {
    */
   Optional<Finding> settingsProblem();
 
-  /** Returns what currently limits this standby's use for queries. Does not run a query. */
+  /**
+   * Returns the problems that currently affect read-only queries on this standby. Does not run a
+   * query itself.
+   */
   List<Finding> standbyProblems();
 
   /**
-   * Makes or withdraws the request that the next start uses the configured {@code max_connections}
-   * and related limits even if they are lower than the primary's. The server then accepts no
-   * connections until it is promoted.
+   * Requests that the next start uses the configured {@code max_connections} and related limits,
+   * even if they are lower than the primary's. After such a start, the server accepts no
+   * connections until it is promoted. Pass false to withdraw the request.
    */
   void lowerLimitsAtNextStart(boolean lower);
 

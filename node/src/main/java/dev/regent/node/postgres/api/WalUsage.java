@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replication slots and the archiver, which both retain WAL on a server's disk, and the state
- * of vacuum.
+ * The state of the replication slots, the archiver and vacuum. Both the slots and the archiver
+ * retain WAL on the server's disk.
  *
  * @param archive empty if this server does not archive WAL
  */
@@ -16,13 +16,16 @@ public record WalUsage(
     Optional<Archive> archive,
     List<Holder> holders,
     List<DatabaseAge> databases) {
-  /** Creates a value that says nothing about vacuum. */
+  /**
+   * Creates a value without vacuum statistics.
+   */
   public WalUsage(List<Slot> slots, Optional<Archive> archive) {
     this(slots, archive, List.of(), List.of());
   }
 
   /**
-   * Something that holds back the xmin horizon.
+   * A session, prepared transaction or replication slot that holds back the xmin horizon, so that
+   * vacuum cannot remove dead rows.
    *
    * @param kind {@code session}, {@code prepared_transaction} or {@code slot}
    * @param name the role of the sessions or prepared transactions, or the name of the slot

@@ -55,7 +55,10 @@ public final class Databases {
     return found;
   }
 
-  /** Lists templates last, because a session in a template blocks {@code CREATE DATABASE}. */
+  /**
+   * Returns the database names. Templates come last, because a session in a template blocks {@code
+   * CREATE DATABASE}.
+   */
   public static List<String> in(Path data) throws IOException {
     List<String> databases = new ArrayList<>();
     List<String> templates = new ArrayList<>();

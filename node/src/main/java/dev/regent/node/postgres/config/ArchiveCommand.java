@@ -98,7 +98,10 @@ public final class ArchiveCommand {
             .formatted(fetch, capturing(archive), FETCHED));
   }
 
-  /** Returns the command for PostgreSQL; empty if the operator's setting is used as it is. */
+  /**
+   * Returns the wrapped {@code archive_command} to give to PostgreSQL. Returns empty if the
+   * operator's setting is used without a wrapper.
+   */
   static Optional<String> forServer(Map<String, String> own) {
     String archive = value(ARCHIVE, own);
     return of(own)
@@ -110,8 +113,9 @@ public final class ArchiveCommand {
   }
 
   /**
-   * Passes the command's output on to PostgreSQL's log, and saves it if the command fails. The
-   * output is collected in a variable, so that a full disk cannot stop archiving.
+   * Wraps a command so that its output goes to PostgreSQL's log and, if the command fails, also to
+   * a file. The wrapper collects the output in a shell variable, so that a full disk cannot stop
+   * archiving.
    */
   private static String capturing(String command) {
     return ("( out=$( ( %s ) 2>&1 ); status=$?; test -z \"$out\" || echo \"$out\" >&2;"

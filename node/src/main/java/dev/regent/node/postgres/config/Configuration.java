@@ -151,7 +151,10 @@ public final class Configuration {
     return peers.stream().map(Upstream::member).toList();
   }
 
-  /** Those of the directory's limits that are higher than the configured ones. */
+  /**
+   * Returns those of the given limits, such as {@code max_connections}, that are higher than the
+   * values that the operator has configured.
+   */
   public Map<String, Integer> limitsToLower(Map<String, Integer> limits) {
     return ServerSettings.limitsToLower(settings, limits);
   }
@@ -186,10 +189,11 @@ public final class Configuration {
   }
 
   /**
-   * Writes the same files, for a start with or without hot standby.
+   * Writes the same configuration files, for a start with or without hot standby.
    *
-   * @param lowerLimits whether the server uses the configured limits even if they are lower than
-   *     the given ones. It then accepts no connections until it is promoted
+   * @param lowerLimits whether the server uses the configured {@code max_connections} and related
+   *     limits even if they are lower than the values passed to this method. The server then
+   *     accepts no connections until it is promoted
    */
   public void generate(
       Path directory, int majorVersion, Map<String, Integer> limits, boolean lowerLimits)
@@ -343,8 +347,9 @@ public final class Configuration {
   }
 
   /**
-   * Whether this standby synchronizes failover slots. That needs {@code hot_standby_feedback}, so
-   * at {@code wal_level = replica} it is done only while there are such slots.
+   * Whether this standby synchronizes failover slots. Synchronization needs {@code
+   * hot_standby_feedback}, so with {@code wal_level = replica} it is enabled only while failover
+   * slots exist.
    */
   public boolean synchronizesSlots(boolean slotsExist) {
     return (copiesSlots || (decodesOnDemand && slotsExist))

@@ -44,15 +44,18 @@ public final class Conninfo {
   }
 
   /**
-   * The TLS parameters that verify the other server; empty without TLS. The operator's certificate
-   * is not from the cluster's CA, so the server must prove with SCRAM channel binding that it knows
-   * the role's password verifier.
+   * Returns the TLS parameters that verify the other server; empty without TLS.
+   *
+   * <p>A member's certificate is verified against the cluster's CA. An operator's own certificate
+   * is not issued by that CA. In that case SCRAM channel binding is required instead, with which
+   * the server proves that it knows the role's password verifier.
    */
   public String encryption() {
     if (!tls.enabled()) {
       return "";
     }
-    // libpq verifies the certificate whenever its CA file exists, so this path is one that cannot.
+    // libpq verifies the certificate whenever the sslrootcert file exists. To prevent that,
+    // /dev/null/none names a file that cannot exist.
     return hasOperatorCertificate.getAsBoolean()
         ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
         : " sslmode=verify-full sslrootcert="

@@ -29,8 +29,8 @@ public final class HostAuthentication {
 
   /**
    * The database to which other members connect to read this member's data directory. Clients do
-   * not use it. So a rewind or clone still works whatever clients do to their own databases,
-   * including {@code postgres}.
+   * not use this database, so a rewind or clone still works even if clients drop or change their
+   * own databases, including {@code postgres}.
    */
   public static final String MEMBERS_DATABASE = "regent_members";
 
@@ -80,7 +80,7 @@ public final class HostAuthentication {
       String network = peer.address() + (peer.address().contains(":") ? "/128" : "/32");
       line(text, type, "replication", "replicator", network, "scram-sha-256");
       line(text, type, MEMBERS_DATABASE, String.join(",", MEMBERS), network, "scram-sha-256");
-      // Members of older versions use this database.
+      // Members that run older releases of Regent connect to the database postgres.
       line(text, type, "postgres", "rewind", network, "scram-sha-256");
       if (peer.membersOnly() && !isLoopback(peer.address())) {
         line(text, "host", "all,replication", "all", network, "reject");

@@ -26,7 +26,10 @@ public final class LogicalSlots {
 
   private LogicalSlots() {}
 
-  /** The names of the slots that keep the server from starting at a lower {@code wal_level}. */
+  /**
+   * Returns the names of the slots that prevent the server from starting with a {@code wal_level}
+   * below {@code logical}.
+   */
   static List<String> needingWalLevel(Path data) throws IOException {
     List<String> names = in(data);
     return names.isEmpty()

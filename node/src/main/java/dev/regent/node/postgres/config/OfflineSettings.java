@@ -133,7 +133,8 @@ public final class OfflineSettings {
    * @throws PostgresException with PostgreSQL's error message
    */
   public void requireCertificate() throws IOException, InterruptedException {
-    // PostgreSQL initializes SSL before it computes this value.
+    // Asking for this setting tests the certificate, because PostgreSQL initializes SSL before it
+    // computes the value.
     ask(
         "shared_memory_size",
         List.of("ssl_ca_file=", "ssl_crl_file=", "ssl_crl_dir=", "ssl_dh_params_file="));

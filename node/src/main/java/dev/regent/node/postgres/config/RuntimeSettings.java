@@ -67,11 +67,14 @@ public record RuntimeSettings(
   }
 
   /**
-   * Renders the file. {@code wal_receiver_timeout} is set only while streaming, so that
-   * subscriptions on a primary keep the server's default. Slot synchronization is enabled only
-   * while logical decoding is possible, because PostgreSQL would not start otherwise. A delayed
-   * standby synchronizes no slots: that needs {@code hot_standby_feedback}, which would hold back
-   * vacuum on the primary for the whole delay.
+   * Renders the file.
+   *
+   * <p>{@code wal_receiver_timeout} is set only while streaming, so that subscriptions on a primary
+   * keep the server's default.
+   *
+   * <p>Slot synchronization is enabled only while logical decoding is possible, because PostgreSQL
+   * would not start otherwise. A delayed standby synchronizes no slots. Synchronization needs
+   * {@code hot_standby_feedback}, which would hold back vacuum on the primary for the whole delay.
    */
   String render() {
     return HEADER

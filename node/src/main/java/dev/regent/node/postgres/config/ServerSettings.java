@@ -264,7 +264,8 @@ final class ServerSettings {
               lines.put("ssl_key_file", certificate.key().toString());
             });
     if (HbaLines.admitPhysicalReplication(settings.clients().lines())) {
-      // These log lines make Regent check a client's name before the client streams (S7).
+      // Each logged replication command makes Regent check, before streaming begins, that no client
+      // uses a member's application_name (S7).
       lines.put("log_replication_commands", "on");
     }
     lines.put(WAL_LEVEL, "replica");
@@ -283,8 +284,8 @@ final class ServerSettings {
       lines.put("reserved_connections", reservedConnections(requested(settings, place)));
     }
     if (majorVersion >= 18) {
-      // Before version 18, max_replication_slots was the limit for subscriptions. A lower limit
-      // would keep an upgraded server from starting.
+      // Before version 18, max_replication_slots also limited the number of subscriptions. The new
+      // setting gets the same value, because an upgraded server might not start with a lower one.
       String slots = lines.get("max_replication_slots");
       lines.put(
           "max_active_replication_origins",
@@ -312,8 +313,9 @@ final class ServerSettings {
       lines.put("allow_alter_system", "off");
     }
     if (majorVersion == 18 && !copiesSlots(settings, majorVersion, place)) {
-      // PostgreSQL invalidates a slot that is idle for longer than this, and its consumer then
-      // misses changes. It is therefore set only where no logical slot can exist.
+      // PostgreSQL invalidates a slot that is idle for longer than this timeout. The consumer of a
+      // logical slot would then miss changes, so the timeout is set only if no logical slot can
+      // exist.
       lines.put("idle_replication_slot_timeout", "1d");
     }
     return lines;
@@ -373,8 +375,9 @@ final class ServerSettings {
   }
 
   /**
-   * The limits of the directory that are higher than the operator has set them. A limit that is not
-   * set is never lowered, because an adopted database may have had it on its command line.
+   * Returns those of the data directory's limits that are higher than the values that the operator
+   * has configured. A limit that the operator has not configured is never lowered, because an
+   * adopted database may have had the higher value on its command line.
    */
   static Map<String, Integer> limitsToLower(
       PostgresSettings settings, Map<String, Integer> limits) {

@@ -34,7 +34,10 @@ public interface BaseBackup {
     }
   }
 
-  /** Makes the source keep WAL for this member. Returns the slot; empty if that failed. */
+  /**
+   * Makes the source keep WAL for this member. Returns the name of the replication slot; empty if
+   * the slot could not be created.
+   */
   @FunctionalInterface
   interface Reservation {
     Optional<String> on(Upstream source);

@@ -37,7 +37,10 @@ public final class Cloning {
   /** The timeout for a checkpoint on the source, which may have much to write. */
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
-  /** An existing copy below this size is not reused, because comparing it would save no time. */
+  /**
+   * An existing data directory below this size is not reused, because comparing it with the source
+   * would save no time.
+   */
   private static final long WORTH_COMPARING = 256L << 20;
 
   private static final String CHECKPOINTED = "select timeline_id from pg_control_checkpoint()";
@@ -146,8 +149,8 @@ public final class Cloning {
   }
 
   /**
-   * Fails if there is not enough space for the clone. The old copy is kept until the clone is
-   * complete (S13).
+   * Fails if there is not enough disk space for the clone. The old data directory is kept until the
+   * clone is complete (S13), so both must fit.
    */
   private void checkDiskSpace(long all, Upstream source, Tablespaces.Places tablespaces)
       throws IOException {

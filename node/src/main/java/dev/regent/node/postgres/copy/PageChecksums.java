@@ -21,7 +21,10 @@ final class PageChecksums {
   private static final int LANES = 32;
   private static final int PRIME = 16777619;
 
-  /** PostgreSQL's constants, one for each lane. */
+  /**
+   * The initial values of PostgreSQL's checksum algorithm, one for each of its parallel partial
+   * sums.
+   */
   private static final int[] OFFSETS = {
     0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A, 0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C,
     0xF8D4474F, 0xE39EB970, 0x42C6AE16, 0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A, 0x0B1C9CDB,

@@ -86,7 +86,7 @@ public final class ProgramBaseBackup implements BaseBackup {
                 "--checkpoint=fast",
                 "--no-clean", // The next attempt can continue with the copied files.
                 "--no-password"));
-    // Unlike a temporary slot, this member's own slot also keeps the WAL that the new copy will
+    // Unlike a temporary slot, this member's own slot also keeps the WAL that the new standby will
     // stream later.
     command.add(reservation.on(source).map(slot -> "--slot=" + slot).orElse("--no-slot"));
     if (megabytesPerSecond > 0) {

@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the database that {@code regent restore} has prepared this member's data directory. */
+/**
+ * Switches this member's data directory to the database that {@code regent restore} has prepared.
+ */
 public final class RestoreSwitch {
   private final MemberId me;
   private final DataFolder folder;
@@ -30,7 +32,10 @@ public final class RestoreSwitch {
     this.restore = new RestoreFolder(folder.data);
   }
 
-  /** Checks the restored database, and records in it which system the members keep for an undo. */
+  /**
+   * Checks the restored database, and marks it with the system identifier of the database from
+   * before the restore. The members keep that older database, so that the restore can be undone.
+   */
   public void prepare(String systemId, String keptSystemId)
       throws IOException, InterruptedException {
     wanted = systemId;
@@ -55,7 +60,9 @@ public final class RestoreSwitch {
         Map.of());
   }
 
-  /** Replaces the data directory. The server must be stopped. */
+  /**
+   * Replaces the data directory with the restored database. The server must be stopped.
+   */
   public DataDirectory.Present use() throws IOException, InterruptedException {
     var unused = inspect();
     folder.side.adoptRestored(restore.ready);

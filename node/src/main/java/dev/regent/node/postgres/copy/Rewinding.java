@@ -78,7 +78,7 @@ public final class Rewinding {
   }
 
   /**
-   * Rewinds the copy to the primary.
+   * Rewinds the data directory to the primary's history.
    *
    * @param wanted returns false once the rewind is cancelled, possibly before a process has started
    */

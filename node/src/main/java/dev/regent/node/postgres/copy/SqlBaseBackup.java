@@ -69,7 +69,7 @@ public final class SqlBaseBackup implements BaseBackup {
     if (to.wal().isPresent()) {
       WalFolder.link(to.side(), to.wal().get());
     }
-    // Unlike a temporary slot this member's own slot also keeps the WAL that the new copy will
+    // Unlike a temporary slot, this member's own slot also keeps the WAL that the new standby will
     // stream later.
     boolean kept = reservation.on(source).isPresent();
     try (Session slot = open.opened(sessions.replicator(source, TIMEOUT), wanted);
@@ -164,7 +164,10 @@ public final class SqlBaseBackup implements BaseBackup {
     throw new PostgresException("the source's pg_control is damaged: its checksum is wrong");
   }
 
-  /** Ends the backup, in the session that began it. Returns where the copy becomes consistent. */
+  /**
+   * Ends the backup, in the session that began it. Returns the LSN at which the backup becomes
+   * consistent.
+   */
   private static Lsn stop(Session session, Upstream source, Path side)
       throws SQLException, IOException {
     record Stopped(Lsn end, String label, String tablespaces) {}

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file in which a primary records the WAL position that every possible successor has (S16). A
- * successor with less WAL has lost data, for example by a restore from a snapshot.
+ * The file in which a primary records the WAL position that all standbys eligible for promotion
+ * have reached (S16). If a later primary has less WAL than that, it has lost data, for example
+ * because it was restored from a disk snapshot.
  */
 public final class ConfirmedWal {
   private static final Logger LOG = LoggerFactory.getLogger(ConfirmedWal.class);
@@ -39,7 +40,7 @@ public final class ConfirmedWal {
 
   /**
    * Records the position, unless an earlier write is still running. A failure is harmless, because
-   * an older position is also true.
+   * the older position in the file remains a valid lower bound.
    */
   public void write(Position confirmed) {
     if (!writing.tryLock()) {
@@ -61,7 +62,10 @@ public final class ConfirmedWal {
     }
   }
 
-  /** The recorded position; none if the file is missing, damaged or inherited from another copy. */
+  /**
+   * Returns the recorded position. Returns {@code Position.NONE} if the file is missing, is
+   * damaged, or was written under a different copy id.
+   */
   public Position read() {
     try {
       Matcher line = LINE.matcher(Files.readString(file));

@@ -109,14 +109,16 @@ public record ControlFile(
   }
 
   /**
-   * Gives a cleanly shut down database another system identifier, and timeline 1. Its WAL no longer
-   * matches then, so {@code pg_resetwal} must run before the next start.
+   * Gives a cleanly shut down database a new system identifier, and resets its timeline to 1. The
+   * existing WAL then no longer matches {@code pg_control}, so {@code pg_resetwal} must run before
+   * the next start.
    */
   public static void renewIdentity(Path directory, long systemId)
       throws IOException, InterruptedException {
     ByteBuffer bytes = ByteBuffer.wrap(bytes(directory)).order(ByteOrder.nativeOrder());
     bytes.putLong(0, systemId);
-    // These are the checkpoint's current and previous timelines, which pg_resetwal can only raise.
+    // These fields are the checkpoint's current and previous timelines. They are reset here,
+    // because pg_resetwal can raise them but not lower them.
     bytes.putInt(48, 1).putInt(52, 1);
     int end = Layout.of(bytes.getInt(VERSION)).checksum();
     CRC32C crc = new CRC32C();
@@ -166,7 +168,7 @@ public record ControlFile(
     Layout layout = Layout.of(version);
     ByteBuffer bytes = ByteBuffer.allocate(BLOCK).order(ByteOrder.nativeOrder());
     bytes.putLong(0, Long.parseUnsignedLong(systemId)).putInt(VERSION, version);
-    // The size of a data block comes two fields before that of a WAL block.
+    // The data block size is stored two fields before the WAL block size.
     bytes.putInt(layout.sizes() - 8, BLOCK).putInt(layout.sizes(), BLOCK);
     bytes.putInt(layout.sizes() + 4, segmentSize);
     CRC32C crc = new CRC32C();

@@ -11,13 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The directory {@code <data>.restore}, in which {@code regent restore} prepares a database beside
- * the live data. The node only takes the finished database from there, and deletes nothing else.
+ * The directory {@code <data>.restore}, in which {@code regent restore} prepares a database next to
+ * the live data directory. The node only moves the finished database out of this directory. It
+ * deletes nothing else there.
  */
 public final class RestoreFolder {
-  /** The state of a restore from which this member is to create a new cluster. */
+  /**
+   * Whether this member is to create a new cluster from a restored backup.
+   */
   public enum Founding {
-    /** No such restore was started, so a new cluster is empty. */
+    /**
+     * No restore was started for a new cluster, so a new cluster gets an empty database.
+     */
     NONE,
     /** The restore is incomplete or unconfirmed, so the node must not create a cluster. */
     PENDING,
@@ -35,7 +40,10 @@ public final class RestoreFolder {
   /** The data directory that is being restored. */
   public final Path work;
 
-  /** The tablespaces of the restored database, each beside the live one on its own disk. */
+  /**
+   * The tablespaces of the restored database. Each one is on the same disk as the corresponding
+   * live tablespace.
+   */
   private final Tablespaces tablespaces;
 
   /** The finished database. {@link #work} becomes this directory in one rename. */
@@ -86,8 +94,8 @@ public final class RestoreFolder {
   }
 
   /**
-   * Replaces {@code pg_wal} of {@link #work} by an empty folder. That folder is on the live
-   * database's WAL disk, if there is one.
+   * Replaces {@code pg_wal} of {@link #work} with an empty folder. If the live database has a
+   * separate WAL disk, the new folder is created on that disk.
    */
   public void emptyWal(Copy copy) throws IOException {
     WalFolder.delete(work, data);
@@ -112,8 +120,8 @@ public final class RestoreFolder {
       var unused = work.resolve(Tablespaces.FOLDER).toFile().setWritable(true);
       Durable.deleteTree(work);
     }
-    // Without a directory here, the listed tablespaces belong to a database that the node has
-    // taken.
+    // Only the list is deleted here. If no restored directory was left, the node has already moved
+    // it into place, and the listed tablespaces are in use.
     tablespaces.forget();
   }
 }

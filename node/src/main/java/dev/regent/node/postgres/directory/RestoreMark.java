@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file that marks a database as the result of {@code regent restore}. It names the database
- * system from before the restore. Clones contain the file too, which tells each standby whether to
- * keep the data directory that its clone replaces.
+ * The file that marks a database as the result of {@code regent restore}. It contains the system
+ * identifier of the database from before the restore. A clone copies the file too, so each standby
+ * can tell whether to keep the old data directory that its clone replaces.
  */
 public final class RestoreMark {
   public static final String NAME = "regent.restored";

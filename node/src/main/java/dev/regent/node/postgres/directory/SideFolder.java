@@ -70,7 +70,10 @@ public final class SideFolder {
   /** The folder for the output of {@code pg_upgrade}, which hard-links the current data files. */
   public final Path upgrade;
 
-  /** The copy from before a major upgrade or a restore, which is kept until {@code --finish}. */
+  /**
+   * The data directory from before a major upgrade or a restore. It is kept until the operator runs
+   * that command with {@code --finish}.
+   */
   public final Path former;
 
   /** The tablespaces of clones. */
@@ -275,9 +278,9 @@ public final class SideFolder {
   }
 
   /**
-   * Replaces the data directory with the finished clone, then deletes the old directory. A
-   * directory of an older major version is kept instead, so that the upgrade can be rolled back. So
-   * is the directory from before a restore.
+   * Replaces the data directory with the finished clone, then deletes the old directory. The old
+   * directory is kept instead if it has an older major version or holds the database from before a
+   * restore, so that the upgrade or restore can be rolled back.
    */
   public void adoptClone() throws IOException, InterruptedException {
     replaceBy(placeOfReplaced());
@@ -285,7 +288,8 @@ public final class SideFolder {
   }
 
   /**
-   * Replaces the data directory with a restored database, and keeps it like {@link #adoptClone}.
+   * Replaces the data directory with a restored database. The old directory is kept under the same
+   * conditions as in {@link #adoptClone}.
    */
   public void adoptRestored(Path restored) throws IOException, InterruptedException {
     clearClone();
@@ -294,7 +298,9 @@ public final class SideFolder {
     postpone();
   }
 
-  /** Where the data directory goes when the clone replaces it. */
+  /**
+   * Returns the path to which the old data directory is moved when the clone replaces it.
+   */
   private Path placeOfReplaced() throws IOException, InterruptedException {
     RestoreMark mark = new RestoreMark(clone);
     boolean isKept =

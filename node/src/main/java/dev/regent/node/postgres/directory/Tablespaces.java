@@ -86,7 +86,8 @@ public final class Tablespaces {
   }
 
   /**
-   * Creates a folder for this copy in each tablespace. Both maps have object identifiers as keys.
+   * Creates a folder for the new data directory in each tablespace. The keys of the given map and
+   * of the returned map are tablespace OIDs.
    */
   Map<String, Path> make(Map<String, Path> locations, Copy copy) throws IOException {
     Map<String, Path> folders = new LinkedHashMap<>();
@@ -109,7 +110,9 @@ public final class Tablespaces {
     return folders;
   }
 
-  /** Deletes the list, but not the folders on it. */
+  /**
+   * Deletes the list of tablespace folders, but not the folders themselves.
+   */
   void forget() throws IOException {
     Durable.delete(list);
   }

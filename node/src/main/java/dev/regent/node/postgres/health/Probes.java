@@ -94,7 +94,8 @@ public final class Probes {
 
   /**
    * Kills a server whose data directory was deleted, moved or unmounted (S16), even in a paused
-   * cluster. PostgreSQL would keep acknowledging commits into open files for up to a minute.
+   * cluster. Otherwise PostgreSQL would keep writing to the files that it still has open, and would
+   * acknowledge commits for up to a minute.
    */
   private Health killWithoutData() {
     String reason = "its data directory or its pg_wal has disappeared";

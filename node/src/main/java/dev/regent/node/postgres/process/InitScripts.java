@@ -75,7 +75,8 @@ public final class InitScripts {
       Map<String, String> settings =
           Map.of("hba_file", hba.toString(), "port", "5432", "archive_mode", "off");
       try (TemporaryServer server = TemporaryServer.start(commands, directory, sockets, settings)) {
-        // The password is passed on standard input, because other users can read arguments.
+        // The password is passed on standard input, because other users can read command-line
+        // arguments.
         commands
             .run(TIMEOUT, List.of("/bin/bash", "-s"), program(directory, sockets, variables))
             .lines()

@@ -26,7 +26,10 @@ public final class Initdb {
    */
   private static final int WAL_SEGMENT_MEGABYTES = 4;
 
-  /** The options for directories and for the superuser, which Regent has to control. */
+  /**
+   * Matches the {@code initdb} options for directories and for the superuser. The operator cannot
+   * set them, because Regent has to control them.
+   */
   private static final Pattern RESERVED =
       Pattern.compile("-[DUWX].*|--(pgdata|username|pwfile|pwprompt|waldir)(=.*)?");
 

@@ -101,7 +101,8 @@ public final class Postmaster {
     if (current == null || !current.isAlive()) {
       return false;
     }
-    // Without hot standby, PostgreSQL reports the state "standby" although it accepts no session.
+    // With hot_standby = off, the lock file shows the status "standby", but the server accepts no
+    // sessions.
     if (hot != current.pid()
         && (isHotStandby ? Set.of(HOT, READY) : Set.of(READY)).contains(status(current))) {
       hot = current.pid();

@@ -49,7 +49,9 @@ public final class ProcessTitles {
     BUILT_IN,
     /** Any other background worker, such as a subscription or a scheduler. */
     WORKER,
-    /** A session of this node, with its own role. */
+    /**
+     * A session that this node opened with the role {@code regent}.
+     */
     NODE,
     /** Any other session on a Unix-domain socket. */
     LOCAL_SESSION,

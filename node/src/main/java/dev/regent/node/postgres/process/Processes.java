@@ -324,8 +324,8 @@ public final class Processes {
   }
 
   /**
-   * The fields of {@code /proc/PID/stat} from the third on. For a process that no longer exists,
-   * only the state {@code X} (dead).
+   * Returns the fields of {@code /proc/PID/stat}, beginning with the third. If the process no
+   * longer exists, returns only the state {@code X} (dead).
    */
   private static String[] state(Path process) {
     try {

@@ -15,21 +15,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes sure that every failover slot has a copy on this standby within seconds. Once a second, the
- * primary updates the {@link SlotRecord}, and a standby compares that record with its own slots.
+ * Makes sure that every failover slot is synchronized to this standby within seconds. Once a
+ * second, the primary updates the {@link SlotRecord}, and each standby compares that record with
+ * its own slots.
  */
 public final class FailoverSlots {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverSlots.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** The deadline includes the time to fetch WAL. */
+  /**
+   * The deadline for one synchronization. It is long, because WAL may have to be fetched first.
+   */
   private static final Duration DEADLINE = Duration.ofMinutes(30);
 
   private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(10);
 
   /**
-   * Selects whether this standby needs slot synchronization, and the slots that synchronization
-   * still has to copy. Synchronization is also needed to remove the copy of a dropped slot.
+   * Selects two values: whether this standby needs slot synchronization, and the names of the slots
+   * that are not synchronized yet. Synchronization is also needed after the primary has dropped a
+   * slot, to remove that slot from the standby.
    */
   private static final String STANDBY =
       """

@@ -30,9 +30,9 @@ public final class Impostors {
   }
 
   /**
-   * A query that disconnects such clients, and selects their roles or null. It also matches a
-   * client that does not stream yet, or whose name is not in {@code synchronous_standby_names} yet.
-   * PostgreSQL ignores case when it compares the names.
+   * Returns a query that disconnects these clients and selects their role names, or null if there
+   * are none. The query also matches a client that does not stream yet, or whose name is not in
+   * {@code synchronous_standby_names} yet. It ignores the case of names, as PostgreSQL does.
    */
   String query() {
     return """
@@ -57,8 +57,9 @@ public final class Impostors {
   }
 
   /**
-   * Checks in the background, without waiting for the next poll. Call this whenever a WAL sender
-   * logs a line: a client sends several commands, which are logged, before it can confirm any WAL.
+   * Runs the check in the background, without waiting for the next poll. Call this whenever a WAL
+   * sender logs a line. A client has to send several replication commands before it can confirm any
+   * WAL, and PostgreSQL logs each of them.
    */
   public void checkNow() {
     if (configuration.admitsPhysicalReplication() && isCheckQueued.compareAndSet(false, true)) {

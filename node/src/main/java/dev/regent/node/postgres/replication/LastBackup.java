@@ -52,7 +52,8 @@ public final class LastBackup {
   public void keep() throws SQLException, IOException, InterruptedException {
     String ended = session.ask(NEWER, Session.Reader::text);
     if (!ended.isEmpty()) {
-      // The backup after an upgrade must not count as a client write, which a rollback would lose.
+      // The write is registered as the node's own. Otherwise recording the first backup after a
+      // major upgrade would look like a client write, which a rollback of the upgrade would lose.
       try (Session writer = sessions.open(TIMEOUT)) {
         ownTransactions.run(
             writer, List.of("alter role regent set %s = '%s'".formatted(SETTING, ended)));

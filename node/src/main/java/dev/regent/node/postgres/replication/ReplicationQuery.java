@@ -126,9 +126,9 @@ public final class ReplicationQuery {
   }
 
   /**
-   * Sets the end of the WAL after a start or after fetching WAL. The query returns an older
-   * timeline for a while, and an older position for as long as a delayed standby has not replayed
-   * its WAL.
+   * Records the end of the WAL after a start or after WAL was fetched. The query alone is not
+   * enough: it returns an older timeline for a while, and on a delayed standby it returns an older
+   * position until the WAL is replayed.
    */
   public void reached(Position end) {
     timelineFloor = end.timeline();

@@ -10,17 +10,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A temporary physical slot on a standby with the {@code restart_lsn} and {@code catalog_xmin} of
- * the primary's failover slots.
+ * A temporary physical slot on a standby that has the {@code restart_lsn} and {@code catalog_xmin}
+ * of the primary's failover slots. It lets the standby synchronize those slots even if their
+ * consumers are idle.
  *
- * <p>PostgreSQL starts a new copy of a slot at the oldest position that a local slot protects, and
- * keeps the copy temporary until the original has passed that position. Without any local slot that
- * is the current position, which an idle consumer never reaches. The older position is safe: the
- * original slot has kept vacuum from removing those catalog rows on the primary, and a physical
- * standby has the same rows.
+ * <p>PostgreSQL creates a synchronized slot at the oldest position that any local slot protects.
+ * The synchronized slot stays temporary until the primary's slot has passed that position. If the
+ * standby has no local slot, PostgreSQL uses the current position, which an idle consumer never
+ * reaches.
  *
- * <p>No SQL function moves a slot backwards, so this class sends the two messages with which a
- * cascading standby would report these values.
+ * <p>Using the older position is safe. The primary's slot has kept vacuum from removing the
+ * required catalog rows, and a physical standby has the same rows as its primary.
+ *
+ * <p>No SQL function moves a slot backwards. So this class acts as a cascading standby, and reports
+ * the two values in a status update and a hot standby feedback message.
  */
 final class SlotHorizon implements AutoCloseable {
   private static final String SLOT = "regent__horizon";
@@ -39,7 +42,8 @@ final class SlotHorizon implements AutoCloseable {
    * Creates the slot, which exists until {@link #close}.
    *
    * @param local an ordinary session with the standby
-   * @param catalogXmin the transaction ID with its epoch
+   * @param catalogXmin the slot's {@code catalog_xmin} as a 64-bit transaction ID, which includes
+   *     PostgreSQL's wraparound epoch
    */
   static SlotHorizon hold(Sessions sessions, Session local, Lsn restart, long catalogXmin)
       throws Exception {
@@ -64,7 +68,10 @@ final class SlotHorizon implements AutoCloseable {
     }
   }
 
-  /** A standby status update. The slot's {@code restart_lsn} becomes the flushed position. */
+  /**
+   * Builds a standby status update message. PostgreSQL sets the slot's {@code restart_lsn} to the
+   * flushed position in this message.
+   */
   private static byte[] statusUpdate(Lsn flushed) {
     return ByteBuffer.allocate(STATUS_UPDATE_BYTES)
         .put((byte) 'r')
@@ -73,7 +80,10 @@ final class SlotHorizon implements AutoCloseable {
         .array();
   }
 
-  /** A hot standby feedback message without a time and without an {@code xmin}. */
+  /**
+   * Builds a hot standby feedback message that has only a {@code catalog_xmin}, without a timestamp
+   * or an {@code xmin}.
+   */
   private static byte[] feedback(long catalogXmin) {
     return ByteBuffer.allocate(FEEDBACK_BYTES)
         .put((byte) 'h')

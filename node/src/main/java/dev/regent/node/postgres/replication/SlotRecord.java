@@ -60,10 +60,16 @@ public final class SlotRecord {
   private final OwnTransactions ownTransactions;
   private final Lock lock = new ReentrantLock();
 
-  /** The slots that existed at the promotion; null once they were compared with the record. */
+  /**
+   * The names of the slots that existed at the promotion; null after they have been compared with
+   * the recorded names.
+   */
   private final AtomicReference<@Nullable List<String>> atPromotion = new AtomicReference<>();
 
-  /** Whether the server is being promoted, so that the record is still the former primary's. */
+  /**
+   * Whether the server is being promoted. During that time, the recorded names are still those of
+   * the former primary's slots.
+   */
   private volatile boolean promoting;
 
   public SlotRecord(
@@ -88,8 +94,9 @@ public final class SlotRecord {
   }
 
   /**
-   * Notes which slots survived. This must happen before clients are admitted, because some
-   * consumers create a missing slot again and then silently skip changes. It needs no login.
+   * Notes which slots exist after the promotion. Call this before clients are admitted, because
+   * some consumers recreate a missing slot and then silently skip changes. This method needs no
+   * login.
    */
   public void promoted() {
     try {
@@ -156,7 +163,10 @@ public final class SlotRecord {
     }
   }
 
-  /** Splits a list. Anything that is not a slot name is left out, because it goes into SQL. */
+  /**
+   * Splits a comma-separated list. Entries that are not valid slot names are dropped, because the
+   * result is inserted into SQL statements.
+   */
   private static Set<String> names(String list) {
     return new TreeSet<>(
         Stream.of(list.split(",", -1)).filter(name -> name.matches("[a-z0-9_]+")).toList());

@@ -15,14 +15,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Makes PostgreSQL synchronize failover slots to this standby now. Left alone, PostgreSQL looks for
- * new slots only every 30 seconds, and then waits until their consumers have advanced them.
+ * Makes PostgreSQL synchronize failover slots to this standby immediately. Otherwise PostgreSQL
+ * looks for new slots only every 30 seconds, and then waits until their consumers have advanced
+ * them.
  */
 final class SlotSynchronization {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** Selects the primary's slots with these names, and a recent transaction ID with its epoch. */
+  /**
+   * Selects the primary's slots with the given names. Also selects a recent 64-bit transaction ID,
+   * which includes PostgreSQL's wraparound epoch.
+   */
   private static final String ORIGINALS =
       """
       select slot_name, restart_lsn, confirmed_flush_lsn, catalog_xmin,
@@ -37,7 +41,10 @@ final class SlotSynchronization {
         where slot_name = any(string_to_array(?, ',')) and synced and not temporary
           and invalidation_reason is null""";
 
-  /** Stopping the worker drops its temporary copies, which start at too late a position. */
+  /**
+   * Stops the slot synchronization worker. That drops the worker's temporary slots, whose start
+   * position is too recent.
+   */
   private static final String STOP_WORKER =
       "select pg_terminate_backend(pid, 3000) from pg_stat_activity"
           + " where backend_type = 'slotsync worker'";
@@ -53,7 +60,7 @@ final class SlotSynchronization {
   /**
    * A slot on the primary.
    *
-   * @param catalogXmin the transaction ID with its epoch
+   * @param catalogXmin the slot's {@code catalog_xmin} as a 64-bit transaction ID
    */
   private record Original(String name, Lsn restart, Lsn confirmed, long catalogXmin) {
     static Original of(List<String> row) {
@@ -68,7 +75,7 @@ final class SlotSynchronization {
    * Synchronizes the slots with these comma-separated names. Slots that the primary no longer has
    * are ignored.
    *
-   * @throws PostgresException if a slot still has no permanent copy afterwards
+   * @throws PostgresException if a slot is still missing or temporary on this standby afterwards
    */
   void run(Upstream primary, String names) throws Exception {
     try (Session local = sessions.open(TIMEOUT);
@@ -86,7 +93,8 @@ final class SlotSynchronization {
           slots.stream().map(Original::restart).min(Comparator.naturalOrder()).orElseThrow();
       long catalogXmin = slots.stream().mapToLong(Original::catalogXmin).min().orElseThrow();
 
-      // The WAL comes first, because PostgreSQL does not check that a new copy's WAL exists.
+      // The WAL is fetched first, because PostgreSQL does not check that the WAL of a newly
+      // synchronized slot exists on the standby.
       DecodingFiles files = new DecodingFiles(data, new RemoteFiles(remote), local::inRecovery);
       files.fetchWal(restart, replayed(local));
       SlotHorizon horizon = SlotHorizon.hold(sessions, local, restart, catalogXmin);
@@ -104,8 +112,9 @@ final class SlotSynchronization {
   }
 
   /**
-   * PostgreSQL restarts its worker at most every 10 seconds, so this session does the worker's job
-   * once. If the worker is back first, that fails, and the worker creates the copies.
+   * Stops the slot synchronization worker, and calls {@code pg_sync_replication_slots()} instead,
+   * because PostgreSQL restarts the worker at most every 10 seconds. If the worker restarts first,
+   * the call fails, and the worker synchronizes the slots.
    */
   private static void synchronize(Session local, List<String> names) throws Exception {
     String reason = "PostgreSQL's log says why";

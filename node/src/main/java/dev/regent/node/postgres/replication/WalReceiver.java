@@ -174,8 +174,8 @@ public final class WalReceiver {
   }
 
   /**
-   * The current replay delay and upstream of this server. Until a standby follows a primary after
-   * its start, it keeps the delay that it had before.
+   * Returns the current replay delay and upstream of this server. After a restart, a standby keeps
+   * its previous delay until it follows a primary again.
    */
   public ReplicationView.Remote state(ReplicationView view, Optional<Upstream> primary)
       throws IOException, InterruptedException {
@@ -200,10 +200,12 @@ public final class WalReceiver {
       return view.lsn().isAfter(view.replayed());
     }
     try {
-      // The positions cannot tell, because a broken stream may end with a part of a record.
+      // Comparing the received and replayed LSNs does not work here, because a broken stream may
+      // end with an incomplete record, which is never replayed.
       return orders.ask(IS_HELD_BACK, Session.Reader::text).equals("t");
     } catch (SQLException | IOException | PostgresException e) {
-      return true; // In doubt the delayed data must not be replaced.
+      // If in doubt, report a backlog, so that the delayed standby's data is not replaced.
+      return true;
     }
   }
 
@@ -222,8 +224,9 @@ public final class WalReceiver {
   }
 
   /**
-   * Whether this standby must reconnect, because its configured upstream differs from the one in
-   * use, because the way to verify it has changed, or to turn slot synchronization on or off.
+   * Whether this standby must reconnect. That is necessary if the configured upstream differs from
+   * the one in use, if slot synchronization must be turned on or off, or if the TLS parameters have
+   * changed.
    */
   public boolean hasWrongUpstream(Upstream primary) {
     return (primary.remote() && !remote(primary).upstream().equals(upstream))
@@ -294,7 +297,9 @@ public final class WalReceiver {
         });
   }
 
-  /** Stops receiving WAL. S5: returns the end of the WAL only when no more can arrive. */
+  /**
+   * Stops receiving WAL. Returns the end of the WAL only after no more WAL can arrive (S5).
+   */
   public Position detach() throws Exception {
     configuration.changeRuntime(folder.data, RuntimeSettings::detached);
     reload.until("primary_conninfo", "");

@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
 
 /** Queries what keeps WAL on the server's disk, and what keeps vacuum from removing rows. */
 public final class WalUsageQuery {
-  /** Leaves out a standby's invalidated copies, because the primary reports the originals. */
+  /**
+   * Selects the replication slots. On a standby, synchronized slots that were invalidated are
+   * omitted, because the primary reports its own slots of the same names.
+   */
   private static final String SLOTS =
       """
       select slot_name, active, greatest(0, case when pg_is_in_recovery()

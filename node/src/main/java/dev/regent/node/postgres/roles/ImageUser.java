@@ -14,7 +14,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the superuser and the database that the official image's variables ask for. */
+/**
+ * Creates the superuser and the database that are named by the environment variables of the
+ * official PostgreSQL Docker image.
+ */
 public final class ImageUser {
   private static final Logger LOG = LoggerFactory.getLogger(ImageUser.class);
 
@@ -53,7 +56,10 @@ public final class ImageUser {
     }
   }
 
-  /** Creates them in a new database cluster that already has Regent's own roles. */
+  /**
+   * Creates the superuser and the database in a new database cluster that already has Regent's own
+   * roles.
+   */
   public void create(SingleUser server, Path directory) throws IOException, InterruptedException {
     List<String> statements = new ArrayList<>();
     if (password.isPresent()) {

@@ -139,7 +139,7 @@ public final class SupervisorRole {
         (exists ? "alter" : "create") + " role regent superuser login connection limit -1");
     statements.add("grant pg_monitor to regent");
     if (!first.equals(HostAuthentication.SUPERVISOR)) {
-      // With this membership the role can make itself a superuser again.
+      // As a member of the bootstrap superuser's role, regent can make itself a superuser again.
       statements.add("grant %s to regent".formatted(first));
     }
     if (majorVersion >= LOGIN_TRIGGERS_SINCE) {

@@ -14,11 +14,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Makes a server in recovery replay all WAL within reach, before it may become primary (S16). */
+/**
+ * Makes a server in recovery fetch and replay all WAL that the archive and other members have,
+ * before the server may become the primary (S16).
+ */
 public final class FullReplay {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /** Replay counts as complete after this time without activity, if no login is possible. */
+  /**
+   * If the node cannot log in to query the replay position, replay counts as complete after it has
+   * been idle for this long.
+   */
   private static final Duration IDLE = Duration.ofSeconds(10);
 
   private final WalFetch fetch;

@@ -247,7 +247,8 @@ public final class HbaClientAccess {
   private void apply(boolean clients) throws Exception {
     access = ClientAccess.UNKNOWN;
     orders++;
-    // The id is unique, so a session that shows it has read the files of this request.
+    // This value of the setting RuntimeSettings.CLIENTS is unique to this request. If a session
+    // returns the value, PostgreSQL has read the files that this request wrote.
     String order = (clients ? "on " : "off ") + orders;
     configuration.admit(folder.data, clients && !loginsSuspended, order);
     reload.until(RuntimeSettings.CLIENTS, order);

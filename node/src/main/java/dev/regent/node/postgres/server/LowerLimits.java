@@ -19,14 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a start uses lower values of {@code max_connections} and the four related limits
- * than the primary. A hot standby rejects lower values, so that start has {@code hot_standby =
- * off}. The server still starts in recovery (S8), and its promotion makes the values the cluster's.
+ * Decides whether the server starts with lower values of {@code max_connections} and the four
+ * related limits than the primary has. A hot standby rejects lower values, so such a start uses
+ * {@code hot_standby = off}. The server still starts in recovery (S8). Once it is promoted, the
+ * lower values apply to the whole cluster.
  */
 public final class LowerLimits {
   private static final Logger LOG = LoggerFactory.getLogger(LowerLimits.class);
 
-  /** A request expires, because the restart that it belongs to may have been rejected. */
+  /**
+   * How long a request stays valid. It has to expire, because the restart for which it was made may
+   * have been rejected.
+   */
   private static final Duration REQUEST_LIFETIME = Duration.ofMinutes(2);
 
   private final Path data;
@@ -52,8 +56,8 @@ public final class LowerLimits {
   }
 
   /**
-   * Decides for the start that is beginning. A request applies to one start only, so a server that
-   * fails with the lower limits starts as a hot standby again.
+   * Decides whether the current start uses lower limits. A request applies to one start only. So if
+   * the server fails with the lower limits, it starts as a hot standby the next time.
    */
   boolean applyToStart(int majorVersion, Map<String, Integer> limits) throws IOException {
     boolean isRequested = requestedUntil - System.nanoTime() > 0;
@@ -77,15 +81,19 @@ public final class LowerLimits {
     return !lowered.isEmpty();
   }
 
-  /** From version 16 on, a standby that has a logical slot does not start without hot standby. */
+  /**
+   * Whether logical slots prevent a start with lower limits. From version 16 on, a standby that has
+   * a logical slot does not start with {@code hot_standby = off}.
+   */
   static boolean isPreventedBySlots(Path data, int majorVersion) throws IOException {
     return majorVersion >= 16 && !LogicalSlots.in(data).isEmpty();
   }
 
   /**
-   * Makes a hot standby exit if its primary has higher limits, so that the node starts it again
-   * with those. That happens if a member that still has the higher values is promoted. PostgreSQL
-   * pauses replay in that case, and exits when replay is resumed.
+   * Makes a hot standby exit if its primary has higher limits, so that the node restarts the
+   * standby with the primary's values. This is needed after the promotion of a member that still
+   * has the higher values. PostgreSQL then pauses replay on the standby, and exits when this method
+   * resumes replay.
    */
   void restartIfInsufficient(PersistentSession session) throws Exception {
     String isInsufficient =

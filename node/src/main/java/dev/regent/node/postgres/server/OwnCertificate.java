@@ -70,7 +70,10 @@ public final class OwnCertificate {
     }
   }
 
-  /** Follows symbolic links. The time also changes when the owner or the mode is corrected. */
+  /**
+   * Returns the file's inode, ctime and size, following symbolic links. The ctime also changes when
+   * an operator corrects the file's owner or mode.
+   */
   private static Object version(Path file) throws IOException {
     return Files.readAttributes(file, "unix:ino,ctime,size");
   }

@@ -54,8 +54,8 @@ public final class Promotion {
   }
 
   /**
-   * Promotes the server. This needs no login, because a lock replayed from the old primary could
-   * block logins until the promotion.
+   * Promotes the server. The promotion does not use a login, because a lock replayed from the old
+   * primary could block logins until the promotion is complete.
    *
    * @param wanted the number of the new timeline; a higher one is used if that number is taken
    * @param ordered whether the promotion is still wanted; false once the server was stopped

@@ -122,8 +122,9 @@ public final class Reconfiguration {
     } catch (Exception e) {
       try {
         use(before);
-        // This failure is harmless, because each start generates the files again.
       } catch (Exception again) {
+        // A failure to restore the old settings is harmless, because each start generates the files
+        // again.
         e.addSuppressed(again);
       }
       throw e;

@@ -22,31 +22,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the queries for which a standby's replay waits, and reports them.
+ * Finds and reports the queries that block WAL replay on a standby (recovery conflicts).
  *
- * <p>While the standby receives no WAL, those queries are terminated. PostgreSQL neither promotes
- * nor reconnects before it has replayed all its WAL, and it does not reload {@code
- * max_standby_streaming_delay} while it waits for a query.
+ * <p>If the standby is not receiving WAL, those queries are also terminated, because PostgreSQL
+ * neither promotes nor reconnects before it has replayed all its WAL. Lowering {@code
+ * max_standby_streaming_delay} would not help, because PostgreSQL does not reload that setting
+ * while it waits for a query.
  */
 public final class ReplayConflicts {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayConflicts.class);
 
-  /** Longer than the default delay, after which PostgreSQL cancels the query without help. */
+  /**
+   * How long replay must be blocked before the query is reported. This is longer than Regent's
+   * default {@code max_standby_streaming_delay}, after which PostgreSQL cancels the query itself.
+   */
   private static final Duration REPORT_AFTER = Duration.ofSeconds(2);
 
-  /** Shorter, because clients or commits may be waiting for this standby. */
+  /**
+   * How long replay must be blocked before the queries are terminated. This is short, because
+   * clients or commits may be waiting for this standby.
+   */
   private static final Duration TERMINATE_AFTER = Duration.ofMillis(200);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final int MAX_QUERY_LENGTH = 100;
 
-  /** Matches what may be a literal or a comment, because reading the status needs no login. */
+  /**
+   * Matches a query's text from the first possible literal or comment to the end. That part is
+   * hidden, because it may be confidential and the status can be read without authentication.
+   */
   private static final Pattern SENSITIVE = Pattern.compile("(?s)(['$]|--|/\\*|\\b\\d).*");
 
   /**
-   * Selects the sessions that may block replay, the most likely one first. PostgreSQL shows the
-   * holder of a lock, but not of a snapshot or a buffer pin, so every session with a snapshot is a
-   * candidate in those cases.
+   * Selects the sessions that may block replay, the most likely one first. PostgreSQL shows which
+   * session holds a conflicting lock, but not which one holds a conflicting snapshot or buffer pin.
+   * For those two kinds of conflict, every session with a snapshot is selected.
    */
   private static final String BLOCKERS =
       """
@@ -135,7 +145,8 @@ public final class ReplayConflicts {
   }
 
   private void terminateBlockers() throws Exception {
-    // The WAL receiver is checked again, because a poll does not count one that has just started.
+    // The query checks again that no WAL receiver is streaming, because the last poll ignores a WAL
+    // receiver that has only just started.
     String query =
         """
         select string_agg(pid::text, ', ') from (%s offset 0) blockers

@@ -269,7 +269,10 @@ public final class Startup {
     return free;
   }
 
-  /** A delayed standby keeps its delay across a restart, or it would replay all its WAL at once. */
+  /**
+   * Returns the replay delay to keep across a restart. Without it, a delayed standby would replay
+   * all its WAL as soon as it starts.
+   */
   private String keptDelay(RuntimeSettings before) {
     Duration delay = configuration.settings().remote().delay();
     return before.replayDelay().isEmpty() || delay.isZero() ? "" : Long.toString(delay.toMillis());

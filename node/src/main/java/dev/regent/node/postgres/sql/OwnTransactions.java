@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Runs the node's own writes, and announces their transaction IDs, so that a reader of the WAL can
- * tell them from the writes of clients.
+ * Runs the node's own write transactions, and passes their transaction IDs to a listener. Code that
+ * reads the WAL can then distinguish these writes from the writes of clients.
  */
 public final class OwnTransactions {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();

@@ -7,7 +7,10 @@ import java.sql.SQLException;
  * Needs no table, which could be locked or dropped.
  */
 public final class WalWrite {
-  /** This variant uses a transaction ID, like a write by a client. */
+  /**
+   * The statement for versions that cannot flush a non-transactional message. It uses a transaction
+   * ID, like a write by a client.
+   */
   private static final String COMMITTED = "select pg_logical_emit_message(true, 'regent', '')";
 
   private static final String FLUSHED = "select pg_logical_emit_message(false, 'regent', '', true)";

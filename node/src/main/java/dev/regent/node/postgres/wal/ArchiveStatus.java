@@ -25,8 +25,9 @@ public final class ArchiveStatus {
   private static final String SEGMENT = "[0-9A-F]{24}";
 
   /**
-   * How many empty history files of earlier promotions are archived again. It covers the gap of a
-   * forced promotion, but not the gaps of more than a thousand that Regent 0.3.0 left.
+   * The maximum number of empty history files from earlier promotions that are archived again. This
+   * is enough for the timeline numbers that a forced promotion skips. It is not enough for the gaps
+   * of more than a thousand numbers that Regent 0.3.0 left.
    */
   private static final int MAX_PLACEHOLDERS = 100;
 
@@ -72,8 +73,10 @@ public final class ArchiveStatus {
    * Marks history files as ready for archiving. Skips the files of timelines that ended before the
    * oldest local segment, because those files are already archived.
    *
-   * <p>PostgreSQL archives history files before any segment. The empty file of a reserved number is
-   * therefore skipped if this member has archived it before, or if it is not among the newest.
+   * <p>PostgreSQL archives history files before any segment, so many history files would delay the
+   * segments. The empty file of a reserved timeline number is therefore skipped if this member has
+   * already archived it. It is also skipped if an earlier promotion reserved the number and the
+   * file is not among the newest {@code MAX_PLACEHOLDERS}.
    */
   private void renewHistories(List<String> names, @Nullable Integer archived) throws IOException {
     String last = archived == null ? "" : Timelines.nameOf(archived);
@@ -91,7 +94,10 @@ public final class ArchiveStatus {
     }
   }
 
-  /** Whether the number was reserved by an earlier promotion, which has queued the file before. */
+  /**
+   * Whether a non-empty history file follows the file at this index. If so, an earlier promotion
+   * reserved that timeline number, and has already queued the file for archiving.
+   */
   private boolean hasRealHistoryAfter(List<String> histories, int index) {
     return histories.reversed().stream()
         .limit(histories.size() - index - 1L)

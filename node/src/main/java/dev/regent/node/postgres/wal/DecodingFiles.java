@@ -43,7 +43,10 @@ public record DecodingFiles(Path data, RemoteFiles primary, RemoteFiles.Between 
     }
   }
 
-  /** Decoding reads a segment from the newest timeline that began in it or before it. */
+  /**
+   * Returns the timeline from which logical decoding reads this segment: the newest timeline that
+   * began in or before the segment.
+   */
   private static int timelineOf(WalSegment segment, NavigableMap<Integer, Lsn> timelines) {
     return timelines.descendingMap().entrySet().stream()
         .filter(timeline -> segment.end().isAfter(timeline.getValue()))

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves the WAL that a rewind or a clone is about to discard, if its commits may have been
- * acknowledged (S16). Each case gets a folder in {@code <data>.kept}, which Regent never deletes.
+ * acknowledged (S16). Each time, the WAL is saved to a new folder in {@code <data>.kept}, which
+ * Regent never deletes.
  */
 public final class SavedWal {
   private static final Logger LOG = LoggerFactory.getLogger(SavedWal.class);
@@ -39,11 +40,12 @@ public final class SavedWal {
   }
 
   /**
-   * Saves the WAL after the position at which the local history leaves the cluster's. Does nothing
-   * if that WAL contains no commit, or has been saved before.
+   * Saves the WAL after the position at which the local timeline history diverges from the
+   * cluster's history. Does nothing if that WAL contains no commit, or has been saved before.
    *
    * @param recorded the LSN at which each timeline in the cluster state begins
-   * @param reason why the commits may have been acknowledged, as a clause
+   * @param reason why the commits may have been acknowledged, worded to follow "because" in a
+   *     message
    * @throws PostgresException if there is not enough disk space
    */
   public synchronized void save(Map<Integer, Lsn> recorded, String reason)
@@ -84,7 +86,10 @@ public final class SavedWal {
         .formatted(reason, from, end.lsn(), folder, end.timeline());
   }
 
-  /** The first LSN at which either history begins a timeline after the last one that both share. */
+  /**
+   * Returns the LSN at which the two timeline histories diverge. That is the earliest start of any
+   * timeline after their last common timeline.
+   */
   private static Optional<Lsn> branch(Map<Integer, Lsn> local, Map<Integer, Lsn> recorded) {
     int shared =
         local.entrySet().stream()
@@ -112,7 +117,10 @@ public final class SavedWal {
     }
   }
 
-  /** The folder gets its name last, so that an interrupted copy is not taken for a complete one. */
+  /**
+   * Copies the files into a temporary folder and then renames it, so that an interrupted copy is
+   * not mistaken for a complete one.
+   */
   private void copy(List<Path> files, String readme, Path folder) throws IOException {
     Path partial = kept.resolve("partial");
     OwnerOnly.makeFolder(kept);
@@ -127,7 +135,9 @@ public final class SavedWal {
     Durable.rename(partial, folder);
   }
 
-  /** Names the saved WAL until an operator deletes it. */
+  /**
+   * Reports the folders with saved WAL, until an operator deletes them.
+   */
   public List<Finding> caveats() throws IOException {
     if (!Files.isDirectory(kept)) {
       return List.of();

@@ -114,7 +114,10 @@ public final class WalCopy {
     }
   }
 
-  /** Creates an empty history file without a query, because there may be thousands of them. */
+  /**
+   * Creates the empty history file of a reserved timeline number. The file is not read from the
+   * source server, because there may be thousands of such files.
+   */
   private static void reserve(Path history) throws IOException {
     if (!Files.exists(history) || Files.size(history) > 0) {
       Files.deleteIfExists(history);

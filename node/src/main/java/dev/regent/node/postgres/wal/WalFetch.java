@@ -177,7 +177,10 @@ public final class WalFetch {
       return fetch(current, 0);
     }
 
-    /** Tries each source until the segment is complete, because a member may have only a part. */
+    /**
+     * Tries each source until the segment is complete, because a member may have only part of the
+     * segment.
+     */
     private boolean fetch(WalSegment segment, int minimumBytes) throws Exception {
       boolean found = false;
       for (String name : List.copyOf(sources.keySet())) {
@@ -207,7 +210,10 @@ public final class WalFetch {
       return difference < 0 || difference >= segment.offsetOf(end.lsn());
     }
 
-    /** The size of the leading pages that hold WAL of this segment, and not of a recycled one. */
+    /**
+     * Returns how many bytes at the start of the file are WAL pages of this segment. The rest of
+     * the file may be old WAL from a recycled segment.
+     */
     private long writtenBytes(Path file, WalSegment segment) throws IOException {
       if (!Files.exists(file)) {
         return 0;
@@ -228,8 +234,9 @@ public final class WalFetch {
     }
 
     /**
-     * A history file is installed only after the first segment of its timeline. PostgreSQL would
-     * otherwise name that timeline as the parent of its own, without having reached it.
+     * Moves the fetched segment into {@code pg_wal}. A timeline's history file is installed only
+     * after the first segment of that timeline. Otherwise a promotion would name that timeline as
+     * the parent of the new one, although replay has not reached it.
      */
     private void install(WalSegment segment) throws IOException {
       try (FileChannel file = FileChannel.open(data.resolve(FETCHED))) {

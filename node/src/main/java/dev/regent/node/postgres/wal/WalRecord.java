@@ -104,8 +104,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   }
 
   /**
-   * Whether the record may make a logical replication slot of this database send something: it is a
-   * commit, the end of a prepared transaction, or a client's logical message.
+   * Whether the record may cause a logical replication slot of this database to send data. That is
+   * true for a commit, the end of a prepared transaction, and a client's logical message.
    */
   public boolean isDecodedIn(int database) {
     if (manager == MESSAGE) {

@@ -87,7 +87,11 @@ interface WalSource {
           && Files.size(command.data().resolve(to)) == segment.size();
     }
 
-    /** A missing file looks like any other failure of the command, except for a timeout. */
+    /**
+     * Runs {@code restore_command}, and returns whether it delivered the file. A timeout is thrown
+     * as an error. Any other failure counts as a missing file, because the two cannot be told
+     * apart.
+     */
     private boolean restore(String name, Path to) throws IOException, InterruptedException {
       Files.deleteIfExists(command.data().resolve(to));
       long start = System.nanoTime();
