@@ -24,7 +24,9 @@ record Result(
     Duration back,
     Cluster cluster) {
 
-  /** Returns 0 if no row is lost, 1 if rows are lost or duplicated, and 3 if unchecked. */
+  /**
+   * Returns 0 if no row is lost, 1 if rows are lost or duplicated, and 3 if the rows could not be checked.
+   */
   int exitStatus() {
     if (verdict.lost() < 0) {
       return Main.NOT_SHOWN;

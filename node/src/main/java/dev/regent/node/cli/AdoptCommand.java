@@ -21,7 +21,9 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Marks an existing data directory, so that the node adopts it in place when it starts. */
+/**
+ * Marks an existing PostgreSQL data directory for adoption. At its next start, the node manages the database in that directory without copying it.
+ */
 @Command(
     name = "adopt",
     description = {

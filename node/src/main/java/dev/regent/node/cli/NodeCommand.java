@@ -33,7 +33,7 @@ final class NodeCommand implements Callable<Integer> {
     Config config = configuration.get();
     NodeSettings settings = SettingsReader.read(config);
     System.setProperty(MEMBER_PROPERTY, settings.me().name().name());
-    // The logger is created only now, because the log pattern includes the property above.
+    // Do not create the logger earlier: its pattern includes the system property that was just set.
     SettingsReader.warnings(config)
         .forEach(
             warning ->

@@ -31,7 +31,9 @@ import java.util.stream.StreamSupport;
  * {"order": "switch-over", "to": "pg-2", "during": 3}</code>.
  */
 public final class CommandDocument {
-  /** Writes the components of a command as its keys, with plain values for names and epochs. */
+  /**
+   * Serializes a command. Each record component becomes a JSON key. A member name is written as a string and an epoch as a number, not as nested objects.
+   */
   private static final ObjectMapper WRITER =
       JsonMapper.builder()
           .addModule(new Jdk8Module())
@@ -111,7 +113,9 @@ public final class CommandDocument {
     };
   }
 
-  /** A member with the same keys as in the configuration's member list. */
+  /**
+   * The JSON form of a member. It has the same keys as an entry of the member list in the configuration file.
+   */
   @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
   record ListEntry(
       String name,

@@ -20,7 +20,7 @@ public final class DoctorRoutes {
   /**
    * Creates the route, which runs the examination's checks on request.
    *
-   * @param blank supplies this member's report without findings; the route adds them
+   * @param blank supplies this member's report without findings; the route adds the findings
    */
   public DoctorRoutes(Supplier<Report> blank, Examination examination) {
     this.blank = blank;

@@ -15,7 +15,9 @@ public final class JsonResponse {
 
   private JsonResponse() {}
 
-  /** Responds with a record, whose components are the keys. */
+  /**
+   * Responds with a Java record as JSON. Each record component becomes a key.
+   */
   public static Route of(StatusCode code, Object document) {
     return Directives.complete(
         code,

@@ -35,12 +35,13 @@ import org.apache.pekko.stream.javadsl.Source;
 public final class LiveRoutes {
   private static final Duration NORMAL_INTERVAL = Duration.ofMillis(500);
 
-  /** The interval while there is a problem, so that the web UI is less than a second behind. */
+  /**
+   * The poll interval while the cluster has a problem. It keeps the web UI less than a second behind.
+   */
   private static final Duration FAST_INTERVAL = Duration.ofMillis(250);
 
   /**
-   * The maximum number of status streams. A limit is needed because reading may require no
-   * authentication.
+   * The maximum number of status streams. A limit is needed because, depending on the configuration, unauthenticated clients can open streams.
    */
   private static final int MAX_VIEWERS = 64;
 
@@ -110,14 +111,15 @@ public final class LiveRoutes {
       polling = false;
       return;
     }
-    // Schedule the next poll now, because the answer is slow while a member is down.
+    // Schedule the next poll without waiting for this one, which is slow while a member is down.
     CompletableFuture.delayedExecutor(period.toMillis(), TimeUnit.MILLISECONDS).execute(this::poll);
     long poll = ++polls;
     var unused = status.get().thenAccept(document -> publish(poll, document));
   }
 
   private synchronized void publish(long poll, ClusterStatus document) {
-    // This poll waited for a slow member, and a later poll has already been published.
+    // Drop the result if a later poll has already been published. That happens when this poll had
+    // to wait for a slow member.
     if (poll < lastPublished) {
       return;
     }

@@ -45,7 +45,7 @@ public final class Failures {
   }
 
   /**
-   * Whether the innermost cause is an error, or an unchecked exception that Regent did not define.
+   * Whether the failure indicates a bug. It does if the innermost cause is an {@code Error}, or a {@code RuntimeException} whose class is not one of Regent's own.
    */
   static boolean isBug(Throwable failure) {
     Throwable cause = rootCause(failure);
@@ -59,7 +59,9 @@ public final class Failures {
     return cause == null ? failure : rootCause(cause);
   }
 
-  /** Returns the reason for exceptions that Java creates without one, as strerror(3) words it. */
+  /**
+   * Returns the strerror(3) text for a file system exception that Java creates without a reason.
+   */
   private static String reason(FileSystemException failure) {
     return switch (failure) {
       case NoSuchFileException e -> "No such file or directory";

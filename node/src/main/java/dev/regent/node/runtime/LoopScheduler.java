@@ -90,7 +90,7 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
       run.start(after);
       if (cancelled.get() || closed) {
         run.end();
-      } // Checked last, because both may change at any time.
+      } // Checked after the start, because either flag may be set at any time.
     }
 
     private void run() {

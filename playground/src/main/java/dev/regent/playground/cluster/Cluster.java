@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 public final class Cluster implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** Status requests take processor time from the members that are starting or cloning. */
+  /**
+   * The poll interval while waiting for redundancy. More frequent status requests would take CPU time from the members that are starting or cloning.
+   */
   private static final Duration REDUNDANCY_POLL_INTERVAL = Duration.ofMillis(300);
 
   private final Path folder;

@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A copy of the build output from which the cluster's processes run. It is a copy because a later
- * build must not replace their classes, and another user may have no access to the source tree.
+ * A copy of the build output from which the cluster's processes run. They do not run from the source tree, because a later build would replace their classes, and because their user may have no access to the source tree.
  *
  * @param folder the location of the copy
  */
@@ -50,7 +49,8 @@ public record Installation(Path folder) {
   /** Copies a file and makes it world-readable, regardless of the caller's umask. */
   private static void put(Path file, Path folder) throws IOException {
     Path copy = Files.copy(file, folder.resolve(file.getFileName()));
-    // The JVM uses a class data archive only with jars that have the recorded modification times.
+    // Keep the modification time. The JVM ignores a class data sharing archive if a jar's time
+    // differs from the time stored in the archive.
     Files.setLastModifiedTime(copy, Files.getLastModifiedTime(file));
     Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
   }

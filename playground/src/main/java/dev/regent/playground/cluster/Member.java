@@ -72,7 +72,9 @@ public final class Member {
     return folder.resolve(name() + ".log");
   }
 
-  /** Returns PostgreSQL's log file. It is in the only folder that the member's user can write. */
+  /**
+   * Returns PostgreSQL's log file. The file is in the member's own folder, because the member's user cannot write anywhere else.
+   */
   public Path postgresLog() {
     return home().resolve("postgresql.log");
   }

@@ -35,7 +35,9 @@ public record StateFolder(Path root) {
   private static final String GATE = "lock";
   private static final String EMBEDDED = "postgresql-";
 
-  /** Lets another account reach its own folder without being able to list the others. */
+  /**
+   * Permissions that let another account reach its own subfolder, but not list the other subfolders.
+   */
   private static final Set<PosixFilePermission> TRAVERSABLE =
       PosixFilePermissions.fromString("rwx--x--x");
 

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
  * The status of the cluster: each member's own state, and the newest cluster state that any of them
  * knows.
  *
- * @param primary as recorded in the cluster state
- * @param inSync as recorded in the cluster state
+ * @param primary the member that the cluster state names as primary
+ * @param inSync the in-sync set in the cluster state
  * @param witnesses the voters
  * @param paused whether automatic failover is paused
- * @param members those that answer, by name
+ * @param members the members that answer, by name
  */
 public record Status(
     long epoch,
@@ -93,13 +93,15 @@ public record Status(
     return members.keySet().stream().filter(this::serves).count();
   }
 
-  /** Whether clients can write on the primary that the cluster state names. */
+  /**
+   * Whether clients can write on the member that the cluster state names as primary.
+   */
   public boolean served() {
     return primary.filter(this::serves).isPresent();
   }
 
   /**
-   * Whether clients can write on the recorded primary, in a newer epoch than in the earlier status.
+   * Whether clients can write on the primary, and the epoch is higher than in the earlier status {@code then}.
    */
   public boolean servedAfter(Status then) {
     return epoch > then.epoch && served();

@@ -22,12 +22,16 @@ public record WriterResult(int exitStatus, JsonNode report) {
     return report.path("lost").asLong(-1);
   }
 
-  /** Rows with an unknown outcome. */
+  /**
+   * Returns the number of rows whose outcome is unknown.
+   */
   public long unknown() {
     return report.path("unknown").asLong();
   }
 
-  /** Rows with an unknown outcome that exist. */
+  /**
+   * Returns the number of rows whose outcome is unknown and that exist on the primary.
+   */
   public long unknownPresent() {
     return report.path("unknownPresent").asLong();
   }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * privileges, because PostgreSQL refuses to run as root.
  *
  * @param name the user's name
- * @param prefix what precedes a command to run it as that user
+ * @param prefix the words to put before a command so that it runs as that user
  */
 public record Account(String name, List<String> prefix) {
 

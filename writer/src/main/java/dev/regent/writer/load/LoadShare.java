@@ -8,8 +8,7 @@ import java.time.Duration;
  */
 record LoadShare(long first, long step, long last, Duration interval) {
   /**
-   * After a delay, at most this much of the missed schedule is made up. The limit avoids a burst of
-   * rows after an outage.
+   * How far a writer or reader may fall behind its schedule and still catch up. The limit avoids a burst of rows after an outage.
    */
   private static final Duration BACKLOG = Duration.ofMillis(100);
 

@@ -39,7 +39,9 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
   /** Withdraws a request. */
   record Forget(ActorRef<Primary> replyTo) implements Command {}
 
-  /** A session with this host ended; a request usually follows. */
+  /**
+   * Reports that a writer's session with this host has ended. A {@code Find} request usually follows.
+   */
   record Lost(Address host, String reason) implements Command {}
 
   /**

@@ -28,7 +28,7 @@ final class RetriedTask<T> {
   /**
    * The result of the task.
    *
-   * @param done empty if the time limit expired
+   * @param done the task's successful result; empty if the time limit expired
    * @param failure why the last attempt failed
    */
   record Result<T>(Optional<Done<T>> done, String failure) {}

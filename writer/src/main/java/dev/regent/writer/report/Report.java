@@ -10,11 +10,11 @@ import java.util.UUID;
 /**
  * The results of a run.
  *
- * @param wrote for how long rows were written
- * @param verdict empty if no primary could be read at the end
+ * @param wrote how long the run wrote rows
+ * @param verdict the result of checking the rows; empty if no primary could be read at the end
  * @param finalPrimary the server from which the final rows were read
- * @param latency empty for a ledger that was read back, which has no latencies
- * @param reads empty for a run without readers
+ * @param latency the commit latency; empty if the report comes from a ledger file, which stores no latencies
+ * @param reads the read statistics; empty for a run without readers
  */
 public record Report(
     UUID run,

@@ -159,7 +159,9 @@ public final class AddCommand extends ResultCommand {
     return wait ? await(node, added) : recorded(node);
   }
 
-  /** Returns the options as an entry of the configuration's member list. */
+  /**
+   * Converts this command's options to an entry of the member list in the configuration file.
+   */
   private ListEntry member() {
     return new ListEntry(
         name, role, host, nosync, port, ringPort, postgresPort, managementPort, priority, site);
@@ -225,7 +227,9 @@ public final class AddCommand extends ResultCommand {
     }
   }
 
-  /** The values are strings, because the settings reader validates them. Defaults are left out. */
+  /**
+   * The new member, in the format of the member list in the configuration file. Ports and the priority are passed on as strings, because the settings reader parses and validates them. Options that were not given are left out.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
   record ListEntry(

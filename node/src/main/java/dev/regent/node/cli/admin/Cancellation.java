@@ -27,7 +27,9 @@ public final class Cancellation {
   private final NodeSettings settings;
   private final Instant since = Instant.now().minus(CLOCK_SKEW);
 
-  /** Create the instance just before sending the command, because older entries are ignored. */
+  /**
+   * Notes the current time; {@link #reason} ignores history entries from before that time. Create the instance just before you send the command.
+   */
   public Cancellation(NodeSettings settings) {
     this.settings = settings;
   }

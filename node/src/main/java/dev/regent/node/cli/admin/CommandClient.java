@@ -72,7 +72,7 @@ public final class CommandClient {
   }
 
   /**
-   * Sends a command, and retries it until the timeout while it is rejected for a temporary reason.
+   * Sends a command. While the command is rejected for a temporary reason, sends it again until the timeout expires.
    */
   public Outcome sendWithRetries(OperatorCommand command, Duration timeout)
       throws InterruptedException {

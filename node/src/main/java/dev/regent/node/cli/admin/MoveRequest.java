@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Asks a cluster to store its arbiter's new address in the cluster state. With TLS, the request is
- * sent to a member other than the arbiter, because the members stop answering the arbiter's old
- * address as soon as the change is stored.
+ * Asks a cluster to store its arbiter's new address in the cluster state.
+ *
+ * <p>With TLS, the request is sent to a member other than the arbiter. The arbiter could not report the result: as soon as the change is stored, the members stop answering the arbiter at its old address.
  */
 public final class MoveRequest {
   private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);
@@ -22,9 +22,9 @@ public final class MoveRequest {
   private MoveRequest() {}
 
   /**
-   * Sends the request and waits until the change is recorded.
+   * Sends the request and waits until the new address is in the cluster state.
    *
-   * @return the reason why the arbiter must stay, or empty if it may move
+   * @return the reason why the arbiter must stay at its old address, or empty if it may move
    */
   public static Optional<String> send(NodeSettings settings, String host)
       throws InterruptedException {

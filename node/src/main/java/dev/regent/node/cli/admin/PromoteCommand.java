@@ -56,9 +56,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class PromoteCommand extends ResultCommand {
   /**
-   * A forced promotion requests a generation (the high part of the new epoch) equal to the number
-   * of minutes since this instant. A later forced promotion therefore gets a higher generation, no
-   * matter which member receives the command.
+   * The instant from which generations are counted. A generation is the high part of an epoch, and each forced promotion starts a new one. The command requests the number of minutes since this instant as the generation. A later forced promotion therefore gets a higher generation, no matter which member receives the command.
    */
   private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -184,7 +182,9 @@ public final class PromoteCommand extends ResultCommand {
     return Optional.of(new TreeSet<>(Arrays.asList(typed.split("[\\s,]+"))));
   }
 
-  /** Asks for the promoted member's name, because no member has to be powered off. */
+  /**
+   * Asks the operator to confirm by typing the name of the member to promote. This prompt is used when all members answer, so that there are no powered-off members to name.
+   */
   private Optional<Set<String>> confirmedByName(String loss) {
     String question =
         (loss.isEmpty() ? "" : "%s: %s.%n".formatted(name, loss))

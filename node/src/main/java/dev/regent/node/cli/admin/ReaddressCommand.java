@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 
-/** Records the configured addresses on a stopped member, after the whole cluster has moved. */
+/**
+ * Copies the members' addresses from the configuration file into the cluster state of a stopped member. Operators run it after the whole cluster has moved to new addresses.
+ */
 @Command(
     name = "readdress",
     description =

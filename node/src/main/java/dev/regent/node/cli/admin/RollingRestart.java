@@ -16,9 +16,7 @@ import java.util.function.Consumer;
 /**
  * Restarts PostgreSQL on several members: the standbys first, then the primary by a switchover.
  *
- * <p>A hot standby cannot use a lower {@code max_connections} than its primary. If such a limit was
- * lowered, the last standby therefore starts without hot standby and becomes the primary, and the
- * other members are restarted a second time.
+ * <p>Lowering a limit such as {@code max_connections} takes more steps, because a hot standby cannot use a lower value than its primary. The last in-sync standby restarts with the lower value and with hot standby turned off, and then becomes the primary. The other members are then restarted a second time, so that they use the lower value too.
  */
 final class RollingRestart {
   /** How long a temporary rejection is retried. */
@@ -119,9 +117,9 @@ final class RollingRestart {
   }
 
   /**
-   * Restarts PostgreSQL on one member, and returns its status afterwards.
+   * Restarts PostgreSQL on one member, and returns the member's status afterwards.
    *
-   * @param successor the next primary, if this member is the primary; empty for any standby
+   * @param successor the standby to switch over to if {@code member} is the primary; empty to let Regent choose
    */
   private MemberRow restart(String member, boolean lowerLimits, Optional<MemberId> successor)
       throws Failure, InterruptedException {
@@ -164,7 +162,8 @@ final class RollingRestart {
     if (!before.isPrimary() && !before.inSync()) {
       return now.isStandby();
     }
-    // A standby that accepts no connections does not have to be ready, but it must be in sync.
+    // A standby that is lowering limits runs without hot standby and accepts no connections. It
+    // counts as back once it is in sync, even if it is not ready.
     return now.ready() || (now.isStandby() && now.inSync() && isLoweringLimits(now));
   }
 }

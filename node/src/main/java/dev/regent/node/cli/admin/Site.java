@@ -22,8 +22,7 @@ record Site(String name) {
   }
 
   /**
-   * Whether all voters are in the primary's site. Those voters can record their own list without
-   * the old site, so it does not matter whether the list is already in force.
+   * Whether a primary accepts clients and all voters are in the primary's site. A majority need not have stored the new list of voters yet, because these voters can store it without the old site.
    */
   static boolean isIndependent(ClusterStatus status) {
     List<String> voters =
@@ -35,7 +34,9 @@ record Site(String name) {
             .noneMatch(status::isRemote);
   }
 
-  /** Returns the error message for a site that has no such standby. */
+  /**
+   * Returns the error message for the case that {@link #standby} finds no standby.
+   */
   String objection(ClusterStatus status) {
     return status.members().stream().anyMatch(member -> member.site().equals(name))
         ? ("site %s has no reachable standby that can be promoted: run regent status"

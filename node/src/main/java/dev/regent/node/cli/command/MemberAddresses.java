@@ -25,9 +25,7 @@ public final class MemberAddresses {
   }
 
   /**
-   * Like {@link #known}, but leaves out members that are in the configuration file and not in the
-   * cluster's current member list. If the local node does not answer, all configured members are
-   * returned.
+   * Like {@link #known}, but leaves out configured members that do not currently belong to the cluster. If the local node does not answer, all configured members are returned.
    */
   public static Map<String, String> ofMembers(NodeSettings settings) {
     List<MemberRow> told = reportedMembers(settings);

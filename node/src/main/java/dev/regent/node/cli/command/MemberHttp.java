@@ -34,9 +34,7 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
   private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
   /**
-   * Creates a client for read-only requests. If the current user cannot read the token or the
-   * certificate, requests are sent without it, and a member that requires authentication rejects
-   * them.
+   * Creates a client for read-only requests. If the current user cannot read the token or the certificate, the client sends requests without that credential. A member that requires authentication rejects such requests.
    */
   public static MemberHttp of(NodeSettings settings) {
     boolean authenticates = settings.management().reading() == Reading.TOKEN;
@@ -53,7 +51,9 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
     return MemberRow.address(host, settings.me().managementPort());
   }
 
-  /** Creates a client that always authenticates, as commands that change the cluster require. */
+  /**
+   * Creates a client that always authenticates. Commands that change the cluster need such a client.
+   */
   public static MemberHttp ofOperator(NodeSettings settings) {
     return new MemberHttp(
         ownAddress(settings),

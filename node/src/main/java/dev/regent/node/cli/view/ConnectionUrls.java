@@ -29,7 +29,9 @@ record ConnectionUrls(
     String authority,
     boolean proxied,
     int userTimeoutSeconds) {
-  /** How long a client of the proxy waits for a connection, in seconds. */
+  /**
+   * The connect timeout for clients of {@code regent proxy}, in seconds. It exceeds the 30 s for which the proxy holds a new connection during a failover.
+   */
   static final int PROXY_WAIT = 35;
 
   ConnectionUrls {

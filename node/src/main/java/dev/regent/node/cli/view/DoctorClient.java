@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Requests every member's report, and combines the findings. */
 final class DoctorClient {
-  /** A member answers within five seconds, even if a check hangs. */
+  /**
+   * The timeout of a request. It exceeds the five seconds within which a member answers even if a check hangs.
+   */
   private static final Duration DEADLINE = Duration.ofSeconds(7);
 
   private static final List<Comparison> COMPARISONS =
@@ -60,7 +62,9 @@ final class DoctorClient {
     return sites;
   }
 
-  /** Returns the members' hints from the last examination. */
+  /**
+   * Returns the hints (advice that indicates no problem) that the last call of {@link #examine} collected.
+   */
   List<Finding> hints() {
     return FindingText.merged(
         answers.stream().flatMap(answer -> answer.report().hints().stream()).toList());

@@ -30,7 +30,9 @@ record Sites(ClusterStatus status) {
     return status.members().stream().filter(member -> !status.isRemote(member)).count();
   }
 
-  /** Returns a line for each remote site with a database, naming its most advanced standby. */
+  /**
+   * Returns a line for each remote site that has a data member. The line names the site's standby with the least lag.
+   */
   List<String> lags() {
     return status.members().stream()
         .filter(member -> status.isRemote(member) && member.postgresPort().isPresent())

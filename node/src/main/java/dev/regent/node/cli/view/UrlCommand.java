@@ -32,7 +32,9 @@ public final class UrlCommand extends ConfiguredCommand {
   /** The name of both the role and the database that a new cluster creates. */
   private static final String DEFAULT_NAME = "app";
 
-  /** Linux gives up after about this time anyway. */
+  /**
+   * The largest accepted {@code tcp_user_timeout}. A larger value is pointless, because by default Linux closes a connection whose data is not acknowledged after about 15 minutes.
+   */
   private static final int MAX_USER_TIMEOUT_SECONDS = 900;
 
   private static final String PROXY_ADVICE =

@@ -15,7 +15,9 @@ final class LagLimit {
 
   private LagLimit() {}
 
-  /** Returns the limit; empty if it is missing or invalid, because Patroni also ignores it then. */
+  /**
+   * Returns the limit, or empty if the parameter is missing or invalid. An invalid value is no error, because Patroni ignores it too.
+   */
   static OptionalLong of(Map<String, String> query) {
     Matcher size = SIZE.matcher(query.getOrDefault("lag", ""));
     if (!size.matches()) {

@@ -140,7 +140,9 @@ public final class StatusBuilder {
         : MemberFindings.cloneFailed(reason);
   }
 
-  /** Two names may mean the same machine, so a difference counts only until a primary is heard. */
+  /**
+   * Reports that this member's configured host differs from its host in the cluster state. The finding is dropped once the member has heard from a primary, because the two names may refer to the same machine.
+   */
   private static Optional<Finding> unrecordedAddress(Rules configured, Facts facts) {
     Optional<Member> own = configured.memberList().member(configured.me());
     return facts
@@ -167,9 +169,7 @@ public final class StatusBuilder {
   }
 
   /**
-   * Whether clients can connect. The lease is checked as well as the fence's report: if this
-   * process was paused, the lease may have expired and the kernel may be blocking clients while the
-   * last report still says open.
+   * Whether clients can connect. The fence's last report is not enough, so the lease is checked too. If this process was paused, the lease may have expired and the kernel may be blocking clients, while the last report still says that access is open.
    */
   private static boolean admitsClients(State state, Moment now) {
     boolean lapsed =

@@ -160,7 +160,7 @@ record Takeover(
   /**
    * Records the votes that elected this member.
    *
-   * @param cutShort whether the old primary failed during its switchover
+   * @param cutShort whether the old primary failed during a switchover
    */
   Takeover votes(Set<MemberId> some, boolean cutShort) {
     Cause known = cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause;

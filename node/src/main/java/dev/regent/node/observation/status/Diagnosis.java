@@ -156,8 +156,7 @@ public final class Diagnosis {
   }
 
   /**
-   * Reports that data from before an upgrade or a restore is still kept. Only an operator can
-   * decide that a rollback is no longer needed.
+   * Reports that the data from before an upgrade or a restore is still on disk. Regent keeps that data because only an operator can decide that a rollback is no longer needed.
    */
   private Optional<Finding> formerData() {
     List<String> keepers =

@@ -20,8 +20,7 @@ public final class LastAnswers {
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(3);
 
   /**
-   * An upper bound for the duration of a status request. An answer that arrives more than this long
-   * after a command must have been requested after the command, so it may be cached.
+   * An upper bound for the duration of a status request. After {@link #invalidate}, answers are not cached for this long, because they may have been requested before the command was accepted.
    */
   private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
 

@@ -90,7 +90,9 @@ public final class StatusDocument {
             : currentMembers.member(currentMembers.me()).stream());
   }
 
-  /** Returns the primary's view of the backup repository, or else that of any other member. */
+  /**
+   * Returns the status of the backup repository as the primary reports it. If the primary reports none, uses the report of any other member.
+   */
   private Optional<BackupStatus> backups() {
     return clusterState
         .flatMap(known -> answerOf(known.primary()))
@@ -240,8 +242,7 @@ public final class StatusDocument {
   }
 
   /**
-   * Returns the copy id under which the member is in the in-sync set; empty if it is not in the
-   * set.
+   * Returns the copy id (the id of a data directory) that the in-sync set lists for the member; empty if the member is not in the set.
    */
   private Optional<String> recorded(MemberId member) {
     return clusterState.flatMap(known -> known.inSync().copyOf(member)).map(Copy::id);

@@ -56,8 +56,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
               "no standby is in sync" + standbys(),
               UnreachableTime.start(status)));
     }
-    // Enough in-sync standbys must be ready that one of them is certain to have the last commit
-    // (S4).
+    // Rule S4: so many in-sync standbys must be ready that at least one of them is certain to have
+    // the last commit.
     if (eligible().size() < inSync.size() - status.acks() + 1) {
       return Optional.of(
           found(

@@ -8,7 +8,9 @@ import java.util.stream.Collectors;
 
 /** Tells whether members have been unreachable long enough for an operator to act. */
 final class UnreachableTime {
-  /** A member that is merely restarting is back within this time. */
+  /**
+   * How long a member must be unreachable before the status advises starting it. A member that is merely restarting is back sooner.
+   */
   private static final Duration ADVISE_START_AFTER = Duration.ofSeconds(10);
 
   /** No remedy that may lose data is suggested before this time has passed. */

@@ -4,7 +4,9 @@ import dev.regent.writer.ledger.PresentRows;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/** A session with one server, one call at a time. No call blocks; each ends by its own deadline. */
+/**
+ * A session with one server. It runs one call at a time. Calls do not block the caller, and each call has a deadline.
+ */
 public interface Session {
   /** The server's address. */
   Address host();

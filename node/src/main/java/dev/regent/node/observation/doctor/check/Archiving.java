@@ -30,8 +30,7 @@ public record Archiving(
     Supplier<CompletionStage<WalUsage>> wal, Duration overdue, Path dataDirectory)
     implements Check {
   /**
-   * The archive backlog that is reported, 512 MB of WAL. That is well below the 2 GB of unarchived
-   * WAL that standbys retain by default.
+   * The archive backlog at which a warning is reported: 32 segments, or 512 MB of WAL. That is well below the 2 GB of unarchived WAL that standbys retain by default.
    */
   private static final int MAX_WAITING_SEGMENTS = 32;
 
@@ -44,13 +43,17 @@ public record Archiving(
         .toList();
   }
 
-  /** Adds the command's output. The status omits it, because it may change with each attempt. */
+  /**
+   * Adds the output of the failed {@code archive_command} to the finding. {@code regent status} omits that output, because the output may change with each attempt.
+   */
   private Finding withOutput(Finding failure) {
     String output;
     try (InputStream in = Files.newInputStream(dataDirectory.resolve(WalUsage.ARCHIVE_ERROR))) {
       output = new String(in.readNBytes(MAX_OUTPUT_BYTES), UTF_8).strip().replaceAll("\\s+", " ");
     } catch (IOException e) {
-      return failure; // The command comes from an adopted database, or is an archive_library.
+      // No output was saved: archiving uses an adopted database's own command or an
+      // archive_library.
+      return failure;
     }
     String advice =
         output.contains("ERROR: [044]")

@@ -22,8 +22,8 @@ public record Confirmations(IntSupplier setting, CurrentMembers members) impleme
         members.inMySite().members().stream().filter(member -> member.role() == Role.DATA).toList();
     // One of these members is the primary.
     long standbys = here.stream().filter(Member::promotable).count() - 1;
-    // A site with one data member holds only a remote standby. The setting is meant for the
-    // primary's site.
+    // Do not warn in a site with only one data member. That member is a remote standby, and the
+    // setting is meant for the primary's site.
     boolean isCopy = here.size() == 1;
     return wanted <= standbys || isCopy
         ? List.of()

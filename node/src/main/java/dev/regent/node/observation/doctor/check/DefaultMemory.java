@@ -18,7 +18,9 @@ import java.util.function.LongSupplier;
 public record DefaultMemory(
     Function<String, CompletionStage<List<List<String>>>> postgres, LongSupplier memoryBytes)
     implements Check {
-  /** Slightly less than 4 GB, because the kernel keeps a part of a machine's memory. */
+  /**
+   * The memory from which a machine counts as large. The value is below 4 GB because a 4 GB machine reports less: the kernel reserves part of the memory.
+   */
   private static final long LARGE_MEGABYTES = 3500;
 
   private static final String IS_DEFAULT =

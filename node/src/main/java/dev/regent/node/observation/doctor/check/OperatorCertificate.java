@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 public record OperatorCertificate(
     Supplier<Optional<PostgresSettings.Certificate>> configured, Supplier<Instant> clock)
     implements Check {
-  /** Shorter than for member certificates, because ACME clients renew 30 days before the expiry. */
+  /**
+   * How long before the expiry the check warns. The period is shorter than for member certificates, because ACME clients renew a certificate only 30 days before it expires.
+   */
   private static final Duration WARNING_PERIOD = Duration.ofDays(14);
 
   @Override

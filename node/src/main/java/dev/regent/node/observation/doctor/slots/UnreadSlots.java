@@ -15,8 +15,7 @@ import java.util.function.Function;
 public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Selects the inactive slots. PostgreSQL before version 17 has no {@code inactive_since}, so
-   * there a slot is reported once its consumer is more than one WAL segment behind.
+   * Selects the inactive slots. PostgreSQL 16 and earlier have no {@code inactive_since}. On those versions, an inactive slot is reported once its consumer is more than one WAL segment behind.
    */
   private static final String UNREAD =
       """
