@@ -1,8 +1,11 @@
 package dev.regent.protocol;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -22,8 +25,12 @@ class ArchitectureTest {
           .that()
           .resideInAPackage("..protocol.values..")
           .should()
-          .onlyDependOnClassesThat()
-          .resideInAnyPackage("java..", "org.jspecify.annotations", "dev.regent.protocol.values..")
+          .onlyDependOnClassesThat(
+              resideInAnyPackage(
+                      "java..", "org.jspecify.annotations", "dev.regent.protocol.values..")
+                  // This annotation omits a new field's default, so released versions see no
+                  // change.
+                  .or(belongToAnyOf(JsonInclude.class)))
           .because("they mean the same on every member and in the simulator");
 
   @ArchTest
