@@ -249,7 +249,7 @@ final class SettingsReload {
                         key,
                         file,
                         Result.REFUSED,
-                        "PostgreSQL cannot go below %s in this database"
+                        "the setting cannot be lowered below %s"
                             .formatted(setting.value()))));
     waitsFor.ifPresent(reason -> changes.add(change(LEVEL, file, Result.WAITS, reason)));
     file.environment().forEach((key, by) -> changes.add(change(key, file, Result.OVERRIDDEN, by)));

@@ -218,12 +218,7 @@ public final class AddCommand extends ResultCommand {
 
   private void printJson(boolean ready) {
     if (json) {
-      print(
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("member", name)
-              .put("recorded", true)
-              .put("ready", ready));
+      print(Json.line(new Added(name, true, ready)));
     }
   }
 
@@ -243,4 +238,6 @@ public final class AddCommand extends ResultCommand {
       @Nullable String managementPort,
       @Nullable String priority,
       @Nullable String site) {}
+
+  record Added(String member, boolean recorded, boolean ready) {}
 }

@@ -2,6 +2,7 @@ package dev.regent.node.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.LocalNodeClient;
@@ -226,12 +227,7 @@ public final class PromoteCommand extends ResultCommand {
     boolean serves = done.filter(told -> told.servingPrimary().isPresent()).isPresent();
     Optional<String> loss = done.get().member(name).flatMap(MemberRow::loss);
     if (json) {
-      print(
-          JsonNodeFactory.instance
-              .objectNode()
-              .put("primary", name)
-              .put("acceptsClients", serves)
-              .put("loss", loss.orElse(null)));
+      print(Json.line(new Promoted(name, serves, loss)));
     }
     loss.ifPresent(it -> say("%s has replayed all WAL within reach: %s".formatted(name, it)));
     say(
@@ -262,4 +258,6 @@ public final class PromoteCommand extends ResultCommand {
   private static String names(Set<String> members) {
     return members.isEmpty() ? "none" : String.join(", ", members);
   }
+
+  record Promoted(String primary, boolean acceptsClients, Optional<String> loss) {}
 }

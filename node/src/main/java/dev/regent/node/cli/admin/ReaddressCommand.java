@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
@@ -53,11 +54,10 @@ public final class ReaddressCommand extends ResultCommand {
       say("%s already uses the configured addresses".formatted(me));
     }
     if (json) {
-      ObjectNode result = JsonNodeFactory.instance.objectNode();
-      ArrayNode names = result.putArray("changed");
-      moved.forEach(member -> names.add(member.name().name()));
-      print(result);
+      print(Json.line(new Readdressed(moved.stream().map(it -> it.name().name()).toList())));
     }
     return ExitStatus.OK;
   }
+
+  record Readdressed(List<String> changed) {}
 }

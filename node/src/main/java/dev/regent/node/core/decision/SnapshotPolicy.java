@@ -146,7 +146,7 @@ public final class SnapshotPolicy {
     String prefix = "its data has gone back in time: its WAL ends at " + check.reached();
     List<MemberId> ahead = ahead(state, check);
     if (!ahead.isEmpty()) {
-      return Optional.of("%s, and %s has more".formatted(prefix, ahead.getFirst()));
+      return Optional.of("%s, and %s has more WAL".formatted(prefix, ahead.getFirst()));
     }
     Lsn recorded =
         Lsn.max(

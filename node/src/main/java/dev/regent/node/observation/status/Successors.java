@@ -46,8 +46,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
       return Optional.of(
           found(
               ProblemCode.NO_STANDBY_IN_SITE,
-              primary.member() + " has the only database in its site",
-              "switch over to another site, or add a database and an arbiter to this one"));
+              primary.member() + " is the only data member in its site",
+              "switch over to another site, or add a standby and an arbiter to this one"));
     }
     if (inSync.isEmpty()) {
       return Optional.of(

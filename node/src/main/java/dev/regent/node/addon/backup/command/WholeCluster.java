@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.rollback.ClusterRestore;
@@ -15,6 +16,7 @@ import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -58,7 +60,7 @@ final class WholeCluster implements Dialog {
       StagedRestore staged =
           newCluster.run(repository, target -> repository.catalog().plan(target), time);
       return done(
-          document(staged).put("switched", false),
+          new Staged(staged, false),
           "Start all members. They create the cluster with the data as of %s."
               .formatted(staged.formattedTime()));
     }
@@ -68,31 +70,23 @@ final class WholeCluster implements Dialog {
         new ClusterRestore(repository, target -> command.plan(repository, target), this).run(time);
     int status =
         done(
-            document(result.restore())
-                .put("switched", true)
-                .put("primary", result.primary())
-                .put("inSync", result.inSync())
-                .put("newBackup", result.newBackup().orElse(null)),
+            new Switched(result.restore(), true, result.primary(), result.inSync(), result.newBackup()),
             ("%s serves clients with the data as of %s.%nRun regent restore --finish to delete the"
                     + " old data, or regent restore --undo to return to it.")
                 .formatted(result.primary(), result.restore().formattedTime()));
     return result.problem().map(problem -> ExitStatus.notDone(spec, problem)).orElse(status);
   }
 
-  private static ObjectNode document(StagedRestore staged) {
-    return PlainJson.mapper().valueToTree(staged);
-  }
-
   int undo() throws IOException, InterruptedException {
     MemberRow primary = ending().undo();
     return done(
-        PlainJson.NODES.objectNode().put("undone", true).put("primary", primary.member()),
+        new Undone(true, primary.member()),
         "%s serves clients with the data from before the restore.".formatted(primary.member()));
   }
 
   int finish() throws IOException, InterruptedException {
     return done(
-        PlainJson.NODES.objectNode().put("finished", true),
+        new Finished(true),
         ending().finish()
             ? "The members delete the data from before the restore."
             : "No data from before a restore is kept.");
@@ -100,7 +94,7 @@ final class WholeCluster implements Dialog {
 
   int cancel() throws IOException, InterruptedException {
     return ending().cancel()
-        ? done(PlainJson.NODES.objectNode().put("cancelled", true), "The restore is cancelled.")
+        ? done(new Cancelled(true), "The restore is cancelled.")
         : ExitStatus.notDone(
             spec,
             "no restore is waiting for a switch on this member: run the command where you started"
@@ -111,8 +105,18 @@ final class WholeCluster implements Dialog {
     return new RestoreEnding(command.backupSettings(), this);
   }
 
-  private int done(ObjectNode document, String text) {
-    CommandOutput.line(spec, json ? document : text);
+  private int done(Record document, String text) {
+    CommandOutput.line(spec, json ? Json.line(document) : text);
     return ExitStatus.OK;
   }
+
+  record Staged(@JsonUnwrapped StagedRestore restore, boolean switched) {}
+
+  record Switched(@JsonUnwrapped StagedRestore restore, boolean switched, String primary, boolean inSync, Optional<String> newBackup) {}
+
+  record Undone(boolean undone, String primary) {}
+
+  record Finished(boolean finished) {}
+
+  record Cancelled(boolean cancelled) {}
 }

@@ -194,9 +194,9 @@ final class RepositoryWatch {
   private static Finding foreign(Repository repository) {
     return Finding.warning(
         ProblemCode.BACKUP_REPOSITORY_FOREIGN,
-        "the backup repository %s belongs to another database, so this one is not backed up"
+        "the backup repository %s belongs to another cluster, so this one is not backed up"
             .formatted(repository),
-        "to get that database back, use regent restore; to keep this one, set another"
+        "to get that cluster's data back, use regent restore; to keep this one, set another"
             + " regent.backup.stanza");
   }
 }

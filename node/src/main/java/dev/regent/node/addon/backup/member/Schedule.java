@@ -43,7 +43,7 @@ record Schedule(BackupSettings.Schedule settings) {
     Backup newest = backups.getLast();
     if (needsNewBase) {
       return Optional.of(
-          new DueBackup("full", false, "the newest backup cannot reach the present"));
+          new DueBackup("full", false, "the WAL after the newest backup cannot be replayed up to now"));
     }
     if (!newest.stop().isBefore(lastSlot(interval, now))) {
       return Optional.empty();
