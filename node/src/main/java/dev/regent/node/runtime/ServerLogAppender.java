@@ -113,7 +113,8 @@ public final class ServerLogAppender extends UnsynchronizedAppenderBase<ILogging
     if (dropped > 0) {
       LOG.warn(
           "{} lines of PostgreSQL's log were dropped, because they could not be written fast"
-              + " enough: log less, or check the disk or program that receives the log",
+              + " enough: reduce PostgreSQL's logging, or check the disk or program that receives"
+              + " the log",
           dropped);
       dropped = 0;
     }

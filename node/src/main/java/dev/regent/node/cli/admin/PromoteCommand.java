@@ -133,8 +133,8 @@ public final class PromoteCommand extends ResultCommand {
     }
     if (!confirmed.get().equals(silent)) {
       return notDone(
-          ("confirmed as off: %s; not answering: %s. Nothing was changed: --off must name exactly "
-                  + "the members that do not answer")
+          ("your list does not match (confirmed as off: %s; not answering: %s). Nothing was "
+                  + "changed: --off must name exactly the members that do not answer")
               .formatted(names(confirmed.get()), names(silent)));
     }
     CommandClient.Outcome outcome =

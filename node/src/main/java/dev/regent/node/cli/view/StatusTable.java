@@ -182,8 +182,8 @@ final class StatusTable {
     List<String> witnesses = state.witnesses();
     String count =
         witnesses.size() < sites.voting()
-            ? ("\nonly %s vote%s: a member loses its vote after a long absence, and of the last"
-                    + " two voters only the primary keeps it")
+            ? ("\nonly %s vote%s: a member loses its vote after a long absence. If just two"
+                    + " voters would remain, only the primary votes")
                 .formatted(String.join(", ", witnesses), witnesses.size() == 1 ? "s" : "")
             : "";
     return "cluster state %d.%d: primary %s, timeline %d, system identifier %s%s%s"

@@ -176,7 +176,7 @@ final class ConfigurationChecks {
       }
       if (!libraries.equals(FormerSettings.libraries(value))) {
         findings.remarks.add(
-            "Regent sets %s = '%s' instead of '%s', because Regent replaces the tools that were removed"
+            "Regent sets %s = '%s' instead of '%s', because Regent does the work of the omitted libraries"
                 .formatted(name, String.join(",", libraries), value));
       }
     }

@@ -82,7 +82,7 @@ final class SystemChecks {
                   .formatted(name, Names.of(databases));
           if (FormerSettings.SUPERFLUOUS.contains(name)) {
             findings.remarks.add(
-                missing + "Regent replaces it, so you can run DROP EXTENSION after the adoption");
+                missing + "Regent does its work, so you can drop it after the adoption");
           } else {
             findings.obstacles.add(
                 missing

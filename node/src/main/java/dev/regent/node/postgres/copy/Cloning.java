@@ -162,9 +162,9 @@ public final class Cloning {
       long free = each.getKey().getUsableSpace();
       if (each.getValue() > free) {
         throw new PostgresException(
-            ("the databases of %s take %d MB on %s, and %d MB are free. Free some space;"
-                    + " or stop this node and delete %s and %s, if this member's old copy is not"
-                    + " needed")
+            ("the databases of %s take %d MB on %s, and %d MB are free. Free some space."
+                    + " If you do not need this member's old data, you can instead stop this node"
+                    + " and delete %s and %s")
                 .formatted(
                     source.member(),
                     each.getValue() >> 20,
@@ -207,7 +207,7 @@ public final class Cloning {
     int end = ControlFile.of(side).minimumRecoveryEnd().timeline();
     if (label.ofStandby() && label.start().timeline() != end) {
       throw new PostgresException(
-          "%s went from timeline %d to %d while it was copied"
+          "%s went from timeline %d to %d during the clone"
               .formatted(source.member(), label.start().timeline(), end));
     }
   }

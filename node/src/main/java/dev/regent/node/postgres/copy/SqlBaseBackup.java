@@ -62,7 +62,7 @@ public final class SqlBaseBackup implements BaseBackup {
       throws Exception {
     if (!to.tablespaces().isEmpty()) {
       throw new PostgresException(
-          "%s has tablespaces: this needs pg_basebackup, which the PostgreSQL binaries here lack"
+          "%s has tablespaces: cloning them requires pg_basebackup, which is not installed on this member"
               .formatted(source.member()));
     }
     done.set(0);
@@ -133,7 +133,7 @@ public final class SqlBaseBackup implements BaseBackup {
     // If the source was promoted after the backup ended, the WAL and history files that were copied
     // since then may belong to another timeline.
     if (ofStandby && !session.inRecovery()) {
-      throw new PostgresException(source.member() + " was promoted while it was copied");
+      throw new PostgresException(source.member() + " was promoted during the clone");
     }
   }
 
@@ -180,7 +180,7 @@ public final class SqlBaseBackup implements BaseBackup {
                   Lsn.parse(rows.getString(1)), rows.getString(2), rows.getString(3));
             });
     if (!stopped.tablespaces().isEmpty()) {
-      throw new PostgresException(source.member() + " got a new tablespace while it was copied");
+      throw new PostgresException(source.member() + " created a tablespace during the clone");
     }
     Durable.write(side.resolve(BackupLabel.FILE), stopped.label());
     return stopped.end();

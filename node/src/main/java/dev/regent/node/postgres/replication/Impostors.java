@@ -51,7 +51,8 @@ public final class Impostors {
     if (!roles.isEmpty()) {
       LOG.warn(
           "disconnected a replication client with the role {}, because it used a member's"
-              + " application_name and could have confirmed commits: give it a name of its own",
+              + " application_name and could have confirmed commits: change that client's"
+              + " application_name",
           roles);
     }
   }

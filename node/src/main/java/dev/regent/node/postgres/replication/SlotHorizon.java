@@ -59,7 +59,8 @@ final class SlotHorizon implements AutoCloseable {
                   + " and restart_lsn is not null and catalog_xmin is not null)")
               .formatted(SLOT);
       if (!Polling.until(TIMEOUT, POLL_INTERVAL, () -> local.isTrue(inEffect))) {
-        throw new PostgresException("PostgreSQL did not accept the position of the slots");
+        throw new PostgresException(
+            "PostgreSQL did not move a temporary slot to the position of the failover slots");
       }
       return new SlotHorizon(stream);
     } catch (Exception e) {

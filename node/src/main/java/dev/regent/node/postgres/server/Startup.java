@@ -126,9 +126,9 @@ public final class Startup {
       Position position = start(ordered);
       configuration.setAside(String.valueOf(failure.getMessage()));
       LOG.warn(
-          "PostgreSQL does not start with the configured postgres.settings, clients and"
-              + " hba, so it runs with those of its last start. Correct them and run regent "
-              + "reload. The error was: {}",
+          "PostgreSQL does not start with the configured postgres.settings, postgres.clients and"
+              + " postgres.hba, so it runs with the values of its last start. Correct these"
+              + " settings and run regent reload. The error was: {}",
           failure.getMessage());
       return position;
     } catch (PostgresException e) {
@@ -140,7 +140,8 @@ public final class Startup {
   }
 
   /**
-   * Why the server would not start with these settings; empty if it would, or if the test fails.
+   * Returns the reason why the server would not start with these settings. The result is empty if
+   * the server would start, or if the validation itself cannot be run.
    */
   private Optional<String> objection(PostgresSettings settings) throws InterruptedException {
     try {

@@ -50,7 +50,7 @@ public record PrimaryTimelines(NavigableMap<Integer, Lsn> began) {
     }
     Map.Entry<Integer, Lsn> next = began.higherEntry(end.timeline());
     return next != null && end.lsn().isAfter(next.getValue())
-        ? Optional.of("it reaches %s, past where timeline %d began".formatted(end, next.getKey()))
+        ? Optional.of("its WAL ends at %s, after timeline %d began".formatted(end, next.getKey()))
         : Optional.empty();
   }
 

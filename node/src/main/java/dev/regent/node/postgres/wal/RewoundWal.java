@@ -56,7 +56,7 @@ public final class RewoundWal {
     Lsn flushed = Lsn.parse(session.text("select pg_current_wal_flush_lsn()"));
     if (flushed.compareTo(end) <= 0) {
       throw new PostgresException(
-          "the primary has flushed to %s only, and the rewound copy needs its WAL to %s"
+          "the primary has flushed WAL only up to %s, but the rewound copy needs WAL up to %s"
               .formatted(flushed, end));
     }
     return flushed;

@@ -28,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "restore",
     description = {
       "Restores data as of an earlier time (point-in-time recovery).",
-      "With only --time, it restores the whole cluster: it restores beside the live data, shows the last commit, asks, and then switches.",
+      "With only --time, it restores the whole cluster: it restores a backup next to the live data, shows the last commit, and switches to the restored data after you confirm.",
       "Regent chooses the backup, the timeline and the PostgreSQL version. The restore reaches the"
           + " time or fails, and it never deletes a backup. regent backup list shows the times that"
           + " can be restored."

@@ -88,7 +88,7 @@ final class WholeCluster implements Dialog {
     return done(
         new Finished(true),
         ending().finish()
-            ? "The members delete the data from before the restore."
+            ? "The members are now deleting the data from before the restore."
             : "No data from before a restore is kept.");
   }
 

@@ -54,7 +54,7 @@ final class BackupReport {
                   ProblemCode.BACKUP_NOT_RESTORABLE,
                   "the newest backup, %s, cannot be replayed to the present"
                       .formatted(newest.label()),
-                  "take a new backup, unless the schedule has started one")
+                  "take a new backup, unless a scheduled backup is already running")
               .withCommand("regent backup"));
     }
     catalog

@@ -196,7 +196,7 @@ final class RepositoryWatch {
         ProblemCode.BACKUP_REPOSITORY_FOREIGN,
         "the backup repository %s belongs to another cluster, so this one is not backed up"
             .formatted(repository),
-        "to get that cluster's data back, use regent restore; to keep this one, set another"
-            + " regent.backup.stanza");
+        "to recover the other cluster's data, use regent restore; to back up this cluster, set"
+            + " regent.backup.stanza to another name");
   }
 }

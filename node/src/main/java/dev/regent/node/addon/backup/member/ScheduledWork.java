@@ -128,7 +128,7 @@ final class ScheduledWork {
             Finding.warning(
                 ProblemCode.BACKUP_FAILED,
                 "the scheduled backup failed: " + Failures.describe(e),
-                "fix the cause; the backup is retried, or run regent backup on this member"));
+                "fix the cause, then wait for the retry or run regent backup on this member"));
       }
     }
   }

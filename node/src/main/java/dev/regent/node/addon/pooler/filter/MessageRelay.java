@@ -71,7 +71,9 @@ final class MessageRelay {
     private static final long serialVersionUID = 1;
 
     RejectedException(String statement) {
-      super("closing a connection, because %s needs a session".formatted(statement));
+      super(
+          "closing a client connection, because %s needs a session: connect that application through regent proxy"
+              .formatted(statement));
     }
   }
 

@@ -85,8 +85,8 @@ public final class RolledBackSubscriptions {
             "the rollback disabled these subscriptions, because they lack the changes that they"
                 + " applied after the upgrade or restore: "
                 + names,
-            "drop each one, truncate its tables and create it again; enable it instead only if its"
-                + " publisher sent nothing after the upgrade"));
+            "drop each subscription, truncate its tables and create it again. If its publisher sent"
+                + " nothing after the upgrade, you can enable the subscription instead"));
   }
 
   private String copyId(Path directory) throws IOException {

@@ -122,7 +122,7 @@ public final class RollbackCheck {
     return parts.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "a rollback %s. Their replication stops until you resynchronize it from scratch"
+            "a rollback %s. Logical replication through them stops until you set it up again from scratch"
                 .formatted(String.join(", and ", parts)));
   }
 }

@@ -90,6 +90,6 @@ public final class UpgradeWatch {
                 Finding.warning(
                     ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
                     "the upgrade cannot be rolled back: " + obstacle,
-                    "fix that if you may need a rollback; otherwise run regent upgrade --finish"));
+                    "if you may need a rollback, fix the reported cause; otherwise run regent upgrade --finish"));
   }
 }

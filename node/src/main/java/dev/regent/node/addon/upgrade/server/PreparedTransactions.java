@@ -21,6 +21,6 @@ final class PreparedTransactions {
             UpgradeFindings.obstacle(
                 ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
                 "pg_upgrade cannot migrate these prepared transactions: " + names,
-                "stop the application that prepares them, then commit them or roll them back"));
+                "stop the application that uses two-phase commit, then run COMMIT PREPARED or ROLLBACK PREPARED for each transaction"));
   }
 }
