@@ -138,9 +138,9 @@ public record ClusterState(
 
   /**
    * Returns the first revision of a later epoch. If the primary changes, a pause ends and an
-   * upgrade is cancelled. The field {@code primaryCopy} is cleared, and the primary sets it again
-   * later. It is kept only if the same primary continues an upgrade, because it must then still
-   * identify the data directory from which the upgrade started.
+   * upgrade is cancelled. The field {@code primaryCopy} is cleared until the primary records its
+   * copy again. If the same primary continues an upgrade, the field is kept, because the upgrade
+   * needs to identify the data directory from which it started.
    */
   public ClusterState succeededBy(Epoch later, MemberId newPrimary, InSyncSet newInSync) {
     boolean same = newPrimary.equals(primary);

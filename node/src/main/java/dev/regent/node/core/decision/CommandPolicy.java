@@ -271,7 +271,7 @@ final class CommandPolicy {
     }
     context.log(
         paused
-            ? "paused by an operator: no other member is elected until regent resume"
+            ? "paused by an operator: no other member is elected until you run regent resume"
             : "resumed by an operator");
     return context
         .accept(replyId, "waiting for a majority to record the change")
@@ -302,7 +302,7 @@ final class CommandPolicy {
       // Reject the command as temporary, so that it is also sent to the other members. The next
       // attempt here is accepted.
       return context
-          .decline(replyId, "%s was waiting for another site".formatted(context.me()), true)
+          .decline(replyId, "%s has stopped waiting for the other site".formatted(context.me()), true)
           .to(phase);
     }
     if (!clusterState.paused()) {
@@ -385,7 +385,7 @@ final class CommandPolicy {
       return context
           .decline(
               replyId,
-              "replication.strict keeps the last standby in sync: set it to false first",
+              "the last in-sync standby cannot be rebuilt in strict mode: set replication.strict to false first",
               false)
           .to(phase);
     }

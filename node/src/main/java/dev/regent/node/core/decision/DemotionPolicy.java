@@ -107,7 +107,7 @@ final class DemotionPolicy {
     if (context.facts().paused() && context.facts().health().exitedUnexpectedly()) {
       return context
           .warn(
-              "PostgreSQL exited and stays down while the cluster is paused: regent resume starts it")
+              "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL")
           .to(Standby.begin(ServerState.LEFT_STOPPED, context.now(), candidateAt));
     }
     Crashes crashes = context.facts().health().crashes();

@@ -31,9 +31,9 @@ import java.util.stream.IntStream;
 final class KeptDataPolicy {
   private KeptDataPolicy() {}
 
-  private static final String FORCED = "a promotion was forced since";
+  private static final String FORCED = "the cluster has had a forced promotion";
 
-  static final String RIVAL_TIMELINE = "another primary may have served clients on it";
+  static final String RIVAL_TIMELINE = "another primary may have served clients on that timeline";
 
   /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
   private static Optional<String> reasonToKeepWal(List<PromotionRecord> history, int index) {
@@ -122,10 +122,10 @@ final class KeptDataPolicy {
   /** The reason to keep data whose timeline is missing from the history. */
   static Optional<String> reasonToKeepTimeline(int timeline, ClusterState clusterState) {
     if (clusterState.history().stream().allMatch(it -> it.timeline() > timeline)) {
-      return Optional.of("the promotions since then are no longer known");
+      return Optional.of("the promotions after that timeline are no longer known");
     }
     return clusterState.epoch().generation() > 0
-        ? Optional.of("it may have followed a primary that a forced promotion replaced")
+        ? Optional.of("this member may have followed a primary that a forced promotion replaced")
         : Optional.empty();
   }
 
@@ -147,7 +147,7 @@ final class KeptDataPolicy {
         .or(
             () ->
                 after(timeline, history).anyMatch(index -> isReelection(history, index))
-                    ? Optional.of("it cannot be compared with a primary that was re-elected since")
+                    ? Optional.of("this data cannot be compared with the data of a primary that was later re-elected")
                     : Optional.empty());
   }
 

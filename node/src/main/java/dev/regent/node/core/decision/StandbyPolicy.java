@@ -54,7 +54,7 @@ public final class StandbyPolicy {
             Crashes crashes = context.facts().health().crashes();
             context.warn(
                 isLeftDown(before, context)
-                    ? "PostgreSQL exited and stays down while the cluster is paused: regent resume starts it"
+                    ? "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL"
                     : "PostgreSQL exited; restarting in %d s, attempt %d"
                         .formatted(Math.max(1, crashes.delaySeconds()), crashes.inARow()));
             yield before.server(
@@ -84,7 +84,7 @@ public final class StandbyPolicy {
     boolean out = MembershipPolicy.isRemovalComplete(context);
     boolean ends = context.facts().stopping() || out;
     if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
-      context.log("PostgreSQL is not restarted: this standby may have to take over");
+      context.log("the restart of PostgreSQL is cancelled, because this standby may have to take over");
       phase = phase.staying();
     }
     if (event instanceof Event.DetachRequested asked) {

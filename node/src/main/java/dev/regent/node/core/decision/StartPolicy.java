@@ -125,7 +125,7 @@ final class StartPolicy {
     }
     return clusterState.systemId().isEmpty()
         ? "resuming the creation of the cluster"
-        : "this member was the last known primary; waiting for another one, to clone it";
+        : "this member was the last known primary; waiting for a new primary to clone from";
   }
 
   /**

@@ -96,7 +96,7 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
             context.messageAdapter(GossipSensor.Report.class, Reported::new),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
     context.setLoggerName(Membership.class);
-    // If this actor was restarted, the witness may still be reporting the previous ring.
+    // If this actor was restarted, the listener still has the previous ring, so reset its state.
     listener.ring(0);
     listener.lost(reportedLost);
     awaitStart(

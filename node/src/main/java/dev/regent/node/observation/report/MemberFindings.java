@@ -62,7 +62,7 @@ public final class MemberFindings {
     return warning(
             ProblemCode.WAITING_FOR_OTHER_SITE,
             "waits for an answer from %s in another site".formatted(names),
-            "this site was down as a whole, and the other site may have been promoted meanwhile",
+            "all members of this site were down, and the other site may have been promoted meanwhile",
             "restore the network link; or, if you are sure that no other site was promoted, allow an election")
         .withCommand("regent resume --ignore-other-site");
   }

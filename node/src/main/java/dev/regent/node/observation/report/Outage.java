@@ -61,7 +61,7 @@ final class Outage {
     STANDBYS(
         "%s was elected, but too few of the in-sync standbys have reported their WAL position"),
     MISSING_WAL("%s was elected, but lacks WAL that the old primary has"),
-    RECORDING("%s was elected, but no majority records it"),
+    RECORDING("%s was elected, but no majority has recorded the election"),
     ARBITER("%s receives no heartbeats from a primary");
 
     private final String sentence;

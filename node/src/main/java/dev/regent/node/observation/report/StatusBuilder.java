@@ -141,7 +141,9 @@ public final class StatusBuilder {
   }
 
   /**
-   * Reports that this member's configured host differs from its host in the cluster state. The finding is dropped once the member has heard from a primary, because the two names may refer to the same machine.
+   * Reports that this member's configured host differs from its host in the cluster state. The
+   * finding is dropped once the member has heard from a primary. The primary sends to the recorded
+   * host, so both names must then refer to this machine.
    */
   private static Optional<Finding> unrecordedAddress(Rules configured, Facts facts) {
     Optional<Member> own = configured.memberList().member(configured.me());
@@ -291,7 +293,7 @@ public final class StatusBuilder {
   private static String starting(Rules rules, Phase.Starting phase) {
     boolean alone = phase.known().keySet().stream().allMatch(rules.me()::equals);
     return alone
-        ? "starting: no other member answers; if they run, add this one: regent add %s"
+        ? "starting: no other member answers; if they are running, add this member to the cluster: regent add %s"
             .formatted(rules.me())
         : "starting: waits for the other members to answer";
   }

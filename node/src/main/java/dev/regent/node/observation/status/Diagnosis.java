@@ -168,7 +168,7 @@ public final class Diagnosis {
                   Tone.WARNING,
                   "keeps the data from before the restore",
                   "that data uses disk space, and allows regent restore --undo",
-                  "delete it when you have checked the restored data")
+                  "delete the old data when you have checked the restored data")
               .withCommand("regent restore --finish")
               .on(keepers));
     }
@@ -184,7 +184,7 @@ public final class Diagnosis {
                         status.member(keeper).isEmpty()
                             ? "is no longer a member"
                             : "does not answer"),
-                "bring it back if you may need a rollback; otherwise run regent upgrade --finish"));
+                "bring that member back if you may need a rollback; otherwise run regent upgrade --finish"));
       }
       if (row.get().findings().stream()
           .anyMatch(finding -> finding.code() == ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE)) {
@@ -199,7 +199,7 @@ public final class Diagnosis {
                     Tone.WARNING,
                     "keeps the data from before the PostgreSQL upgrade",
                     "that data uses disk space, and allows a rollback",
-                    "delete it when you trust the new version")
+                    "delete the old data when you trust the new version")
                 .withCommand("regent upgrade --finish")
                 .on(keepers));
   }

@@ -47,7 +47,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
           found(
               ProblemCode.NO_STANDBY_IN_SITE,
               primary.member() + " is the only data member in its site",
-              "switch over to another site, or add a standby and an arbiter to this one"));
+              "switch over to another site, or add a standby and an arbiter to this site"));
     }
     if (inSync.isEmpty()) {
       return Optional.of(

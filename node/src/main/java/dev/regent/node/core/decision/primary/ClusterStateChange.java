@@ -35,7 +35,7 @@ public final class ClusterStateChange {
       return "in sync: " + names(members(clusterState.inSync().copies()));
     }
     return rules.commits().strict()
-        ? "no standby in sync: clients are blocked until one is (replication.strict)"
+        ? "no standby in sync: clients are blocked until a standby is in sync (replication.strict)"
         : "no standby in sync: commits are on this server only";
   }
 

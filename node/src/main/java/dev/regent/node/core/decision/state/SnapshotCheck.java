@@ -97,8 +97,8 @@ public record SnapshotCheck(
         answer instanceof Answer.Known known
             ? new Report(since, now, known.starting(), known.walEnd().or(() -> end))
             : before
-                // Keep an older report that has a WAL position. Otherwise a late vote would make
-                // the candidate wait for that position again.
+                // Other answers, such as a vote that arrives late, carry no WAL position. Keep an
+                // older report that has a position, so that this member need not wait for it again.
                 .filter(it -> it.isRecent(now) || it.end().isPresent())
                 .orElse(new Report(now, now, true, end)));
     return SnapshotCheckBuilder.from(this).reports(all).build();

@@ -32,6 +32,6 @@ public record Confirmations(IntSupplier setting, CurrentMembers members) impleme
                 ProblemCode.TOO_MANY_CONFIRMATIONS,
                 "replication.confirmations = %d, but the number of standbys that can confirm a commit is %d"
                     .formatted(wanted, standbys),
-                "lower it in application.conf, or add a standby (regent add)"));
+                "lower replication.confirmations in application.conf, or add a standby (regent add)"));
   }
 }

@@ -24,7 +24,7 @@ public final class PostgresVersions implements Comparison {
         Finding.warning(
                 ProblemCode.POSTGRES_VERSIONS_DIFFER,
                 "PostgreSQL's version differs: " + versions,
-                "update the packages on the member with the older version, then run regent restart for it")
+                "update the packages on the member with the older version, then restart that member with regent restart")
             .on(data.stream().map(answer -> answer.report().member()).toList()));
   }
 }
