@@ -25,7 +25,8 @@ record Result(
     Cluster cluster) {
 
   /**
-   * Returns 0 if no row is lost, 1 if rows are lost or duplicated, and 3 if the rows could not be checked.
+   * Returns 0 if no row is lost, 1 if rows are lost or duplicated, and 3 if the rows could not be
+   * checked.
    */
   int exitStatus() {
     if (verdict.lost() < 0) {

@@ -22,7 +22,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Marks an existing PostgreSQL data directory for adoption. At its next start, the node manages the database in that directory without copying it.
+ * Marks an existing PostgreSQL data directory for adoption. At its next start, the node manages the
+ * database in that directory without copying it.
  */
 @Command(
     name = "adopt",

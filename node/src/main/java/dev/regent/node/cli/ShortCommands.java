@@ -106,7 +106,10 @@ public final class ShortCommands implements CommandRoutes.Commands {
   }
 
   /**
-   * Adds the options that a command needs when it runs inside the node. {@code status} gets {@code --colours} to match the caller's terminal, and {@code pause} and {@code resume} get a short {@code --timeout}. If the command is unknown, only its name is kept, because the error message needs nothing else.
+   * Adds the options that a command needs when it runs inside the node. {@code status} gets {@code
+   * --colours} to match the caller's terminal, and {@code pause} and {@code resume} get a short
+   * {@code --timeout}. If the command is unknown, only its name is kept, because the error message
+   * needs nothing else.
    */
   private List<String> complete(List<String> words, boolean terminal) {
     return switch (words.getFirst()) {

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Writes each command to the history before it runs, with the sender's address and the kind of credentials used. A command that repeats the previous one within ten seconds gets no entry of its own, because the CLI retries a command until it is accepted.
+ * Writes each command to the history before it runs, with the sender's address and the kind of
+ * credentials used. A command that repeats the previous one within ten seconds gets no entry of its
+ * own, because the CLI retries a command until it is accepted.
  */
 public final class CommandAudit {
   private static final long REPEAT_WINDOW_NANOS = Duration.ofSeconds(10).toNanos();

@@ -32,7 +32,8 @@ import java.util.stream.StreamSupport;
  */
 public final class CommandDocument {
   /**
-   * Serializes a command. Each record component becomes a JSON key. A member name is written as a string and an epoch as a number, not as nested objects.
+   * Serializes a command. Each record component becomes a JSON key. A member name is written as a
+   * string and an epoch as a number, not as nested objects.
    */
   private static final ObjectMapper WRITER =
       JsonMapper.builder()
@@ -114,7 +115,8 @@ public final class CommandDocument {
   }
 
   /**
-   * The JSON form of a member. It has the same keys as an entry of the member list in the configuration file.
+   * The JSON form of a member. It has the same keys as an entry of the member list in the
+   * configuration file.
    */
   @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
   record ListEntry(

@@ -29,7 +29,8 @@ public final class CrossSiteProtection {
       Pattern.compile("^(127\\.0\\.0\\.1|\\[::1]|localhost)(?=:|$)");
 
   /**
-   * Matches an IP address or a host name without a domain. An Internet site cannot use either for DNS rebinding.
+   * Matches an IP address or a host name without a domain. An Internet site cannot use either for
+   * DNS rebinding.
    */
   private static final Pattern LOCAL_NAME = Pattern.compile("\\[.*|[\\d.]+|[^.]+");
 

@@ -37,7 +37,8 @@ public final class HistoryRoutes {
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   /**
-   * The maximum number of event streams. A limit is needed because, depending on the configuration, unauthenticated clients can open streams.
+   * The maximum number of event streams. A limit is needed because, depending on the configuration,
+   * unauthenticated clients can open streams.
    */
   private static final int MAX_STREAMS = 16;
 

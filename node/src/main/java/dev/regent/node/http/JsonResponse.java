@@ -15,9 +15,7 @@ public final class JsonResponse {
 
   private JsonResponse() {}
 
-  /**
-   * Responds with a Java record as JSON. Each record component becomes a key.
-   */
+  /** Responds with a Java record as JSON. Each record component becomes a key. */
   public static Route of(StatusCode code, Object document) {
     return Directives.complete(
         code,

@@ -36,12 +36,14 @@ public final class LiveRoutes {
   private static final Duration NORMAL_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * The poll interval while the cluster has a problem. It keeps the web UI less than a second behind.
+   * The poll interval while the cluster has a problem. It keeps the web UI less than a second
+   * behind.
    */
   private static final Duration FAST_INTERVAL = Duration.ofMillis(250);
 
   /**
-   * The maximum number of status streams. A limit is needed because, depending on the configuration, unauthenticated clients can open streams.
+   * The maximum number of status streams. A limit is needed because, depending on the
+   * configuration, unauthenticated clients can open streams.
    */
   private static final int MAX_VIEWERS = 64;
 

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code POST /regent/orders}: receives a {@link CommandDocument} from an {@link Operator}. Responds with 200 if the command is accepted, 409 if it is rejected, and 400 if it is invalid.
+ * {@code POST /regent/orders}: receives a {@link CommandDocument} from an {@link Operator}.
+ * Responds with 200 if the command is accepted, 409 if it is rejected, and 400 if it is invalid.
  */
 public final class OperatorRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorRoutes.class);

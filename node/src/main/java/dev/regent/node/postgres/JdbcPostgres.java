@@ -77,9 +77,7 @@ public final class JdbcPostgres implements Postgres {
         components.ownTransactions);
   }
 
-  /**
-   * Registers an add-on's extension of this server. Call this before the server is started.
-   */
+  /** Registers an add-on's extension of this server. Call this before the server is started. */
   public void extend(ServerExtension extension) {
     components.extensions.add(extension);
     maintenance = MaintenanceJobs.create(components, replication::upstream);

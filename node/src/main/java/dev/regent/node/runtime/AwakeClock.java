@@ -3,7 +3,10 @@ package dev.regent.node.runtime;
 import java.time.Duration;
 
 /**
- * A monotonic clock that stops while this process is paused. It measures how long another member has been silent, so that a pause of this process is not mistaken for a failure of that member. The clock can run slow but never fast. Never use it for a lease that this member holds, because leases expire in real time.
+ * A monotonic clock that stops while this process is paused. It measures how long another member
+ * has been silent, so that a pause of this process is not mistaken for a failure of that member.
+ * The clock can run slow but never fast. Never use it for a lease that this member holds, because
+ * leases expire in real time.
  */
 final class AwakeClock {
   /**

@@ -45,7 +45,8 @@ public final class Failures {
   }
 
   /**
-   * Whether the failure indicates a bug. It does if the innermost cause is an {@code Error}, or a {@code RuntimeException} whose class is not one of Regent's own.
+   * Whether the failure indicates a bug. It does if the innermost cause is an {@code Error}, or a
+   * {@code RuntimeException} whose class is not one of Regent's own.
    */
   static boolean isBug(Throwable failure) {
     Throwable cause = rootCause(failure);

@@ -43,9 +43,7 @@ public final class ImageVariables {
     return value(USER).orElse(SUPERUSER);
   }
 
-  /**
-   * The password of {@link #user}. It is required unless that user is {@code postgres}.
-   */
+  /** The password of {@link #user}. It is required unless that user is {@code postgres}. */
   public Optional<String> password() throws IOException {
     Optional<String> password = value(PASSWORD);
     if (password.isEmpty() && !user().equals(SUPERUSER)) {

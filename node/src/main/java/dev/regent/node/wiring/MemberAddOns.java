@@ -19,9 +19,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The extensions of one member. Each add-on contributes one {@code MemberExtension}.
- */
+/** The extensions of one member. Each add-on contributes one {@code MemberExtension}. */
 final class MemberAddOns {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddOns.class);
 
@@ -60,9 +58,7 @@ final class MemberAddOns {
     return new MemberAddOns(all);
   }
 
-  /**
-   * Calls {@code kind} on every extension, and concatenates the results.
-   */
+  /** Calls {@code kind} on every extension, and concatenates the results. */
   <T> List<T> collect(Function<MemberExtension, List<T>> kind) {
     return all.stream().flatMap(each -> kind.apply(each).stream()).toList();
   }

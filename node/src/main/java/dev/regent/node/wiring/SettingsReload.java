@@ -249,8 +249,7 @@ final class SettingsReload {
                         key,
                         file,
                         Result.REFUSED,
-                        "the setting cannot be lowered below %s"
-                            .formatted(setting.value()))));
+                        "the setting cannot be lowered below %s".formatted(setting.value()))));
     waitsFor.ifPresent(reason -> changes.add(change(LEVEL, file, Result.WAITS, reason)));
     file.environment().forEach((key, by) -> changes.add(change(key, file, Result.OVERRIDDEN, by)));
     inForce.replaceBy(new WrittenSettings(used, file.environment()));

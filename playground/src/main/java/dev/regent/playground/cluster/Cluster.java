@@ -25,7 +25,8 @@ public final class Cluster implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /**
-   * The poll interval while waiting for redundancy. More frequent status requests would take CPU time from the members that are starting or cloning.
+   * The poll interval while waiting for redundancy. More frequent status requests would take CPU
+   * time from the members that are starting or cloning.
    */
   private static final Duration REDUNDANCY_POLL_INTERVAL = Duration.ofMillis(300);
 

@@ -73,7 +73,8 @@ public final class Member {
   }
 
   /**
-   * Returns PostgreSQL's log file. The file is in the member's own folder, because the member's user cannot write anywhere else.
+   * Returns PostgreSQL's log file. The file is in the member's own folder, because the member's
+   * user cannot write anywhere else.
    */
   public Path postgresLog() {
     return home().resolve("postgresql.log");

@@ -36,7 +36,8 @@ public record StateFolder(Path root) {
   private static final String EMBEDDED = "postgresql-";
 
   /**
-   * Permissions that let another account reach its own subfolder, but not list the other subfolders.
+   * Permissions that let another account reach its own subfolder, but not list the other
+   * subfolders.
    */
   private static final Set<PosixFilePermission> TRAVERSABLE =
       PosixFilePermissions.fromString("rwx--x--x");

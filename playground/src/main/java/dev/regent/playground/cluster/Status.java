@@ -93,15 +93,14 @@ public record Status(
     return members.keySet().stream().filter(this::serves).count();
   }
 
-  /**
-   * Whether clients can write on the member that the cluster state names as primary.
-   */
+  /** Whether clients can write on the member that the cluster state names as primary. */
   public boolean served() {
     return primary.filter(this::serves).isPresent();
   }
 
   /**
-   * Whether clients can write on the primary, and the epoch is higher than in the earlier status {@code then}.
+   * Whether clients can write on the primary, and the epoch is higher than in the earlier status
+   * {@code then}.
    */
   public boolean servedAfter(Status then) {
     return epoch > then.epoch && served();

@@ -22,16 +22,12 @@ public record WriterResult(int exitStatus, JsonNode report) {
     return report.path("lost").asLong(-1);
   }
 
-  /**
-   * Returns the number of rows whose outcome is unknown.
-   */
+  /** Returns the number of rows whose outcome is unknown. */
   public long unknown() {
     return report.path("unknown").asLong();
   }
 
-  /**
-   * Returns the number of rows whose outcome is unknown and that exist on the primary.
-   */
+  /** Returns the number of rows whose outcome is unknown and that exist on the primary. */
   public long unknownPresent() {
     return report.path("unknownPresent").asLong();
   }

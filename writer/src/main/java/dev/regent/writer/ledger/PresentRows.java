@@ -9,7 +9,8 @@ public final class PresentRows {
   private long alien;
 
   /**
-   * Adds a row. A repeated id counts as a duplicate. An id outside the range that writers use is counted separately, in {@code alien}.
+   * Adds a row. A repeated id counts as a duplicate. An id outside the range that writers use is
+   * counted separately, in {@code alien}.
    */
   public void add(long id) {
     if (id < 1 || id >= Integer.MAX_VALUE) {

@@ -8,7 +8,8 @@ import java.time.Duration;
  */
 record LoadShare(long first, long step, long last, Duration interval) {
   /**
-   * How far a writer or reader may fall behind its schedule and still catch up. The limit avoids a burst of rows after an outage.
+   * How far a writer or reader may fall behind its schedule and still catch up. The limit avoids a
+   * burst of rows after an outage.
    */
   private static final Duration BACKLOG = Duration.ofMillis(100);
 

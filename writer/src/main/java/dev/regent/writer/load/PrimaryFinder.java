@@ -40,7 +40,8 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
   record Forget(ActorRef<Primary> replyTo) implements Command {}
 
   /**
-   * Reports that a writer's session with this host has ended. A {@code Find} request usually follows.
+   * Reports that a writer's session with this host has ended. A {@code Find} request usually
+   * follows.
    */
   record Lost(Address host, String reason) implements Command {}
 

@@ -18,7 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Sends its share of the rows, one at a time. Each row is sent only once: after a failure, the writer sends the next row to the current primary. Stops when it has sent all rows or receives {@link Stop}.
+ * Sends its share of the rows, one at a time. Each row is sent only once: after a failure, the
+ * writer sends the next row to the current primary. Stops when it has sent all rows or receives
+ * {@link Stop}.
  */
 final class RowWriter {
   sealed interface Command {}

@@ -13,7 +13,8 @@ import java.util.UUID;
  * @param wrote how long the run wrote rows
  * @param verdict the result of checking the rows; empty if no primary could be read at the end
  * @param finalPrimary the server from which the final rows were read
- * @param latency the commit latency; empty if the report comes from a ledger file, which stores no latencies
+ * @param latency the commit latency; empty if the report comes from a ledger file, which stores no
+ *     latencies
  * @param reads the read statistics; empty for a run without readers
  */
 public record Report(

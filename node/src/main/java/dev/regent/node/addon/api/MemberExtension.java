@@ -46,7 +46,8 @@ public interface MemberExtension {
   }
 
   /**
-   * Returns the background jobs, each mapped to the time to wait before every run. A job has its own thread and no deadline. The thread is interrupted when the member stops.
+   * Returns the background jobs, each mapped to the time to wait before every run. A job has its
+   * own thread and no deadline. The thread is interrupted when the member stops.
    */
   default Map<Job, Duration> backgroundJobs() {
     return Map.of();
@@ -69,7 +70,8 @@ public interface MemberExtension {
   }
 
   /**
-   * Carries out an instruction of the failover policy. Returns empty if the instruction is meant for another add-on.
+   * Carries out an instruction of the failover policy. Returns empty if the instruction is meant
+   * for another add-on.
    */
   default Optional<Answer> answer(Effect.ToAddOn effect) {
     return Optional.empty();

@@ -18,7 +18,8 @@ public interface ServerExtension {
   }
 
   /**
-   * Returns a way to replace the current data directory with one of the given major version; empty if this add-on has none. The member uses the first add-on that returns a replacement.
+   * Returns a way to replace the current data directory with one of the given major version; empty
+   * if this add-on has none. The member uses the first add-on that returns a replacement.
    */
   default Optional<Replacement> replacement(int version) {
     return Optional.empty();
@@ -30,7 +31,8 @@ public interface ServerExtension {
   }
 
   /**
-   * Prepares the data directory that was kept from before a replacement, so that the server can use it again. Called while the server is stopped.
+   * Prepares the data directory that was kept from before a replacement, so that the server can use
+   * it again. Called while the server is stopped.
    */
   default void prepareFormer() throws Exception {}
 
@@ -40,7 +42,8 @@ public interface ServerExtension {
   default void cancel() throws Exception {}
 
   /**
-   * Creates a new data directory in {@code SideFolder.upgrade}. The member then moves that directory into place.
+   * Creates a new data directory in {@code SideFolder.upgrade}. The member then moves that
+   * directory into place.
    */
   interface Replacement {
     /** Does the part of the work that is possible while the server is running. */

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * A pooler's part of {@code regent doctor}. Members cannot connect to a pooler that listens on {@code localhost}, so the check uses the pooler's polls. The primary requests the check in its response to a poll, and the pooler sends the result with a later poll. {@link KnownPoolers} is the primary's part.
+ * A pooler's part of {@code regent doctor}. Members cannot connect to a pooler that listens on
+ * {@code localhost}, so the check uses the pooler's polls. The primary requests the check in its
+ * response to a poll, and the pooler sends the result with a later poll. {@link KnownPoolers} is
+ * the primary's part.
  */
 final class DoctorReplies {
   private static final int MAX_PROBLEM_LENGTH = 180;

@@ -28,7 +28,9 @@ record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
   private static final String AUTHORITY = "server_tls_ca_file";
 
   /**
-   * The parameters that clients may always set. PgBouncer restores the first five for each client. Drivers set the last two when they connect, and query results do not change if those two are lost.
+   * The parameters that clients may always set. PgBouncer restores the first five for each client.
+   * Drivers set the last two when they connect, and query results do not change if those two are
+   * lost.
    */
   private static final List<String> ALWAYS_ALLOWED =
       List.of(
@@ -66,7 +68,8 @@ record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
   }
 
   /**
-   * Returns the name of a configured {@code server_tls} setting that PgBouncer supports but the statement filter does not.
+   * Returns the name of a configured {@code server_tls} setting that PgBouncer supports but the
+   * statement filter does not.
    */
   Optional<String> otherServerTlsSetting() {
     return values.keySet().stream()

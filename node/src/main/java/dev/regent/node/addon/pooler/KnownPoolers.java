@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The doctor's check of the poolers that poll the primary. Each pooler tests its own logins on request, as {@link DoctorReplies} describes. Poolers of earlier releases cannot run that test, so the check skips them.
+ * The doctor's check of the poolers that poll the primary. Each pooler tests its own logins on
+ * request, as {@link DoctorReplies} describes. Poolers of earlier releases cannot run that test, so
+ * the check skips them.
  */
 final class KnownPoolers implements Check {
   /** A pooler that has not polled for this long has been stopped. */
@@ -32,7 +34,8 @@ final class KnownPoolers implements Check {
   private String request = "";
 
   /**
-   * The query parameters of a pooler's last poll. They are untrusted, because the route needs no authentication.
+   * The query parameters of a pooler's last poll. They are untrusted, because the route needs no
+   * authentication.
    */
   private record Poll(Map<String, String> query, long at) {
     String get(String name) {

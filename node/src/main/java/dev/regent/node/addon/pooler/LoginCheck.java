@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Tests whether clients can connect through this pooler, by logging in with the passwords in the pooler's password files. Each role also logs in to PostgreSQL directly, because a pooled server connection keeps working after the role's password was changed.
+ * Tests whether clients can connect through this pooler, by logging in with the passwords in the
+ * pooler's password files. Each role also logs in to PostgreSQL directly, because a pooled server
+ * connection keeps working after the role's password was changed.
  *
  * @param passwords the password of each role
  */

@@ -56,7 +56,8 @@ final class PoolerFiles {
   }
 
   /**
-   * Writes the files that point PgBouncer at the primary. If the statement filter is enabled, PgBouncer connects through the filter.
+   * Writes the files that point PgBouncer at the primary. If the statement filter is enabled,
+   * PgBouncer connects through the filter.
    */
   void writeServer(Endpoint server) throws IOException {
     String destination = usesFilter() ? throughFilter(server) : connectionString(server);

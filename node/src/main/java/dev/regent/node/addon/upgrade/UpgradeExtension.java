@@ -70,7 +70,8 @@ final class UpgradeExtension implements MemberExtension {
   }
 
   /**
-   * Computes the rollback report. The method is synchronized, because the check briefly locks the old data directory.
+   * Computes the rollback report. The method is synchronized, because the check briefly locks the
+   * old data directory.
    */
   private synchronized RollbackReport rollbackReport() {
     return member.server().isEmpty()

@@ -3,7 +3,6 @@ package dev.regent.node.cli.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
@@ -159,9 +158,7 @@ public final class AddCommand extends ResultCommand {
     return wait ? await(node, added) : recorded(node);
   }
 
-  /**
-   * Converts this command's options to an entry of the member list in the configuration file.
-   */
+  /** Converts this command's options to an entry of the member list in the configuration file. */
   private ListEntry member() {
     return new ListEntry(
         name, role, host, nosync, port, ringPort, postgresPort, managementPort, priority, site);
@@ -223,7 +220,9 @@ public final class AddCommand extends ResultCommand {
   }
 
   /**
-   * The new member, in the format of the member list in the configuration file. Ports and the priority are passed on as strings, because the settings reader parses and validates them. Options that were not given are left out.
+   * The new member, in the format of the member list in the configuration file. Ports and the
+   * priority are passed on as strings, because the settings reader parses and validates them.
+   * Options that were not given are left out.
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)

@@ -28,7 +28,8 @@ public final class Cancellation {
   private final Instant since = Instant.now().minus(CLOCK_SKEW);
 
   /**
-   * Notes the current time; {@link #reason} ignores history entries from before that time. Create the instance just before you send the command.
+   * Notes the current time; {@link #reason} ignores history entries from before that time. Create
+   * the instance just before you send the command.
    */
   public Cancellation(NodeSettings settings) {
     this.settings = settings;

@@ -72,7 +72,8 @@ public final class CommandClient {
   }
 
   /**
-   * Sends a command. While the command is rejected for a temporary reason, sends it again until the timeout expires.
+   * Sends a command. While the command is rejected for a temporary reason, sends it again until the
+   * timeout expires.
    */
   public Outcome sendWithRetries(OperatorCommand command, Duration timeout)
       throws InterruptedException {

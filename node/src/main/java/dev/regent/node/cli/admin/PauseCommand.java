@@ -16,9 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/**
- * Pauses or resumes automatic failover, and waits until a majority has stored the change.
- */
+/** Pauses or resumes automatic failover, and waits until a majority has stored the change. */
 @Command(mixinStandardHelpOptions = true)
 public final class PauseCommand extends ResultCommand {
   private static final String IGNORE_OTHER_SITE = "--ignore-other-site";

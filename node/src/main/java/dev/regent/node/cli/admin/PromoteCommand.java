@@ -1,10 +1,9 @@
 package dev.regent.node.cli.admin;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.typesafe.config.Config;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -57,7 +56,10 @@ import picocli.CommandLine.Parameters;
     })
 public final class PromoteCommand extends ResultCommand {
   /**
-   * The instant from which generations are counted. A generation is the high part of an epoch, and each forced promotion starts a new one. The command requests the number of minutes since this instant as the generation. A later forced promotion therefore gets a higher generation, no matter which member receives the command.
+   * The instant from which generations are counted. A generation is the high part of an epoch, and
+   * each forced promotion starts a new one. The command requests the number of minutes since this
+   * instant as the generation. A later forced promotion therefore gets a higher generation, no
+   * matter which member receives the command.
    */
   private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -184,7 +186,8 @@ public final class PromoteCommand extends ResultCommand {
   }
 
   /**
-   * Asks the operator to confirm by typing the name of the member to promote. This prompt is used when all members answer, so that there are no powered-off members to name.
+   * Asks the operator to confirm by typing the name of the member to promote. This prompt is used
+   * when all members answer, so that there are no powered-off members to name.
    */
   private Optional<Set<String>> confirmedByName(String loss) {
     String question =

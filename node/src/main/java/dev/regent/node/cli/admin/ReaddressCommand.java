@@ -1,11 +1,8 @@
 package dev.regent.node.cli.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.core.witness.RecordedAddresses;
@@ -17,7 +14,8 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 
 /**
- * Copies the members' addresses from the configuration file into the cluster state of a stopped member. Operators run it after the whole cluster has moved to new addresses.
+ * Copies the members' addresses from the configuration file into the cluster state of a stopped
+ * member. Operators run it after the whole cluster has moved to new addresses.
  */
 @Command(
     name = "readdress",

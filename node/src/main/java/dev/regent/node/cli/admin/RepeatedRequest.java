@@ -26,7 +26,9 @@ public final class RepeatedRequest {
   /**
    * Repeats the command until the node's status meets the condition, and then sends it once more.
    *
-   * <p>The status may show a change before a majority has stored it. The primary accepts no command while it is still writing a revision of the cluster state. If the primary accepts the last request, a majority has therefore stored the change.
+   * <p>The status may show a change before a majority has stored it. The primary accepts no command
+   * while it is still writing a revision of the cluster state. If the primary accepts the last
+   * request, a majority has therefore stored the change.
    *
    * @return the error, or empty on success
    */

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 /**
  * Restarts PostgreSQL on several members: the standbys first, then the primary by a switchover.
  *
- * <p>Lowering a limit such as {@code max_connections} takes more steps, because a hot standby cannot use a lower value than its primary. The last in-sync standby restarts with the lower value and with hot standby turned off, and then becomes the primary. The other members are then restarted a second time, so that they use the lower value too.
+ * <p>Lowering a limit such as {@code max_connections} takes more steps, because a hot standby
+ * cannot use a lower value than its primary. The last in-sync standby restarts with the lower value
+ * and with hot standby turned off, and then becomes the primary. The other members are then
+ * restarted a second time, so that they use the lower value too.
  */
 final class RollingRestart {
   /** How long a temporary rejection is retried. */
@@ -119,7 +122,8 @@ final class RollingRestart {
   /**
    * Restarts PostgreSQL on one member, and returns the member's status afterwards.
    *
-   * @param successor the standby to switch over to if {@code member} is the primary; empty to let Regent choose
+   * @param successor the standby to switch over to if {@code member} is the primary; empty to let
+   *     Regent choose
    */
   private MemberRow restart(String member, boolean lowerLimits, Optional<MemberId> successor)
       throws Failure, InterruptedException {

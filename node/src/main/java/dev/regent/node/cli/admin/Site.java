@@ -22,7 +22,8 @@ record Site(String name) {
   }
 
   /**
-   * Whether a primary accepts clients and all voters are in the primary's site. A majority need not have stored the new list of voters yet, because these voters can store it without the old site.
+   * Whether a primary accepts clients and all voters are in the primary's site. A majority need not
+   * have stored the new list of voters yet, because these voters can store it without the old site.
    */
   static boolean isIndependent(ClusterStatus status) {
     List<String> voters =
@@ -34,9 +35,7 @@ record Site(String name) {
             .noneMatch(status::isRemote);
   }
 
-  /**
-   * Returns the error message for the case that {@link #standby} finds no standby.
-   */
+  /** Returns the error message for the case that {@link #standby} finds no standby. */
   String objection(ClusterStatus status) {
     return status.members().stream().anyMatch(member -> member.site().equals(name))
         ? ("site %s has no reachable standby that can be promoted: run regent status"

@@ -49,12 +49,14 @@ public final class SwitchoverCommand extends ResultCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * How long a switchover to a delayed standby is retried. That standby must first replay its backlog of WAL. The primary keeps accepting clients in the meantime.
+   * How long a switchover to a delayed standby is retried. That standby must first replay its
+   * backlog of WAL. The primary keeps accepting clients in the meantime.
    */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
 
   /**
-   * The delay before the first status request, about as long as a switchover takes. Earlier requests would compete with the switchover for CPU.
+   * The delay before the first status request, about as long as a switchover takes. Earlier
+   * requests would compete with the switchover for CPU.
    */
   private static final Duration FIRST_POLL_DELAY = Duration.ofMillis(600);
 
@@ -142,7 +144,9 @@ public final class SwitchoverCommand extends ResultCommand {
   /**
    * Switches over to a standby that first has to replay its backlog of WAL.
    *
-   * <p>This method asks the primary for the switchover first, and only then tells the standby to catch up. That way, the standby keeps its apply delay if the primary rejects the switchover permanently.
+   * <p>This method asks the primary for the switchover first, and only then tells the standby to
+   * catch up. That way, the standby keeps its apply delay if the primary rejects the switchover
+   * permanently.
    */
   private CommandClient.Outcome requestWithCatchUp(
       CommandClient client, PrimaryTerm before, String standby) throws InterruptedException {
@@ -196,7 +200,8 @@ public final class SwitchoverCommand extends ResultCommand {
   }
 
   /**
-   * Waits until all voters are in the new primary's site. Until then, the new primary may need members of the old site for a majority, so the old site must keep running.
+   * Waits until all voters are in the new primary's site. Until then, the new primary may need
+   * members of the old site for a majority, so the old site must keep running.
    */
   private int awaitVoters(LocalNodeClient node) throws InterruptedException {
     say("waiting for the members of the new site to become the voters");

@@ -25,7 +25,8 @@ public final class MemberAddresses {
   }
 
   /**
-   * Like {@link #known}, but leaves out configured members that do not currently belong to the cluster. If the local node does not answer, all configured members are returned.
+   * Like {@link #known}, but leaves out configured members that do not currently belong to the
+   * cluster. If the local node does not answer, all configured members are returned.
    */
   public static Map<String, String> ofMembers(NodeSettings settings) {
     List<MemberRow> told = reportedMembers(settings);

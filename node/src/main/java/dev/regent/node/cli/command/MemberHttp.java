@@ -34,7 +34,9 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
   private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
   /**
-   * Creates a client for read-only requests. If the current user cannot read the token or the certificate, the client sends requests without that credential. A member that requires authentication rejects such requests.
+   * Creates a client for read-only requests. If the current user cannot read the token or the
+   * certificate, the client sends requests without that credential. A member that requires
+   * authentication rejects such requests.
    */
   public static MemberHttp of(NodeSettings settings) {
     boolean authenticates = settings.management().reading() == Reading.TOKEN;
@@ -52,7 +54,8 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
   }
 
   /**
-   * Creates a client that always authenticates. Commands that change the cluster need such a client.
+   * Creates a client that always authenticates. Commands that change the cluster need such a
+   * client.
    */
   public static MemberHttp ofOperator(NodeSettings settings) {
     return new MemberHttp(

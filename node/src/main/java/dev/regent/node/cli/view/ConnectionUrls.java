@@ -30,7 +30,8 @@ record ConnectionUrls(
     boolean proxied,
     int userTimeoutSeconds) {
   /**
-   * The connect timeout for clients of {@code regent proxy}, in seconds. It exceeds the 30 s for which the proxy holds a new connection during a failover.
+   * The connect timeout for clients of {@code regent proxy}, in seconds. It exceeds the 30 s for
+   * which the proxy holds a new connection during a failover.
    */
   static final int PROXY_WAIT = 35;
 

@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 /** Requests every member's report, and combines the findings. */
 final class DoctorClient {
   /**
-   * The timeout of a request. It exceeds the five seconds within which a member answers even if a check hangs.
+   * The timeout of a request. It exceeds the five seconds within which a member answers even if a
+   * check hangs.
    */
   private static final Duration DEADLINE = Duration.ofSeconds(7);
 
@@ -63,7 +64,8 @@ final class DoctorClient {
   }
 
   /**
-   * Returns the hints (advice that indicates no problem) that the last call of {@link #examine} collected.
+   * Returns the hints (advice that indicates no problem) that the last call of {@link #examine}
+   * collected.
    */
   List<Finding> hints() {
     return FindingText.merged(

@@ -11,9 +11,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Shows the recent events of all members, and then each new event as it happens.
- */
+/** Shows the recent events of all members, and then each new event as it happens. */
 @Command(
     name = "events",
     description = "Shows the last changes on all members. Times are UTC.",

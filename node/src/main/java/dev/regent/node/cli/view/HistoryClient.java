@@ -27,9 +27,7 @@ import java.util.function.Consumer;
 public final class HistoryClient {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /**
-   * The read timeout of an event stream. A member sends a keep-alive every 10 s.
-   */
+  /** The read timeout of an event stream. A member sends a keep-alive every 10 s. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(25);
 
   private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
@@ -87,9 +85,7 @@ public final class HistoryClient {
     }
   }
 
-  /**
-   * Returns the number of the member's last entry in {@code known}, or 0 if there is none.
-   */
+  /** Returns the number of the member's last entry in {@code known}, or 0 if there is none. */
   private static long last(TimeLine known, String member) {
     return known.entries().stream()
         .filter(entry -> entry.path("member").asText().equals(member))

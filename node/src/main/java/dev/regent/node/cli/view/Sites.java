@@ -31,7 +31,8 @@ record Sites(ClusterStatus status) {
   }
 
   /**
-   * Returns a line for each remote site that has a data member. The line names the site's standby with the least lag.
+   * Returns a line for each remote site that has a data member. The line names the site's standby
+   * with the least lag.
    */
   List<String> lags() {
     return status.members().stream()

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Shows the cluster's status as the local node sees it. If the local node does not answer, asks the other members and shows the first answer.
+ * Shows the cluster's status as the local node sees it. If the local node does not answer, asks the
+ * other members and shows the first answer.
  */
 @Command(
     name = "status",

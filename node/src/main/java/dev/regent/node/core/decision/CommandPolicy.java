@@ -302,7 +302,8 @@ final class CommandPolicy {
       // Reject the command as temporary, so that it is also sent to the other members. The next
       // attempt here is accepted.
       return context
-          .decline(replyId, "%s has stopped waiting for the other site".formatted(context.me()), true)
+          .decline(
+              replyId, "%s has stopped waiting for the other site".formatted(context.me()), true)
           .to(phase);
     }
     if (!clusterState.paused()) {

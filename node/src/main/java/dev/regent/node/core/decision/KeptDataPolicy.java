@@ -147,7 +147,8 @@ final class KeptDataPolicy {
         .or(
             () ->
                 after(timeline, history).anyMatch(index -> isReelection(history, index))
-                    ? Optional.of("this data cannot be compared with the data of a primary that was later re-elected")
+                    ? Optional.of(
+                        "this data cannot be compared with the data of a primary that was later re-elected")
                     : Optional.empty());
   }
 

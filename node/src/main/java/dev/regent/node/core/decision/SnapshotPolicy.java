@@ -38,9 +38,7 @@ public final class SnapshotPolicy {
 
   private SnapshotPolicy() {}
 
-  /**
-   * Updates this member's {@code SnapshotCheck} from the event.
-   */
+  /** Updates this member's {@code SnapshotCheck} from the event. */
   static void learn(State before, Event event, DecisionContext context) {
     SnapshotCheck check =
         context
@@ -71,9 +69,7 @@ public final class SnapshotPolicy {
         Optional.of(reached).filter(it -> running && !it.equals(Position.NONE)), starting);
   }
 
-  /**
-   * Whether this member must not be a candidate yet, because another member may have more WAL.
-   */
+  /** Whether this member must not be a candidate yet, because another member may have more WAL. */
   static boolean mustWait(Phase.Standby phase, ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();

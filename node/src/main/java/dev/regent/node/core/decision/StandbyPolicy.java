@@ -84,7 +84,8 @@ public final class StandbyPolicy {
     boolean out = MembershipPolicy.isRemovalComplete(context);
     boolean ends = context.facts().stopping() || out;
     if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
-      context.log("the restart of PostgreSQL is cancelled, because this standby may have to take over");
+      context.log(
+          "the restart of PostgreSQL is cancelled, because this standby may have to take over");
       phase = phase.staying();
     }
     if (event instanceof Event.DetachRequested asked) {

@@ -74,7 +74,8 @@ public record HealthPolicy(long maximumLag) {
   }
 
   /**
-   * Whether the lag is within the limit. A standby that receives no WAL does not know its lag, and fails the check.
+   * Whether the lag is within the limit. A standby that receives no WAL does not know its lag, and
+   * fails the check.
    */
   private static boolean isWithin(long limit, ToLongFunction<Lag> counted, Observation member) {
     return member.lag().filter(lag -> counted.applyAsLong(lag) <= limit).isPresent();

@@ -16,7 +16,8 @@ final class LagLimit {
   private LagLimit() {}
 
   /**
-   * Returns the limit, or empty if the parameter is missing or invalid. An invalid value is no error, because Patroni ignores it too.
+   * Returns the limit, or empty if the parameter is missing or invalid. An invalid value is no
+   * error, because Patroni ignores it too.
    */
   static OptionalLong of(Map<String, String> query) {
     Matcher size = SIZE.matcher(query.getOrDefault("lag", ""));

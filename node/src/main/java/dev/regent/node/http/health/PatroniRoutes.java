@@ -71,7 +71,8 @@ public final class PatroniRoutes {
   /**
    * One member in {@code /cluster}.
    *
-   * @param timeline the member's timeline, or 0 if it is unknown. The key is never omitted, because check-patroni fails without it
+   * @param timeline the member's timeline, or 0 if it is unknown. The key is never omitted, because
+   *     check-patroni fails without it
    * @param lag the replication lag in bytes, or "unknown"; empty for the primary
    */
   @JsonInclude(Include.NON_ABSENT)

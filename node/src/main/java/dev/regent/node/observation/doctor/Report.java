@@ -14,7 +14,8 @@ import java.util.Map;
  *     SharedSettings}
  * @param installed the versions of the extensions and libraries that the member's databases need,
  *     by name
- * @param hints advice that indicates no problem. Hints are separate from {@code findings}, because earlier versions of Regent count every finding as a problem
+ * @param hints advice that indicates no problem. Hints are separate from {@code findings}, because
+ *     earlier versions of Regent count every finding as a problem
  */
 public record Report(
     String member,
@@ -25,7 +26,8 @@ public record Report(
     List<Finding> findings,
     List<Finding> hints) {
   /**
-   * Replaces a missing {@code installed} or {@code hints} with an empty value, because earlier versions of Regent do not send them.
+   * Replaces a missing {@code installed} or {@code hints} with an empty value, because earlier
+   * versions of Regent do not send them.
    */
   public Report {
     settings = Map.copyOf(settings);

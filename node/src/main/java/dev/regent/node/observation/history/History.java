@@ -35,7 +35,8 @@ public final class History {
   private final Executor writer = new SerialExecutor(MAX_QUEUED, () -> {});
 
   /**
-   * Writes the file on a separate thread. Even if the disk hangs, entries can therefore still be added and passed to the followers, including the entry that reports the hang.
+   * Writes the file on a separate thread. Even if the disk hangs, entries can therefore still be
+   * added and passed to the followers, including the entry that reports the hang.
    */
   private final Executor disk = new SerialExecutor(MAX_QUEUED, () -> {});
 

@@ -13,7 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the configured hook for each event in the history. Hooks for the same kind of event run one at a time. A hook never delays the node or the hooks for other kinds of event. The failure of a hook is added to the history.
+ * Runs the configured hook for each event in the history. Hooks for the same kind of event run one
+ * at a time. A hook never delays the node or the hooks for other kinds of event. The failure of a
+ * hook is added to the history.
  */
 public final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);

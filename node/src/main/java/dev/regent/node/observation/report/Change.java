@@ -29,9 +29,7 @@ public record Change(Kind kind, String sentence, Map<String, Object> facts) {
     IN_SYNC("in-sync"),
     /** The members or the voters changed, or failover was paused or resumed. */
     CLUSTER("cluster"),
-    /**
-     * A diverged or outdated data directory was rewound or replaced by a clone.
-     */
+    /** A diverged or outdated data directory was rewound or replaced by a clone. */
     REJOIN("rejoin"),
     /** PostgreSQL exited unexpectedly, stopped responding, or responds again. */
     DATABASE("database"),

@@ -213,7 +213,8 @@ public final class ChangeRecorder {
   }
 
   /**
-   * Reports the differences between two revisions of this primary's cluster state. A majority has stored both revisions.
+   * Reports the differences between two revisions of this primary's cluster state. A majority has
+   * stored both revisions.
    */
   private void compare(ClusterState before, ClusterState after) {
     if (!before.inSync().equals(after.inSync())) {

@@ -171,7 +171,9 @@ public final class StatusBuilder {
   }
 
   /**
-   * Whether clients can connect. The fence's last report is not enough, so the lease is checked too. If this process was paused, the lease may have expired and the kernel may be blocking clients, while the last report still says that access is open.
+   * Whether clients can connect. The fence's last report is not enough, so the lease is checked
+   * too. If this process was paused, the lease may have expired and the kernel may be blocking
+   * clients, while the last report still says that access is open.
    */
   private static boolean admitsClients(State state, Moment now) {
     boolean lapsed =

@@ -156,7 +156,8 @@ public final class Diagnosis {
   }
 
   /**
-   * Reports that the data from before an upgrade or a restore is still on disk. Regent keeps that data because only an operator can decide that a rollback is no longer needed.
+   * Reports that the data from before an upgrade or a restore is still on disk. Regent keeps that
+   * data because only an operator can decide that a rollback is no longer needed.
    */
   private Optional<Finding> formerData() {
     List<String> keepers =

@@ -20,7 +20,8 @@ public final class LastAnswers {
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(3);
 
   /**
-   * An upper bound for the duration of a status request. After {@link #invalidate}, answers are not cached for this long, because they may have been requested before the command was accepted.
+   * An upper bound for the duration of a status request. After {@link #invalidate}, answers are not
+   * cached for this long, because they may have been requested before the command was accepted.
    */
   private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
 

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Explains why the status shows no primary that accepts clients. A member that reaches no majority cannot be sure that there is no primary: the primary may still be accepting connections.
+ * Explains why the status shows no primary that accepts clients. A member that reaches no majority
+ * cannot be sure that there is no primary: the primary may still be accepting connections.
  */
 record NoPrimary(ClusterStatus status) {
 
@@ -153,7 +154,10 @@ record NoPrimary(ClusterStatus status) {
   }
 
   /**
-   * Reports that too few in-sync standbys are reachable for a failover. Under rule S4, a promotion needs answers from so many in-sync standbys that at least one of them is certain to have the last commit. The rule does not apply if the last primary is reachable, because that member has every commit.
+   * Reports that too few in-sync standbys are reachable for a failover. Under rule S4, a promotion
+   * needs answers from so many in-sync standbys that at least one of them is certain to have the
+   * last commit. The rule does not apply if the last primary is reachable, because that member has
+   * every commit.
    */
   private Optional<Finding> withoutCandidate(RecordedState state) {
     if (status.member(state.primary()).filter(MemberRow::reachable).isPresent()

@@ -91,7 +91,8 @@ public final class StatusDocument {
   }
 
   /**
-   * Returns the status of the backup repository as the primary reports it. If the primary reports none, uses the report of any other member.
+   * Returns the status of the backup repository as the primary reports it. If the primary reports
+   * none, uses the report of any other member.
    */
   private Optional<BackupStatus> backups() {
     return clusterState
@@ -242,7 +243,8 @@ public final class StatusDocument {
   }
 
   /**
-   * Returns the copy id (the id of a data directory) that the in-sync set lists for the member; empty if the member is not in the set.
+   * Returns the copy id (the id of a data directory) that the in-sync set lists for the member;
+   * empty if the member is not in the set.
    */
   private Optional<String> recorded(MemberId member) {
     return clusterState.flatMap(known -> known.inSync().copyOf(member)).map(Copy::id);

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 /** Tells whether members have been unreachable long enough for an operator to act. */
 final class UnreachableTime {
   /**
-   * How long a member must be unreachable before the status advises starting it. A member that is merely restarting is back sooner.
+   * How long a member must be unreachable before the status advises starting it. A member that is
+   * merely restarting is back sooner.
    */
   private static final Duration ADVISE_START_AFTER = Duration.ofSeconds(10);
 

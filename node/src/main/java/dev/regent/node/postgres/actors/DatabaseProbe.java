@@ -14,9 +14,7 @@ import org.apache.pekko.actor.typed.Behavior;
 public final class DatabaseProbe {
   private DatabaseProbe() {}
 
-  /**
-   * Reports PostgreSQL's health. A server that does not answer is reported as unresponsive.
-   */
+  /** Reports PostgreSQL's health. A server that does not answer is reported as unresponsive. */
   public static Behavior<Poller.Command> ofHealth(
       Postgres postgres, Duration period, ActorRef<Event> coordinator) {
     return Poller.create(

@@ -16,9 +16,7 @@ public record WalUsage(
     Optional<Archive> archive,
     List<Holder> holders,
     List<DatabaseAge> databases) {
-  /**
-   * Creates a value without vacuum statistics.
-   */
+  /** Creates a value without vacuum statistics. */
   public WalUsage(List<Slot> slots, Optional<Archive> archive) {
     this(slots, archive, List.of(), List.of());
   }

@@ -25,9 +25,7 @@ final class FormerSlots {
   private static final String FILE = "state";
   private static final Pattern DIVERGED = Pattern.compile("diverged at WAL location (\\S+) on");
 
-  /**
-   * The content of each slot's state file, by slot name.
-   */
+  /** The content of each slot's state file, by slot name. */
   private final Map<String, byte[]> slots;
 
   private FormerSlots(Map<String, byte[]> slots) {

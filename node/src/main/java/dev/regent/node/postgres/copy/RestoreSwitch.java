@@ -60,9 +60,7 @@ public final class RestoreSwitch {
         Map.of());
   }
 
-  /**
-   * Replaces the data directory with the restored database. The server must be stopped.
-   */
+  /** Replaces the data directory with the restored database. The server must be stopped. */
   public DataDirectory.Present use() throws IOException, InterruptedException {
     var unused = inspect();
     folder.side.adoptRestored(restore.ready);

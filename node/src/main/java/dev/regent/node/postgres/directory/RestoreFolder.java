@@ -16,13 +16,9 @@ import java.util.Optional;
  * deletes nothing else there.
  */
 public final class RestoreFolder {
-  /**
-   * Whether this member is to create a new cluster from a restored backup.
-   */
+  /** Whether this member is to create a new cluster from a restored backup. */
   public enum Founding {
-    /**
-     * No restore was started for a new cluster, so a new cluster gets an empty database.
-     */
+    /** No restore was started for a new cluster, so a new cluster gets an empty database. */
     NONE,
     /** The restore is incomplete or unconfirmed, so the node must not create a cluster. */
     PENDING,

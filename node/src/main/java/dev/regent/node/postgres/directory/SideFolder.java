@@ -298,9 +298,7 @@ public final class SideFolder {
     postpone();
   }
 
-  /**
-   * Returns the path to which the old data directory is moved when the clone replaces it.
-   */
+  /** Returns the path to which the old data directory is moved when the clone replaces it. */
   private Path placeOfReplaced() throws IOException, InterruptedException {
     RestoreMark mark = new RestoreMark(clone);
     boolean isKept =

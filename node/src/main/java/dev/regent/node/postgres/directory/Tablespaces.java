@@ -110,9 +110,7 @@ public final class Tablespaces {
     return folders;
   }
 
-  /**
-   * Deletes the list of tablespace folders, but not the folders themselves.
-   */
+  /** Deletes the list of tablespace folders, but not the folders themselves. */
   void forget() throws IOException {
     Durable.delete(list);
   }

@@ -49,9 +49,7 @@ public final class ProcessTitles {
     BUILT_IN,
     /** Any other background worker, such as a subscription or a scheduler. */
     WORKER,
-    /**
-     * A session that this node opened with the role {@code regent}.
-     */
+    /** A session that this node opened with the role {@code regent}. */
     NODE,
     /** Any other session on a Unix-domain socket. */
     LOCAL_SESSION,

@@ -23,9 +23,7 @@ public final class FailoverSlots {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverSlots.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /**
-   * The deadline for one synchronization. It is long, because WAL may have to be fetched first.
-   */
+  /** The deadline for one synchronization. It is long, because WAL may have to be fetched first. */
   private static final Duration DEADLINE = Duration.ofMinutes(30);
 
   private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(10);

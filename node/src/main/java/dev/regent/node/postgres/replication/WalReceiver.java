@@ -297,9 +297,7 @@ public final class WalReceiver {
         });
   }
 
-  /**
-   * Stops receiving WAL. Returns the end of the WAL only after no more WAL can arrive (S5).
-   */
+  /** Stops receiving WAL. Returns the end of the WAL only after no more WAL can arrive (S5). */
   public Position detach() throws Exception {
     configuration.changeRuntime(folder.data, RuntimeSettings::detached);
     reload.until("primary_conninfo", "");

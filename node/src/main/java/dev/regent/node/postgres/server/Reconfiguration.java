@@ -232,7 +232,9 @@ public final class Reconfiguration {
       pending.add(
           LowerLimits.isPreventedBySlots(folder.data, version)
               ? new PendingSetting(
-                  limit.getKey(), limit.getValue() + " while logical replication slots exist", false)
+                  limit.getKey(),
+                  limit.getValue() + " while logical replication slots exist",
+                  false)
               : new PendingSetting(limit.getKey(), session.text("show " + limit.getKey()), true));
     }
     session.ask(

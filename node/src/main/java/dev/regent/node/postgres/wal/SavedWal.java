@@ -135,9 +135,7 @@ public final class SavedWal {
     Durable.rename(partial, folder);
   }
 
-  /**
-   * Reports the folders with saved WAL, until an operator deletes them.
-   */
+  /** Reports the folders with saved WAL, until an operator deletes them. */
   public List<Finding> caveats() throws IOException {
     if (!Files.isDirectory(kept)) {
       return List.of();

@@ -5,7 +5,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A session with one server. It runs one call at a time. Calls do not block the caller, and each call has a deadline.
+ * A session with one server. It runs one call at a time. Calls do not block the caller, and each
+ * call has a deadline.
  */
 public interface Session {
   /** The server's address. */

@@ -1,7 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.rollback.ClusterRestore;
@@ -12,8 +11,8 @@ import dev.regent.node.addon.backup.rollback.StagedRestore;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -40,7 +39,8 @@ final class WholeCluster implements Dialog {
   }
 
   /**
-   * Asks the operator for confirmation. With {@code --json}, no question is printed, because standard output must contain only the result.
+   * Asks the operator for confirmation. With {@code --json}, no question is printed, because
+   * standard output must contain only the result.
    */
   @Override
   public boolean confirm(String question) {
@@ -48,7 +48,9 @@ final class WholeCluster implements Dialog {
   }
 
   /**
-   * Restores the cluster. On new machines, this method first tells the node to wait for a restore, and parses the time only afterwards. Otherwise a mistyped time would leave the node free to create an empty cluster.
+   * Restores the cluster. On new machines, this method first tells the node to wait for a restore,
+   * and parses the time only afterwards. Otherwise a mistyped time would leave the node free to
+   * create an empty cluster.
    */
   int restore(Supplier<Instant> parsedTime) throws IOException, InterruptedException {
     BackupSettings settings = command.backupSettings();
@@ -70,7 +72,8 @@ final class WholeCluster implements Dialog {
         new ClusterRestore(repository, target -> command.plan(repository, target), this).run(time);
     int status =
         done(
-            new Switched(result.restore(), true, result.primary(), result.inSync(), result.newBackup()),
+            new Switched(
+                result.restore(), true, result.primary(), result.inSync(), result.newBackup()),
             ("%s serves clients with the data as of %s.%nRun regent restore --finish to delete the"
                     + " old data, or regent restore --undo to return to it.")
                 .formatted(result.primary(), result.restore().formattedTime()));
@@ -112,7 +115,12 @@ final class WholeCluster implements Dialog {
 
   record Staged(@JsonUnwrapped StagedRestore restore, boolean switched) {}
 
-  record Switched(@JsonUnwrapped StagedRestore restore, boolean switched, String primary, boolean inSync, Optional<String> newBackup) {}
+  record Switched(
+      @JsonUnwrapped StagedRestore restore,
+      boolean switched,
+      String primary,
+      boolean inSync,
+      Optional<String> newBackup) {}
 
   record Undone(boolean undone, String primary) {}
 

@@ -42,7 +42,8 @@ public final class BackupExtension implements MemberExtension {
   private final BackupReport report;
 
   /**
-   * The configuration from which {@link #settings} was read. Each reload produces a new object, which is how a reload is detected.
+   * The configuration from which {@link #settings} was read. Each reload produces a new object,
+   * which is how a reload is detected.
    */
   private WrittenSettings written;
 
@@ -61,7 +62,8 @@ public final class BackupExtension implements MemberExtension {
   }
 
   /**
-   * Creates the extension. The members of a shared arbiter get no backup extension, because its background jobs would need threads for every cluster.
+   * Creates the extension. The members of a shared arbiter get no backup extension, because its
+   * background jobs would need threads for every cluster.
    */
   public static MemberExtension of(MemberContext member) {
     return member.isShared() ? MemberExtension.NONE : new BackupExtension(member);

@@ -29,7 +29,8 @@ final class BackupReport {
   }
 
   /**
-   * Adds this member's backup problems to its status. Only the primary also adds problems with the stored backups, such as a failed restore test.
+   * Adds this member's backup problems to its status. Only the primary also adds problems with the
+   * stored backups, such as a failed restore test.
    */
   MemberStatus describe(MemberStatus status) {
     List<Finding> findings = new ArrayList<>(problems.all());

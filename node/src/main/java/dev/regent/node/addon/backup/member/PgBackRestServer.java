@@ -24,12 +24,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby connects to the pgBackRest server of the primary. If the repository is on an arbiter, all data members connect to the pgBackRest server of that arbiter.
+ * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby
+ * connects to the pgBackRest server of the primary. If the repository is on an arbiter, all data
+ * members connect to the pgBackRest server of that arbiter.
  */
 final class PgBackRestServer implements AutoCloseable {
-  /**
-   * A server that is still running after this time is assumed to have opened its port.
-   */
+  /** A server that is still running after this time is assumed to have opened its port. */
   private static final Duration STARTUP = Duration.ofMillis(500);
 
   private final Problems problems;

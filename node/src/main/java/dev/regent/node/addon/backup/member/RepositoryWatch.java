@@ -33,7 +33,8 @@ final class RepositoryWatch {
   private static final Duration BACKUPS_INTERVAL = Duration.ofSeconds(30);
 
   /**
-   * How often the WAL archive is listed. A listing is slow, because the archive has a file for every segment.
+   * How often the WAL archive is listed. A listing is slow, because the archive has a file for
+   * every segment.
    */
   private static final Duration ARCHIVE_INTERVAL = Duration.ofMinutes(5);
 
@@ -114,7 +115,8 @@ final class RepositoryWatch {
   }
 
   /**
-   * Creates or upgrades the stanza so that it accepts this member's database system, if that is allowed. Returns whether the stanza was changed.
+   * Creates or upgrades the stanza so that it accepts this member's database system, if that is
+   * allowed. Returns whether the stanza was changed.
    */
   private boolean prepare(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
@@ -155,7 +157,9 @@ final class RepositoryWatch {
   }
 
   /**
-   * Whether this member's database system replaced the stanza's current system through an upgrade, a restore, or the rollback of either. No other system may take over the stanza, because its backups would eventually expire the backups of the cluster that owns the stanza.
+   * Whether this member's database system replaced the stanza's current system through an upgrade,
+   * a restore, or the rollback of either. No other system may take over the stanza, because its
+   * backups would eventually expire the backups of the cluster that owns the stanza.
    */
   private boolean isSuccessor(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {

@@ -21,7 +21,8 @@ record Schedule(BackupSettings.Schedule settings) {
   /**
    * A backup that is due.
    *
-   * @param expires whether old backups may be deleted afterwards. They are kept after a restore or an upgrade, because the operator may still want to repeat or undo that operation
+   * @param expires whether old backups may be deleted afterwards. They are kept after a restore or
+   *     an upgrade, because the operator may still want to repeat or undo that operation
    */
   record DueBackup(String type, boolean expires, String reason) {}
 
@@ -43,7 +44,8 @@ record Schedule(BackupSettings.Schedule settings) {
     Backup newest = backups.getLast();
     if (needsNewBase) {
       return Optional.of(
-          new DueBackup("full", false, "the WAL after the newest backup cannot be replayed up to now"));
+          new DueBackup(
+              "full", false, "the WAL after the newest backup cannot be replayed up to now"));
     }
     if (!newest.stop().isBefore(lastSlot(interval, now))) {
       return Optional.empty();

@@ -36,7 +36,8 @@ final class ScheduledWork {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledWork.class);
 
   /**
-   * How long the primary waits for the standby to take a due backup. The primary then takes the backup itself, because the standby may be unable to.
+   * How long the primary waits for the standby to take a due backup. The primary then takes the
+   * backup itself, because the standby may be unable to.
    */
   private static final Duration STANDBY_GRACE = Duration.ofMinutes(5);
 
@@ -192,7 +193,8 @@ final class ScheduledWork {
   }
 
   /**
-   * Whether the database has a tablespace that the backup lacks. Such a backup is of little use, because a restore cannot replay {@code CREATE TABLESPACE}.
+   * Whether the database has a tablespace that the backup lacks. Such a backup is of little use,
+   * because a restore cannot replay {@code CREATE TABLESPACE}.
    */
   private boolean lacksTablespace(Repository repository, Backup backup)
       throws InterruptedException {

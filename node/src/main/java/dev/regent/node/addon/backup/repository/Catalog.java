@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Determines which times can be restored, and from which backup. For a given time, a restore uses the timeline that was started by the last promotion before that time. A time counts as restorable only if the archive provably contains every commit up to that time.
+ * Determines which times can be restored, and from which backup. For a given time, a restore uses
+ * the timeline that was started by the last promotion before that time. A time counts as restorable
+ * only if the archive provably contains every commit up to that time.
  */
 public final class Catalog {
   private final Stanza stanza;
@@ -30,7 +32,8 @@ public final class Catalog {
   public record Range(Instant from, Instant until) {}
 
   /**
-   * The range of times within one period that can be restored from one backup. The range is empty if {@code until} is before {@code from}.
+   * The range of times within one period that can be restored from one backup. The range is empty
+   * if {@code until} is before {@code from}.
    *
    * @param reach the position up to which the backup can be replayed
    */

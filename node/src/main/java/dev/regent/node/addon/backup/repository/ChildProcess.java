@@ -57,7 +57,8 @@ public final class ChildProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the program in the root directory, because the caller's working directory may not be accessible.
+   * Starts the program in the root directory, because the caller's working directory may not be
+   * accessible.
    */
   public ChildProcess(Program program, Output out, Output err) throws IOException {
     List<String> command =

@@ -63,7 +63,9 @@ final class FetchedWal implements WalArchive {
   }
 
   /**
-   * Fetches a file from the archive. pgBackRest reads a data directory's {@code pg_control} to decide which database system's archive to use. This machine may have no data directory of that system, so a minimal control file is written to the scratch directory.
+   * Fetches a file from the archive. pgBackRest reads a data directory's {@code pg_control} to
+   * decide which database system's archive to use. This machine may have no data directory of that
+   * system, so a minimal control file is written to the scratch directory.
    */
   private Path fetch(DatabaseSystem system, String name, Scratch scratch)
       throws IOException, InterruptedException {

@@ -8,9 +8,13 @@ import java.util.Optional;
  * How to restore the database as of a given time.
  *
  * @param timeline the timeline that was current at that time
- * @param history the timelines that recovery follows. It may end with a later timeline, whose first segment contains the last records of {@code timeline}
- * @param lastRecord the record after which recovery stops. It is present only if the archive has no commit after the target time. PostgreSQL recognizes a time target only when it reads a later commit, so recovery then needs an LSN as its target
- * @param lastCommit the time of the last commit up to {@code lastRecord}; empty if there is no such commit or no {@code lastRecord}
+ * @param history the timelines that recovery follows. It may end with a later timeline, whose first
+ *     segment contains the last records of {@code timeline}
+ * @param lastRecord the record after which recovery stops. It is present only if the archive has no
+ *     commit after the target time. PostgreSQL recognizes a time target only when it reads a later
+ *     commit, so recovery then needs an LSN as its target
+ * @param lastCommit the time of the last commit up to {@code lastRecord}; empty if there is no such
+ *     commit or no {@code lastRecord}
  * @param segments the maximum number of WAL segments to replay
  */
 public record RestorePlan(

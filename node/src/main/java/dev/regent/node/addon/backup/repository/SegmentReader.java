@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the timestamps in an archived WAL segment. {@code pg_waldump} cannot be used, because it does not print the timestamps of restore points. The record layout follows PostgreSQL's {@code xlog_internal.h}, {@code xlogrecord.h} and {@code xact.h}, REL_15_STABLE to REL_19_STABLE. {@link #commitBetween} handles a record that continues in the next segment.
+ * Reads the timestamps in an archived WAL segment. {@code pg_waldump} cannot be used, because it
+ * does not print the timestamps of restore points. The record layout follows PostgreSQL's {@code
+ * xlog_internal.h}, {@code xlogrecord.h} and {@code xact.h}, REL_15_STABLE to REL_19_STABLE. {@link
+ * #commitBetween} handles a record that continues in the next segment.
  */
 final class SegmentReader {
   private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");

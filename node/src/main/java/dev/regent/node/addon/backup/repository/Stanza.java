@@ -114,7 +114,8 @@ public record Stanza(
   }
 
   /**
-   * Derives the WAL segment size: the size at which the backup's start position falls into the segment with this name.
+   * Derives the WAL segment size: the size at which the backup's start position falls into the
+   * segment with this name.
    */
   private static int segmentSize(String name, Backup backup) {
     long position = backup.startLsn().value();

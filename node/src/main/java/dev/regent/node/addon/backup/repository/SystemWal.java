@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
 final class SystemWal {
   /**
-   * A forced promotion skips at least this many timeline numbers. An election skips only a few, so the size of the gap tells the two apart.
+   * A forced promotion skips at least this many timeline numbers. An election skips only a few, so
+   * the size of the gap tells the two apart.
    */
   private static final int FORCED_GAP = 50;
 
@@ -35,9 +36,12 @@ final class SystemWal {
   /**
    * A timeline on which the cluster served clients.
    *
-   * @param path the timeline history to follow in order to read as much of this timeline's WAL as possible
+   * @param path the timeline history to follow in order to read as much of this timeline's WAL as
+   *     possible
    * @param end the position at which the readable WAL of this timeline ends
-   * @param completeUntil the time at which an elected primary took over from this timeline. The archive has all of the timeline's commits up to that time. Empty after a forced promotion or a restore, because the archive may then lack the timeline's last commits
+   * @param completeUntil the time at which an elected primary took over from this timeline. The
+   *     archive has all of the timeline's commits up to that time. Empty after a forced promotion
+   *     or a restore, because the archive may then lack the timeline's last commits
    */
   record Period(
       DatabaseSystem system,
@@ -73,7 +77,8 @@ final class SystemWal {
   }
 
   /**
-   * Returns the periods. If the WAL with a timeline's promotion record has expired, the period starts with the oldest backup on that timeline.
+   * Returns the periods. If the WAL with a timeline's promotion record has expired, the period
+   * starts with the oldest backup on that timeline.
    */
   List<Period> periods(List<Backup> backups) {
     Map<Integer, Instant> starts = new TreeMap<>(promotions);
@@ -147,7 +152,8 @@ final class SystemWal {
   }
 
   /**
-   * Searches the segments backwards, from {@code before} to the end of the backup. Returns the value from the newest segment for which {@code kind} returns one.
+   * Searches the segments backwards, from {@code before} to the end of the backup. Returns the
+   * value from the newest segment for which {@code kind} returns one.
    */
   <T> Optional<T> last(
       Function<SegmentSummary, Optional<T>> kind, TimelineHistory path, Backup backup, Lsn before)

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 /**
  * A timeline and its ancestors, as listed in the timeline's history file.
  *
- * @param starts the position at which each timeline starts. The last entry is the timeline to which the history file belongs
+ * @param starts the position at which each timeline starts. The last entry is the timeline to which
+ *     the history file belongs
  */
 public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
 

@@ -39,7 +39,8 @@ final class WalFiles {
   }
 
   /**
-   * Returns the number of the first segment at or after {@code number} that is missing from this timeline.
+   * Returns the number of the first segment at or after {@code number} that is missing from this
+   * timeline.
    */
   long firstMissing(int timeline, long number) {
     NavigableMap<Long, Long> own = ranges.get(timeline);

@@ -25,7 +25,8 @@ public record Dump(String database, List<String> tables) {
   private static final int WITH_CHILDREN = 16;
 
   /**
-   * Restores a temporary copy according to the plan, and dumps it as SQL. Uses the {@code pg_dump} of the backup's major version.
+   * Restores a temporary copy according to the plan, and dumps it as SQL. Uses the {@code pg_dump}
+   * of the backup's major version.
    */
   public Restored write(
       Repository repository, RestorePlan plan, OutputStream out, Consumer<String> progress)

@@ -123,7 +123,10 @@ final class Recovery {
   }
 
   /**
-   * Returns a {@code restore_command} that fetches WAL segments but no history files. PostgreSQL would otherwise ask the archive for the history file of every skipped timeline number. The command aborts the recovery on any error other than a missing file. Otherwise PostgreSQL would treat the segment as missing and continue with the segment of an older timeline.
+   * Returns a {@code restore_command} that fetches WAL segments but no history files. PostgreSQL
+   * would otherwise ask the archive for the history file of every skipped timeline number. The
+   * command aborts the recovery on any error other than a missing file. Otherwise PostgreSQL would
+   * treat the segment as missing and continue with the segment of an older timeline.
    */
   private String restoreCommand(PgBackRest pgBackRest) {
     String fetch =
@@ -139,7 +142,8 @@ final class Recovery {
   }
 
   /**
-   * Returns the time of the last replayed commit. The plan's value takes precedence over PostgreSQL's log, because the log omits a commit that is itself the target record.
+   * Returns the time of the last replayed commit. The plan's value takes precedence over
+   * PostgreSQL's log, because the log omits a commit that is itself the target record.
    */
   Optional<Instant> lastCommit() {
     return plan.lastCommit().or(() -> lastCommit);
@@ -168,7 +172,8 @@ final class Recovery {
   }
 
   /**
-   * Removes the links of dropped tablespaces. Replay could not remove them, because {@code pg_tblspc} was read-only.
+   * Removes the links of dropped tablespaces. Replay could not remove them, because {@code
+   * pg_tblspc} was read-only.
    */
   private void removeDroppedTablespaces() throws IOException {
     try (Stream<Path> links = Files.list(tablespaceLinks)) {

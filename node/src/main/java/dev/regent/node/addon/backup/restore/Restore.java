@@ -64,7 +64,8 @@ public final class Restore {
   }
 
   /**
-   * Prepares to run restores. {@code progress} receives a sentence for each step, possibly from other threads.
+   * Prepares to run restores. {@code progress} receives a sentence for each step, possibly from
+   * other threads.
    */
   public Restore(Repository repository, Consumer<String> progress) {
     this.postgres = repository.settings().node().postgres();

@@ -33,7 +33,8 @@ final class SideServer implements AutoCloseable {
   private static final int KEPT_LOG_LINES = 20;
 
   /**
-   * These settings override the backup's configuration, which was written for the member from which the backup was taken.
+   * These settings override the backup's configuration, which was written for the member from which
+   * the backup was taken.
    */
   private static final Map<String, String> ISOLATION =
       Map.ofEntries(
@@ -153,7 +154,8 @@ final class SideServer implements AutoCloseable {
   }
 
   /**
-   * Returns why the server failed: the errors that {@code restore_command} printed, followed by PostgreSQL's own errors.
+   * Returns why the server failed: the errors that {@code restore_command} printed, followed by
+   * PostgreSQL's own errors.
    */
   private synchronized String reason() {
     return LastLines.reason(String.join("\n", log));

@@ -23,7 +23,8 @@ import java.util.Optional;
  */
 public final class ClusterRestore {
   /**
-   * This timeout is long, because the checkpoint before the switch may be slow. The primary serves clients during that checkpoint.
+   * This timeout is long, because the checkpoint before the switch may be slow. The primary serves
+   * clients during that checkpoint.
    */
   private static final Duration SWITCH_TIMEOUT = Duration.ofHours(1);
 

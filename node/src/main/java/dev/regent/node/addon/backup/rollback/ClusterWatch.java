@@ -109,9 +109,7 @@ final class ClusterWatch {
                 && condition.test(status));
   }
 
-  /**
-   * Waits for a synchronous standby. Does not wait if no reachable member could become one.
-   */
+  /** Waits for a synchronous standby. Does not wait if no reachable member could become one. */
   boolean awaitStandby() throws BackupException, InterruptedException {
     return awaitPrimary(ELECTION_TIMEOUT, it -> !it.inSync().isEmpty() || !hasStandby(it))
         .filter(it -> !it.inSync().isEmpty())

@@ -65,7 +65,8 @@ final class FirstBackup {
   }
 
   /**
-   * Warns before an undo if the restored database has no backup. The undo deletes that database, so its commits since the restore could not be recovered.
+   * Warns before an undo if the restored database has no backup. The undo deletes that database, so
+   * its commits since the restore could not be recovered.
    */
   static void warnIfMissing(BackupSettings settings, String systemId, Dialog dialog)
       throws InterruptedException {
@@ -84,9 +85,7 @@ final class FirstBackup {
     }
   }
 
-  /**
-   * Takes the backup. Returns empty if another backup is already running.
-   */
+  /** Takes the backup. Returns empty if another backup is already running. */
   private Optional<Backup> backUpUnlessLocked() throws IOException, InterruptedException {
     try {
       return Optional.of(LiveCluster.of(repository).backUp("full", false, dialog::tell));
@@ -99,7 +98,8 @@ final class FirstBackup {
   }
 
   /**
-   * Waits until the backup's first restorable time, which is at most a second away. Every time after this command has returned can then be restored.
+   * Waits until the backup's first restorable time, which is at most a second away. Every time
+   * after this command has returned can then be restored.
    */
   private static void awaitRestorable(Backup backup) throws InterruptedException {
     Duration left = Duration.between(Instant.now(), backup.restorableFrom());

@@ -70,7 +70,8 @@ public final class Staging {
   }
 
   /**
-   * Restores the database as of this time into {@link RestoreFolder#ready}. Reuses the work of an earlier command that had the same target time.
+   * Restores the database as of this time into {@link RestoreFolder#ready}. Reuses the work of an
+   * earlier command that had the same target time.
    *
    * @param roles the roles that get their passwords from the secrets directory
    */

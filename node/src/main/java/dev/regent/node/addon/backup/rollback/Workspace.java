@@ -16,9 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * Locks this member's {@link RestoreFolder}, so that only one command uses it at a time.
- */
+/** Locks this member's {@link RestoreFolder}, so that only one command uses it at a time. */
 final class Workspace implements AutoCloseable {
   final RestoreFolder folder;
 
@@ -39,7 +37,8 @@ final class Workspace implements AutoCloseable {
   }
 
   /**
-   * Returns the description of the last restore on this member, if its WAL replay has finished but the restore as a whole is not yet complete.
+   * Returns the description of the last restore on this member, if its WAL replay has finished but
+   * the restore as a whole is not yet complete.
    */
   Optional<StagedRestore> staged() throws IOException {
     return Files.exists(description)

@@ -66,7 +66,8 @@ record SharedProcess(
   }
 
   /**
-   * Returns false. The history, the hooks and the metrics learn of a change later, because other clusters may still need the CPU for their elections.
+   * Returns false. The history, the hooks and the metrics learn of a change later, because other
+   * clusters may still need the CPU for their elections.
    */
   @Override
   public boolean observesPromptly() {
@@ -74,16 +75,15 @@ record SharedProcess(
   }
 
   /**
-   * Returns false. If the failure detector monitored the primaries' heartbeats, one brief stall of this process would make it suspect the primaries of all clusters.
+   * Returns false. If the failure detector monitored the primaries' heartbeats, one brief stall of
+   * this process would make it suspect the primaries of all clusters.
    */
   @Override
   public boolean monitorsHeartbeats() {
     return false;
   }
 
-  /**
-   * Returns false, because {@code FleetOverview} polls the status of all clusters instead.
-   */
+  /** Returns false, because {@code FleetOverview} polls the status of all clusters instead. */
   @Override
   public boolean pollsStatus() {
     return false;

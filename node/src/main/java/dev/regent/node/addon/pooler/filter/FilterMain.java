@@ -25,9 +25,7 @@ import java.util.regex.Pattern;
  * that a package upgrade interrupts no transaction.
  */
 public final class FilterMain {
-  /**
-   * The filter exits when it receives this value in place of a startup packet's length.
-   */
+  /** The filter exits when it receives this value in place of a startup packet's length. */
   public static final int EXIT = 0;
 
   private static final int MAX_STARTUP_LENGTH = 10_000;
@@ -135,7 +133,8 @@ public final class FilterMain {
   }
 
   /**
-   * Logs an error unless it is the same as the previous error. After a call with an empty string, the same error is logged again.
+   * Logs an error unless it is the same as the previous error. After a call with an empty string,
+   * the same error is logged again.
    */
   private synchronized void log(String error) {
     if (!error.isEmpty() && !error.equals(lastError)) {

@@ -8,7 +8,9 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * Where the filter connects, and what it lets through. {@code regent pooler} writes these settings to a file, which the filter reads for each new connection. Do not rename the file's keys: after a package upgrade, a filter of the earlier release may still be running and reading the file.
+ * Where the filter connects, and what it lets through. {@code regent pooler} writes these settings
+ * to a file, which the filter reads for each new connection. Do not rename the file's keys: after a
+ * package upgrade, a filter of the earlier release may still be running and reading the file.
  *
  * @param sslMode PgBouncer's {@code server_tls_sslmode}
  * @param authority PgBouncer's {@code server_tls_ca_file}; empty for the system's authorities

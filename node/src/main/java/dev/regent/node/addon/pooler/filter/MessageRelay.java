@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 /**
  * Copies the protocol messages of one direction of a connection.
  *
- * <p>A rejected statement is replaced with a string constant, which is a syntax error. PostgreSQL therefore executes nothing of that message, aborts the transaction and answers in the right order, even in a pipeline. The relay for the opposite direction then replaces the syntax error with an error that explains the rejection.
+ * <p>A rejected statement is replaced with a string constant, which is a syntax error. PostgreSQL
+ * therefore executes nothing of that message, aborts the transaction and answers in the right
+ * order, even in a pipeline. The relay for the opposite direction then replaces the syntax error
+ * with an error that explains the rejection.
  */
 final class MessageRelay {
   private static final int BUFFER_SIZE = 16 * 1024;
@@ -40,7 +43,8 @@ final class MessageRelay {
   }
 
   /**
-   * Flushes the output before each read, because the peer may send nothing more until the buffered output has been delivered and answered.
+   * Flushes the output before each read, because the peer may send nothing more until the buffered
+   * output has been delivered and answered.
    */
   private static final class Flushing extends InputStream {
     private final InputStream from;
@@ -65,7 +69,8 @@ final class MessageRelay {
   }
 
   /**
-   * Thrown if a rejected statement is too long to be replaced. Part of it may already have been forwarded, so the connection must be closed before PostgreSQL receives the rest.
+   * Thrown if a rejected statement is too long to be replaced. Part of it may already have been
+   * forwarded, so the connection must be closed before PostgreSQL receives the rest.
    */
   static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;

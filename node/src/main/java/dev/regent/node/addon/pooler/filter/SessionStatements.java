@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the statements that change session state which transaction pooling would lose without any error. Statements that create cursors, prepared statements or temporary tables are allowed, because PostgreSQL reports an error if a client uses such an object after it is gone.
+ * Finds the statements that change session state which transaction pooling would lose without any
+ * error. Statements that create cursors, prepared statements or temporary tables are allowed,
+ * because PostgreSQL reports an error if a client uses such an object after it is gone.
  */
 final class SessionStatements {
   private static final Set<String> LOCKS =
@@ -56,7 +58,8 @@ final class SessionStatements {
   }
 
   /**
-   * Describes the first statement that changes such session state, for example as {@code SET search_path}.
+   * Describes the first statement that changes such session state, for example as {@code SET
+   * search_path}.
    *
    * @param allowed the parameters that may be set, in lower case
    */

@@ -9,7 +9,8 @@ import java.io.IOException;
  */
 final class SqlTokens {
   /**
-   * The maximum length of an identifier. The tags of dollar quotes are also compared only up to this length.
+   * The maximum length of an identifier. The tags of dollar quotes are also compared only up to
+   * this length.
    */
   private static final int MAX_LENGTH = 63;
 

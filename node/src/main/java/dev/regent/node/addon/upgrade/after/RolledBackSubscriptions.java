@@ -16,11 +16,14 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Disables this cluster's subscriptions after a rollback. A publisher does not resend the changes that the upgraded cluster has already confirmed, so an enabled subscription would silently miss those changes.
+ * Disables this cluster's subscriptions after a rollback. A publisher does not resend the changes
+ * that the upgraded cluster has already confirmed, so an enabled subscription would silently miss
+ * those changes.
  */
 public final class RolledBackSubscriptions {
   /**
-   * The marker file of a data directory whose subscriptions must be disabled. The file contains the directory's copy id, so it has no effect in a clone, which has another id.
+   * The marker file of a data directory whose subscriptions must be disabled. The file contains the
+   * directory's copy id, so it has no effect in a clone, which has another id.
    */
   private static final String PENDING = "regent.rolled-back";
 

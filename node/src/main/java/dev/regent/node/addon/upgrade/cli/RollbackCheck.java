@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RollbackCheck {
   /**
-   * The timeout for asking the members. It is short, because a node must answer a command within 10 seconds.
+   * The timeout for asking the members. It is short, because a node must answer a command within 10
+   * seconds.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 

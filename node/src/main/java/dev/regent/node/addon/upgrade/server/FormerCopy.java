@@ -110,7 +110,8 @@ public final class FormerCopy {
   }
 
   /**
-   * Returns the directory with this version's programs. Checks that {@code postgres} is still there, because {@code versions} remembers programs that may have been uninstalled since.
+   * Returns the directory with this version's programs. Checks that {@code postgres} is still
+   * there, because {@code versions} remembers programs that may have been uninstalled since.
    */
   private Optional<Path> programs(int major) {
     return versions.folder(major).filter(folder -> Files.isExecutable(folder.resolve("postgres")));

@@ -49,7 +49,9 @@ record LogicalSlot(
   }
 
   /**
-   * Whether the consumer has confirmed every change before this position. Many consumers confirm only the changes that they receive, so their confirmed position can lag although no change is pending. This method therefore searches the WAL after the confirmed position for changes.
+   * Whether the consumer has confirmed every change before this position. Many consumers confirm
+   * only the changes that they receive, so their confirmed position can lag although no change is
+   * pending. This method therefore searches the WAL after the confirmed position for changes.
    */
   boolean hasConfirmed(Lsn position, WalTail wal) throws IOException {
     return !position.isAfter(confirmed)

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MajorUpgrade implements ServerExtension.Replacement {
   /**
-   * If the server is not shut down within this time after {@code drain}, the upgrade counts as cancelled and writers are admitted again.
+   * If the server is not shut down within this time after {@code drain}, the upgrade counts as
+   * cancelled and writers are admitted again.
    */
   private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(5);
 

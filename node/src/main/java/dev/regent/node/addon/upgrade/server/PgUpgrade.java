@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs {@code pg_upgrade --link} on a stopped data directory, and migrates the subscriptions, slots and files that {@code pg_upgrade} leaves behind. The upgrade and its rehearsal both use this class, so that the rehearsal predicts the outcome and the duration of the upgrade.
+ * Runs {@code pg_upgrade --link} on a stopped data directory, and migrates the subscriptions, slots
+ * and files that {@code pg_upgrade} leaves behind. The upgrade and its rehearsal both use this
+ * class, so that the rehearsal predicts the outcome and the duration of the upgrade.
  */
 final class PgUpgrade {
   /** Only a backstop: the upgrade policy cancels the upgrade much earlier if it takes too long. */
@@ -120,7 +122,9 @@ final class PgUpgrade {
   }
 
   /**
-   * Kills the new version's server. {@code pg_upgrade} starts its servers with {@code pg_ctl}, so they are not its descendants and keep running when it is killed. The code that manages the old data directory kills the old version's server.
+   * Kills the new version's server. {@code pg_upgrade} starts its servers with {@code pg_ctl}, so
+   * they are not its descendants and keep running when it is killed. The code that manages the old
+   * data directory kills the old version's server.
    */
   private void killNewServer() throws Exception {
     Processes.end(next.directory());

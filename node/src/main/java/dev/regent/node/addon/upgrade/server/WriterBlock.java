@@ -54,9 +54,7 @@ final class WriterBlock {
   private final Path settings;
   private final HbaClientAccess access;
 
-  /**
-   * Incremented to cancel a pending {@link #endAfter}.
-   */
+  /** Incremented to cancel a pending {@link #endAfter}. */
   private final AtomicLong generation = new AtomicLong();
 
   /** The original content of the settings file while writers are blocked. */
@@ -68,7 +66,8 @@ final class WriterBlock {
   }
 
   /**
-   * Blocks writers, and returns when no transaction can write any more. Call {@link #endAfter} afterwards.
+   * Blocks writers, and returns when no transaction can write any more. Call {@link #endAfter}
+   * afterwards.
    */
   void begin(Session session) throws Exception {
     synchronized (this) {

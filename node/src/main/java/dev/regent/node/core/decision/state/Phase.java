@@ -492,9 +492,7 @@ public sealed interface Phase {
       /** Writers are blocked, and logical replication consumers are confirming the last change. */
       DRAIN,
       NOTHING,
-      /**
-       * PostgreSQL is shut down, and its last processes are about to exit.
-       */
+      /** PostgreSQL is shut down, and its last processes are about to exit. */
       EXIT
     }
 

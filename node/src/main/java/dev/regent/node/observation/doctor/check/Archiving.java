@@ -30,7 +30,8 @@ public record Archiving(
     Supplier<CompletionStage<WalUsage>> wal, Duration overdue, Path dataDirectory)
     implements Check {
   /**
-   * The archive backlog at which a warning is reported: 32 segments, or 512 MB of WAL. That is well below the 2 GB of unarchived WAL that standbys retain by default.
+   * The archive backlog at which a warning is reported: 32 segments, or 512 MB of WAL. That is well
+   * below the 2 GB of unarchived WAL that standbys retain by default.
    */
   private static final int MAX_WAITING_SEGMENTS = 32;
 
@@ -44,7 +45,8 @@ public record Archiving(
   }
 
   /**
-   * Adds the output of the failed {@code archive_command} to the finding. {@code regent status} omits that output, because the output may change with each attempt.
+   * Adds the output of the failed {@code archive_command} to the finding. {@code regent status}
+   * omits that output, because the output may change with each attempt.
    */
   private Finding withOutput(Finding failure) {
     String output;

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds databases whose collation version differs from the operating system's. Queries that use their text indexes may miss rows.
+ * Finds databases whose collation version differs from the operating system's. Queries that use
+ * their text indexes may miss rows.
  */
 public record CollationVersions(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {

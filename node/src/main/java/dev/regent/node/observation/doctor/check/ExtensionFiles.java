@@ -12,7 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds extensions that databases use but that are not installed on this member. Their functions would fail after a failover to this member.
+ * Finds extensions that databases use but that are not installed on this member. Their functions
+ * would fail after a failover to this member.
  */
 public record ExtensionFiles(
     Function<String, CompletionStage<List<List<String>>>> postgres, Used used) implements Check {

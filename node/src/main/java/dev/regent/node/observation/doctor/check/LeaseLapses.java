@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gives a hint if this member's lease has lapsed repeatedly. In a lapse, the primary blocks its clients and then admits them again without having been replaced. This happens when a machine or the network pauses for longer than the lease.
+ * Gives a hint if this member's lease has lapsed repeatedly. In a lapse, the primary blocks its
+ * clients and then admits them again without having been replaced. This happens when a machine or
+ * the network pauses for longer than the lease.
  */
 public record LeaseLapses(Supplier<List<Entry>> history, Supplier<Instant> clock, Duration lease)
     implements Check {
@@ -25,7 +27,8 @@ public record LeaseLapses(Supplier<List<Entry>> history, Supplier<Instant> clock
   private static final int REPEATED = 2;
 
   /**
-   * Events that explain blocked client access. If one of them occurs while access is blocked, the interruption is not counted as a lapse.
+   * Events that explain blocked client access. If one of them occurs while access is blocked, the
+   * interruption is not counted as a lapse.
    */
   private static final Set<String> ROLE_CHANGES =
       Stream.of(

@@ -20,7 +20,8 @@ public record OperatorCertificate(
     Supplier<Optional<PostgresSettings.Certificate>> configured, Supplier<Instant> clock)
     implements Check {
   /**
-   * How long before the expiry the check warns. The period is shorter than for member certificates, because ACME clients renew a certificate only 30 days before it expires.
+   * How long before the expiry the check warns. The period is shorter than for member certificates,
+   * because ACME clients renew a certificate only 30 days before it expires.
    */
   private static final Duration WARNING_PERIOD = Duration.ofDays(14);
 

@@ -89,7 +89,9 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
   }
 
   /**
-   * Whether the other member is the primary. Only the primary's PostgreSQL port must accept connections; on other members a refused connection can be normal. For example, a new primary's firewall rejects connections from the new primary to the former one (rule S5).
+   * Whether the other member is the primary. Only the primary's PostgreSQL port must accept
+   * connections; on other members a refused connection can be normal. For example, a new primary's
+   * firewall rejects connections from the new primary to the former one (rule S5).
    */
   private boolean isPrimary(Member other) {
     return member

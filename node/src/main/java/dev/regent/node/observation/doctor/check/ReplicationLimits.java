@@ -14,7 +14,8 @@ import java.util.function.Function;
 public record ReplicationLimits(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Selects each of the two limits that clients have nearly used up, so that too little is left for a member. A member needs one extra slot for a rewind, and three WAL senders for a clone.
+   * Selects each of the two limits that clients have nearly used up, so that too little is left for
+   * a member. A member needs one extra slot for a rewind, and three WAL senders for a clone.
    */
   private static final String NEAR_LIMIT_QUERY =
       """

@@ -10,7 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds logical replication slots that were lost when the primary changed, and failover slots that are not synchronized to this standby. The primary stores the names of the lost slots and of the failover slots as settings of the role {@code regent}.
+ * Finds logical replication slots that were lost when the primary changed, and failover slots that
+ * are not synchronized to this standby. The primary stores the names of the lost slots and of the
+ * failover slots as settings of the role {@code regent}.
  */
 public record MissingSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
@@ -24,7 +26,8 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
   private static final String LOST = RECORDED.formatted("lost_slots", "not pg_is_in_recovery()");
 
   /**
-   * Selects the failover slots that are not synchronized to this standby. Selects nothing on a standby that is not meant to synchronize slots, such as a delayed standby.
+   * Selects the failover slots that are not synchronized to this standby. Selects nothing on a
+   * standby that is not meant to synchronize slots, such as a delayed standby.
    */
   private static final String NOT_SYNCHRONIZED =
       RECORDED.formatted(

@@ -15,7 +15,8 @@ import java.util.function.Function;
 public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Selects the inactive slots. PostgreSQL 16 and earlier have no {@code inactive_since}. On those versions, an inactive slot is reported once its consumer is more than one WAL segment behind.
+   * Selects the inactive slots. PostgreSQL 16 and earlier have no {@code inactive_since}. On those
+   * versions, an inactive slot is reported once its consumer is more than one WAL segment behind.
    */
   private static final String UNREAD =
       """
