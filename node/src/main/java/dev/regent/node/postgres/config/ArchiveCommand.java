@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.config;
 
 import dev.regent.node.postgres.api.WalUsage;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +34,14 @@ public final class ArchiveCommand {
    * that is still needed; all zeros means that every file is needed.
    */
   private static final String OLDEST = "0".repeat(24);
+
+  /**
+   * PostgreSQL 15 runs only this many bytes of the command, after it has inserted the file name.
+   */
+  private static final int LONGEST_ON_15 = 1023;
+
+  /** A backup history file has the longest name of all archived files. */
+  private static final String LONGEST_FILE = OLDEST + ".00000000.backup";
 
   private static final Pattern COMMENT = Pattern.compile("(^|[\\s;&|()])#");
 
@@ -79,6 +89,10 @@ public final class ArchiveCommand {
    *     rest of the wrapper
    */
   static Optional<String> of(Map<String, String> own) {
+    return idempotent(own, UnaryOperator.identity());
+  }
+
+  private static Optional<String> idempotent(Map<String, String> own, UnaryOperator<String> inner) {
     String archive = value(ARCHIVE, own);
     String restore = restore(own);
     if (archive.isEmpty() || restore.isEmpty()) {
@@ -95,21 +109,28 @@ public final class ArchiveCommand {
     return Optional.of(
         ("trap \"rm -f %3$s\" 0; regent_fetch() { rm -f %3$s; ( %1$s ); }; { test ! -s %%p && regent_fetch; }"
                 + " || %2$s || { test -s pg_wal/archive_status/%%f.ready && regent_fetch && cmp -s %%p %3$s; }")
-            .formatted(fetch, capturing(archive), FETCHED));
+            .formatted(fetch, inner.apply(archive), FETCHED));
   }
 
   /**
    * Returns the wrapped {@code archive_command} to give to PostgreSQL. Returns empty if the
-   * operator's setting is used without a wrapper.
+   * operator's setting is used without a wrapper. PostgreSQL 15 truncates a long command, so it
+   * gets the most complete wrapper that fits.
    */
-  static Optional<String> forServer(Map<String, String> own) {
-    String archive = value(ARCHIVE, own);
-    return of(own)
-        .or(
-            () ->
-                Optional.of(archive)
-                    .filter(command -> !command.isEmpty() && !COMMENT.matcher(command).find())
-                    .map(ArchiveCommand::capturing));
+  static Optional<String> forServer(Map<String, String> own, int majorVersion) {
+    Optional<String> capturingOnly =
+        Optional.of(archive(own))
+            .filter(command -> !command.isEmpty() && !COMMENT.matcher(command).find())
+            .map(ArchiveCommand::capturing);
+    return Stream.of(idempotent(own, ArchiveCommand::capturing), of(own), capturingOnly)
+        .flatMap(Optional::stream)
+        .filter(command -> majorVersion > 15 || expandedLength(command) <= LONGEST_ON_15)
+        .findFirst();
+  }
+
+  private static int expandedLength(String command) {
+    String expanded = command.replace("%p", "pg_wal/%f").replace("%f", LONGEST_FILE);
+    return expanded.getBytes(StandardCharsets.UTF_8).length;
   }
 
   /**

@@ -170,7 +170,7 @@ final class ServerSettings {
     }
     text.append("\n# The operator's settings.\n");
     render(text, completed(settings.own()));
-    ArchiveCommand.forServer(settings.own())
+    ArchiveCommand.forServer(settings.own(), majorVersion)
         .ifPresent(command -> text.append(RuntimeSettings.line(ArchiveCommand.ARCHIVE, command)));
     // S5: a standby receives WAL from its upstream only.
     text.append(RuntimeSettings.line(ArchiveCommand.RESTORE, ""));

@@ -325,6 +325,22 @@ class GeneratedFilesTest {
             """);
   }
 
+  /** PostgreSQL 15 cuts the command off after 1,023 bytes, and the rest is not valid shell. */
+  @Test
+  void longArchiveCommandGetsOnlyTheWrapperThatFitsOnVersion15() {
+    assertThat(archiving(15, 200)).contains("regent_fetch", "regent.archive-error");
+    assertThat(archiving(15, 450)).contains("regent_fetch").doesNotContain("regent.archive-error");
+    assertThat(archiving(15, 700)).contains("regent.archive-error").doesNotContain("regent_fetch");
+    assertThat(archiving(15, 950)).doesNotContain("regent_fetch", "regent.archive-error");
+    assertThat(archiving(16, 950)).contains("regent_fetch", "regent.archive-error");
+  }
+
+  private static String archiving(int version, int length) {
+    Map<String, String> own =
+        Map.of("archive_command", "x".repeat(length) + " %p", "restore_command", "get %f %p");
+    return ServerSettings.render(ME, settings(own), version, place(Map.of(), Map.of()));
+  }
+
   @Test
   void commentInArchiveCommandWouldHideTheComparison() {
     Map<String, String> own = Map.of("archive_command", "push %p # mine", "restore_command", "get");
