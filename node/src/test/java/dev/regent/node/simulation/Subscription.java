@@ -23,7 +23,7 @@ final class Subscription {
   void next() {
     for (MemberId member : world.setting().data()) {
       Server server = world.server(member);
-      if (server.isPrimary() && server.answers()) {
+      if (server.isPrimary() && server.answers() && server.directory().runsSubscriptions()) {
         Life life = server.life();
         server.commit(index -> committed(server, life, index));
       }

@@ -68,6 +68,11 @@ public final class DataDirectory {
     return clientsWrote;
   }
 
+  /** A restore disables all subscriptions, and only a client can enable them again. */
+  public boolean runsSubscriptions() {
+    return keptSystemId.isEmpty() || clientsWrote;
+  }
+
   void clientWrites() {
     clientsWrote = true;
   }
