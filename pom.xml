@@ -380,6 +380,10 @@
             <tests.module>${project.artifactId}</tests.module>
             <tests.build>${build.begun}</tests.build>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- .ci/run puts the image's versions of pgBackRest and PgBouncer there. -->
+            <PATH>${maven.multiModuleProjectDirectory}/target/tools/bin:${env.PATH}</PATH>
+          </environmentVariables>
           <!-- These tests mostly wait for other processes, which the C2 compiler would slow down. -->
           <argLine>${tests.jvm} -XX:TieredStopAtLevel=1 "-Djava.io.tmpdir=${tests.tmpdir}"</argLine>
         </configuration>
