@@ -31,7 +31,7 @@ final class TruthWatch {
    */
   private static final int AROUND = 3;
 
-  private record Look(long acknowledged, Map<String, String> said) {}
+  private record Look(long acknowledged, long epoch, Map<String, String> said) {}
 
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(2));
   private final List<Look> looks = new ArrayList<>();
@@ -55,14 +55,16 @@ final class TruthWatch {
 
   private void look() {
     Map<String, String> said = new TreeMap<>();
+    long epoch = 0;
     for (Member member : cluster.members()) {
       if (member.runs()
           && client.ask(member.managementAddress()).join()
               instanceof Answer.Received<ClusterStatus>(String text, ClusterStatus status)) {
         said.put(member.name(), status.summary().getFirst().text());
+        epoch = Math.max(epoch, status.recordedEpoch());
       }
     }
-    looks.add(new Look(load.acknowledged(), said));
+    looks.add(new Look(load.acknowledged(), epoch, said));
   }
 
   /** Stops watching, and fails if a member reported the primary's availability wrongly. */
@@ -71,7 +73,10 @@ final class TruthWatch {
     assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
     List<String> lies = new ArrayList<>();
     for (int at = AROUND; at < looks.size() - AROUND; at++) {
-      boolean written = IntStream.range(at - AROUND, at + AROUND).allMatch(this::wroteAfter);
+      // A failover can fit between two samples, so that the count shows no pause.
+      boolean written =
+          looks.get(at - AROUND).epoch() == looks.get(at + AROUND).epoch()
+              && IntStream.range(at - AROUND, at + AROUND).allMatch(this::wroteAfter);
       boolean stopped = IntStream.range(at - AROUND, at + AROUND).noneMatch(this::wroteAfter);
       for (Map.Entry<String, String> said : looks.get(at).said().entrySet()) {
         boolean served = said.getValue().endsWith(", accepts clients");
