@@ -29,9 +29,11 @@ final class StrangersIT {
     List<Double> memory = metrics(cluster, members, "process_resident_memory_bytes");
     RunningWriter run = cluster.write().start();
 
-    CompletableFuture.allOf(
-            members.stream().flatMap(StrangersIT::atEachPort).toArray(CompletableFuture[]::new))
-        .join();
+    // The members share this machine's processors. Noise at all of them at once would starve each
+    // member of CPU time, which cannot happen on separate machines.
+    for (Member member : members) {
+      CompletableFuture.allOf(atEachPort(member).toArray(CompletableFuture[]::new)).join();
+    }
     run.goesOn();
 
     assertThat(metrics(cluster, members, "process_start_time_seconds")).isEqualTo(started);
