@@ -3,13 +3,13 @@ package dev.regent.node.fencing;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Moment;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,6 +53,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   }
 
   private record Verified(boolean intact) implements Command {}
+
+  private record VerifyFailed(Throwable failure) implements Command {}
 
   /** The delay before a failed command is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
@@ -138,7 +140,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         }
       }
       case Failed(Effect.ToFence effect, Throwable failure) -> {
-        getContext().getLog().error("the fence failed: {}", reason(failure));
+        getContext().getLog().error("the fence failed: {}", Failures.describe(failure));
         boolean replaced = waiting.stream().anyMatch(later -> replaces(later, effect));
         if (!replaced && !(effect instanceof Effect.OpenClientAccess)) {
           waiting.addFirst(effect);
@@ -162,6 +164,13 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
                       + " blocked until the next heartbeat renews the lease");
           changed(false);
         }
+      }
+      case VerifyFailed(Throwable failure) -> {
+        getContext()
+            .getLog()
+            .error(
+                "cannot check or restore the fence, trying again: {}", Failures.describe(failure));
+        changed(false);
       }
     }
     next();
@@ -209,7 +218,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         .pipeToSelf(
             fence.peers(others),
             (done, failure) ->
-                new PeersAdmitted(others, Optional.ofNullable(failure).map(Fencing::reason)));
+                new PeersAdmitted(others, Optional.ofNullable(failure).map(Failures::describe)));
   }
 
   private void onPeersAdmitted(PeersAdmitted onPeersAdmitted) {
@@ -238,14 +247,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       case VERIFY ->
           getContext()
               .pipeToSelf(
-                  fence.verify(), (intact, failure) -> new Verified(failure == null && intact));
+                  fence.verify(),
+                  (intact, failure) ->
+                      failure == null ? new Verified(intact) : new VerifyFailed(failure));
     }
-  }
-
-  /** Describes a failure without the names of exception classes. */
-  private static String reason(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
   private static boolean replaces(Effect.ToFence later, Effect.ToFence earlier) {

@@ -1,9 +1,9 @@
 package dev.regent.node.fencing;
 
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -306,23 +306,21 @@ public final class ProcessFence implements Fence {
       server.kill().toCompletableFuture().join();
     } catch (CompletionException e) {
       if (guard.isEmpty()) {
-        throw new FenceException(reason(e), e);
+        throw new FenceException(Failures.describe(e), e);
       }
-      LOG.error("this node cannot kill PostgreSQL, so the guard process kills it: {}", reason(e));
+      LOG.error(
+          "this node cannot kill PostgreSQL, so the guard process kills it: {}",
+          Failures.describe(e));
       guard.get().killServer();
     }
     killListener.run();
-  }
-
-  private static String reason(CompletionException failure) {
-    return String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
   }
 
   private boolean admit(boolean clients) {
     try {
       return server.admit(clients).toCompletableFuture().join();
     } catch (CompletionException e) {
-      throw new FenceException(reason(e), e);
+      throw new FenceException(Failures.describe(e), e);
     }
   }
 }

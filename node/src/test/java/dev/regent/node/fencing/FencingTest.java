@@ -2,6 +2,9 @@ package dev.regent.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.network.messaging.MessagingFixture;
@@ -10,14 +13,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
-/** A change of the members' addresses must not delay a change of client access. */
-class PeersOfTheFenceTest {
+/** Tests the actor that operates the fence, with a fake fence. */
+class FencingTest {
   private static final Duration AGAIN = Duration.ofSeconds(5);
   private static final Duration SILENCE = Duration.ofMillis(50);
 
@@ -25,7 +30,9 @@ class PeersOfTheFenceTest {
   private final TestProbe<Call> calls = stage.probe(Call.class);
   private final TestProbe<Event> events = stage.probe(Event.class);
   private final ActorRef<Fencing.Command> fencing =
-      stage.spawn(Fencing.create(new Played(), Object::toString, open -> {}, events.getRef()));
+      stage.spawn(Fencing.create(new FakeFence(), Object::toString, open -> {}, events.getRef()));
+
+  private volatile CompletionStage<Boolean> verified = CompletableFuture.completedStage(true);
 
   private record Call(List<Fence.Peer> others, CompletableFuture<Void> end) {}
 
@@ -46,14 +53,14 @@ class PeersOfTheFenceTest {
   }
 
   @Test
-  void clientAccessDoesNotWaitForThem() {
+  void clientAccessDoesNotWaitForAChangeOfPeers() {
     let("slow.example");
     fencing.tell(new Fencing.Execute(new Effect.BlockClientAccess()));
     assertThat(events.receiveMessage()).isEqualTo(new Event.ClientAccessChanged(false));
   }
 
   @Test
-  void theyAreToldAgainUntilTheyPass() {
+  void failedChangeOfPeersIsRetried() {
     let("a", "b").end().completeExceptionally(new FenceException("b cannot be looked up"));
     calls.expectNoMessage(SILENCE);
     stage.passes(AGAIN);
@@ -72,8 +79,34 @@ class PeersOfTheFenceTest {
     assertThat(calls.receiveMessage().others()).isEqualTo(peers("a", "c"));
   }
 
+  @Test
+  void failedCheckIsNotReportedAsARepair() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Fencing.class);
+    List<String> lines = new CopyOnWriteArrayList<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            lines.add(event.getFormattedMessage());
+          }
+        };
+    appender.start();
+    logger.addAppender(appender);
+    try {
+      let("a"); // The actor has started its timer when it answers.
+      verified = CompletableFuture.failedStage(new FenceException("nft is gone"));
+      stage.passes(Duration.ofSeconds(1));
+      calls.awaitAssert(
+          () ->
+              assertThat(lines)
+                  .contains("cannot check or restore the fence, trying again: nft is gone"));
+    } finally {
+      logger.detachAppender(appender);
+    }
+  }
+
   /** A fence that completes every call at once, except changes of peers. */
-  private final class Played implements Fence {
+  private final class FakeFence implements Fence {
     @Override
     public CompletionStage<Void> peers(List<Fence.Peer> others) {
       CompletableFuture<Void> end = new CompletableFuture<>();
@@ -108,7 +141,7 @@ class PeersOfTheFenceTest {
 
     @Override
     public CompletionStage<Boolean> verify() {
-      return CompletableFuture.completedStage(true);
+      return verified;
     }
 
     @Override
