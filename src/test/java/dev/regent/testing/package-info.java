@@ -1,4 +1,4 @@
-/** What the tests of all modules share: how they report. */
+/** The tags, progress reports and architecture rules that the tests of all modules share. */
 @NullMarked
 package dev.regent.testing;
 

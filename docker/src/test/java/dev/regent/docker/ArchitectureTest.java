@@ -5,7 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.util.concurrent.TimeUnit;
+import dev.regent.testing.SharedRules;
 
 @AnalyzeClasses(packages = "dev.regent.docker")
 class ArchitectureTest {
@@ -21,24 +21,11 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule onlyAwaitPauses =
-      noClasses()
-          .that()
-          .doNotBelongToAnyOf(Await.class)
-          .should()
-          .callMethod(Thread.class, "sleep", long.class)
-          .orShould()
-          .callMethod(TimeUnit.class, "sleep", long.class)
+      SharedRules.sleepsOnlyIn(Await.class)
           .because("a test waits for what must come, not for a time in which it usually does");
 
   @ArchTest
   static final ArchRule theClusterIsSeenFromOutside =
-      noClasses()
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "dev.regent.node..",
-              "dev.regent.protocol.messages..",
-              "dev.regent.protocol.values..",
-              "dev.regent.writer..")
+      SharedRules.knowsNoInternals()
           .because("the tests know what an operator and a client know, and no more");
 }

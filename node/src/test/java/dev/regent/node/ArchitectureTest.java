@@ -28,6 +28,7 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.SignalShell;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.server.TriggerFile;
+import dev.regent.testing.SharedRules;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -35,8 +36,6 @@ import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
-import java.util.UUID;
 import java.util.function.Function;
 
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -51,7 +50,7 @@ class ArchitectureTest {
           it ->
               it.getName()
                   .matches(
-                      "dev\\.regent\\.node\\.core\\.witness\\.(Voter|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
+                      "dev\\.regent\\.node\\.core\\.witness\\.(Voter|MemoryBuilder|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
 
   /** The classes that run in the guard process. */
   private static final DescribedPredicate<JavaClass> OF_THE_GUARD =
@@ -155,32 +154,10 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theDecisionIsPure =
-      noClasses()
-          .that(are(PURE))
-          .should()
-          .dependOnClassesThat()
-          .belongToAnyOf(Clock.class, Random.class, Thread.class, System.Logger.class)
+      SharedRules.pure(are(PURE))
           .orShould()
           .dependOnClassesThat()
-          .resideInAnyPackage(
-              "java.util.concurrent..",
-              "java.util.logging..",
-              "java.sql..",
-              "java.io..",
-              "java.nio..",
-              "java.net..")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(Instant.class, "now")
-          .orShould()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(Instant.class, "now")
-          .orShould()
-          .callMethod(UUID.class, "randomUUID")
-          .orShould()
-          .callMethod(Math.class, "random")
+          .resideInAnyPackage("java.io..", "java.nio..", "java.net..")
           .because(
               "equal arguments must give equal decisions: on a member, in the golden table, in the"
                   + " simulator");

@@ -6,34 +6,18 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.regent.playground.machine.Pause;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import dev.regent.testing.SharedRules;
 
 @AnalyzeClasses(packages = "dev.regent.playground")
 class ArchitectureTest {
   @ArchTest
   static final ArchRule theClusterIsSeenFromOutside =
-      noClasses()
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "dev.regent.node..",
-              "dev.regent.protocol.messages..",
-              "dev.regent.protocol.values..",
-              "dev.regent.writer..")
+      SharedRules.knowsNoInternals()
           .because("the playground knows what an operator and a client know, and no more");
 
   @ArchTest
   static final ArchRule onlyPauseSleeps =
-      noClasses()
-          .that()
-          .doNotBelongToAnyOf(Pause.class)
-          .should()
-          .callMethod(Thread.class, "sleep", Duration.class)
-          .orShould()
-          .callMethod(Thread.class, "sleep", long.class)
-          .orShould()
-          .callMethod(TimeUnit.class, "sleep", long.class)
+      SharedRules.sleepsOnlyIn(Pause.class)
           .because("what must come is waited for, not a time in which it usually does");
 
   @ArchTest

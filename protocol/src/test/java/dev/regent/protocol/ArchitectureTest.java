@@ -1,6 +1,7 @@
 package dev.regent.protocol;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -10,10 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.time.Clock;
-import java.time.Instant;
-import java.util.Random;
-import java.util.UUID;
+import dev.regent.testing.SharedRules;
 
 @AnalyzeClasses(
     packages = "dev.regent.protocol",
@@ -35,23 +33,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theValuesArePure =
-      noClasses()
-          .that()
-          .resideInAPackage("..protocol.values..")
-          .should()
-          .dependOnClassesThat()
-          .belongToAnyOf(Clock.class, Random.class, Thread.class, System.Logger.class)
-          .orShould()
-          .dependOnClassesThat()
-          .resideInAnyPackage("java.util.concurrent..", "java.util.logging..", "java.sql..")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(Instant.class, "now")
-          .orShould()
-          .callMethod(UUID.class, "randomUUID")
+      SharedRules.pure(resideInAPackage("..protocol.values.."))
           .because("equal values must stay equal, whenever and wherever they are compared");
 
   @ArchTest

@@ -1,5 +1,6 @@
 package dev.regent.writer;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -7,10 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.time.Clock;
-import java.time.Instant;
-import java.util.Random;
-import java.util.UUID;
+import dev.regent.testing.SharedRules;
 
 @AnalyzeClasses(
     packages = "dev.regent.writer",
@@ -28,23 +26,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theLedgerIsPure =
-      noClasses()
-          .that()
-          .resideInAPackage("..writer.ledger..")
-          .should()
-          .dependOnClassesThat()
-          .belongToAnyOf(Clock.class, Random.class, Thread.class, System.Logger.class)
-          .orShould()
-          .dependOnClassesThat()
-          .resideInAnyPackage("java.util.concurrent..", "java.util.logging..", "java.sql..")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(Instant.class, "now")
-          .orShould()
-          .callMethod(UUID.class, "randomUUID")
+      SharedRules.pure(resideInAPackage("..writer.ledger.."))
           .because("equal facts must give equal verdicts, now and when a ledger is read back");
 
   @ArchTest

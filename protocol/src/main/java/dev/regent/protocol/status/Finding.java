@@ -4,6 +4,7 @@ import static dev.regent.protocol.status.ClusterStatus.text;
 
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.text.PlainText;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * @param code the stable name of this kind of problem
  * @param details values from the message that programs need, sorted by key
  */
+@RecordBuilder
 public record Finding(
     List<String> members,
     String problem,
@@ -71,36 +73,30 @@ public record Finding(
 
   /** Returns a copy that names the affected members. */
   public Finding on(List<String> affected) {
-    return new Finding(affected, problem, remedy, meaning, tone, command, forMillis, code, details);
+    return FindingBuilder.from(this).members(affected).build();
   }
 
   /** Returns a copy with a command that helps. */
   public Finding withCommand(String line) {
-    return new Finding(
-        members, problem, remedy, meaning, tone, Optional.of(line), forMillis, code, details);
+    return FindingBuilder.from(this).command(Optional.of(line)).build();
   }
 
   /** Returns a copy that says how long the problem has lasted. */
   public Finding since(Optional<Long> millis) {
-    return new Finding(members, problem, remedy, meaning, tone, command, millis, code, details);
+    return FindingBuilder.from(this).forMillis(millis).build();
   }
 
   /** Returns a copy with values for programs. */
   public Finding withDetails(Map<String, String> values) {
-    return new Finding(members, problem, remedy, meaning, tone, command, forMillis, code, values);
+    return FindingBuilder.from(this).details(values).build();
   }
 
   /** Returns a copy whose texts have no control characters and are cut at this length. */
   public Finding truncated(int maxLength) {
-    return new Finding(
-        members,
-        PlainText.of(problem, maxLength),
-        PlainText.of(remedy, maxLength),
-        PlainText.of(meaning, maxLength),
-        tone,
-        command,
-        forMillis,
-        code,
-        details);
+    return FindingBuilder.from(this)
+        .problem(PlainText.of(problem, maxLength))
+        .remedy(PlainText.of(remedy, maxLength))
+        .meaning(PlainText.of(meaning, maxLength))
+        .build();
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.core.heartbeat;
 
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.protocol.values.MemberId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
  *     answering
  * @param now the time of this snapshot
  */
+@RecordBuilder
 record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone, long now) {
 
   WitnessLiveness {
@@ -40,7 +42,7 @@ record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone,
   }
 
   WitnessLiveness at(long later) {
-    return new WitnessLiveness(heard, lease, gone, later);
+    return WitnessLivenessBuilder.from(this).now(later).build();
   }
 
   /**
@@ -50,13 +52,13 @@ record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone,
   WitnessLiveness among(Collection<MemberId> members) {
     Map<MemberId, Long> next = new HashMap<>(begin(members, lease, gone, now).heard());
     heard.forEach((member, at) -> next.computeIfPresent(member, (same, never) -> at));
-    return new WitnessLiveness(next, lease, gone, now);
+    return WitnessLivenessBuilder.from(this).heard(next).build();
   }
 
   WitnessLiveness heard(MemberId from, long at) {
     Map<MemberId, Long> next = new HashMap<>(heard);
     next.put(from, at);
-    return new WitnessLiveness(next, lease, gone, at);
+    return WitnessLivenessBuilder.from(this).heard(next).now(at).build();
   }
 
   /** The event to report if anything has changed since {@code before}. */

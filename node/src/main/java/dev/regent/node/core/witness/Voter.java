@@ -7,6 +7,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Resignation;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
@@ -26,6 +27,7 @@ public final class Voter {
    * @param heldUntil the time until which the witness votes for no other member (S10)
    * @param ring the number of the gossip ring that this member is in; 0 if it is in no ring
    */
+  @RecordBuilder
   public record Memory(
       long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, long heldUntil, long ring) {
     public static Memory begin(long now) {
@@ -33,11 +35,15 @@ public final class Voter {
     }
 
     Memory withLease(MemberId primary, Epoch epoch, long until) {
-      return new Memory(startedAt, Optional.of(primary), epoch, until, ring);
+      return MemoryBuilder.from(this)
+          .heldFor(Optional.of(primary))
+          .heldEpoch(epoch)
+          .heldUntil(until)
+          .build();
     }
 
     Memory inRing(long number) {
-      return new Memory(startedAt, heldFor, heldEpoch, heldUntil, number);
+      return MemoryBuilder.from(this).ring(number).build();
     }
   }
 

@@ -7,6 +7,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  * @param stages when each stage was completed
  * @param missing how many bytes of the old primary's WAL this member is known to lack
  */
+@RecordBuilder
 record Takeover(
     Cause cause,
     Optional<MemberId> from,
@@ -154,7 +156,7 @@ record Takeover(
   Takeover at(Stage stage, long now) {
     Map<Stage, Long> all = new HashMap<>(stages);
     all.putIfAbsent(stage, now);
-    return new Takeover(cause, from, since, voters, all, missing);
+    return TakeoverBuilder.from(this).stages(all).build();
   }
 
   /**
@@ -164,7 +166,7 @@ record Takeover(
    */
   Takeover votes(Set<MemberId> some, boolean cutShort) {
     Cause known = cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause;
-    return new Takeover(known, from, since, some, stages, missing);
+    return TakeoverBuilder.from(this).cause(known).voters(some).build();
   }
 
   boolean has(Stage stage) {

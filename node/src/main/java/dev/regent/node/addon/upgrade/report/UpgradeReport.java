@@ -1,6 +1,7 @@
 package dev.regent.node.addon.upgrade.report;
 
 import dev.regent.protocol.status.Finding;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param postgres the full version of the new binaries; empty if they are missing
  * @param outageMillis the estimated downtime; present only on the member that rehearsed the upgrade
  */
+@RecordBuilder
 public record UpgradeReport(
     String member,
     int to,
@@ -37,6 +39,6 @@ public record UpgradeReport(
   }
 
   UpgradeReport at(String now) {
-    return new UpgradeReport(member, to, done, now, postgres, findings, outageMillis);
+    return UpgradeReportBuilder.from(this).step(now).build();
   }
 }

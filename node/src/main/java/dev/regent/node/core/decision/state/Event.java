@@ -303,7 +303,7 @@ public sealed interface Event {
     Directory withTimeline(PromotionRecord promotion) {
       Map<Integer, Lsn> all = new HashMap<>(timelineStarts);
       all.put(promotion.timeline(), promotion.switchLsn());
-      return new Directory(copy, systemId, this.promotion, foreignReason, all);
+      return withTimelineStarts(all);
     }
 
     /** Whether there is a database that belongs to this cluster. */

@@ -3,6 +3,7 @@ package dev.regent.node.core.decision.state;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,6 +15,7 @@ import java.util.Set;
  * @param off the members that the operator has confirmed to be powered off
  * @param loss which commits may be lost; empty until all available WAL has been replayed
  */
+@RecordBuilder
 public record ForcedPromotion(
     Epoch epoch,
     ClusterState last,
@@ -21,6 +23,6 @@ public record ForcedPromotion(
     Set<MemberId> off,
     Optional<String> loss) {
   public ForcedPromotion withLoss(String sentence) {
-    return new ForcedPromotion(epoch, last, witnesses, off, Optional.of(sentence));
+    return ForcedPromotionBuilder.from(this).loss(Optional.of(sentence)).build();
   }
 }

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param lsn the end of the primary's own WAL at the last poll
  * @param polledAt the time of the last poll
  */
+@RecordBuilder
 public record Standbys(
     Map<Copy, StandbyProgress> standbys, Map<MemberId, Moment> leaving, Lsn lsn, Moment polledAt) {
 
@@ -168,7 +169,7 @@ public record Standbys(
   public Standbys leaving(MemberId member, Moment now) {
     Map<MemberId, Moment> all = new HashMap<>(leaving);
     all.put(member, now);
-    return new Standbys(standbys, all, lsn, polledAt);
+    return StandbysBuilder.from(this).leaving(all).build();
   }
 
   /** Restarts the deadlines of these copies, because commits begin to wait for them now. */
@@ -177,13 +178,13 @@ public record Standbys(
     copies.forEach(
         copy ->
             next.computeIfPresent(copy, (same, standby) -> standby.restartDeadlines(target, now)));
-    return new Standbys(next, leaving, lsn, polledAt);
+    return StandbysBuilder.from(this).standbys(next).build();
   }
 
   public Standbys dropped(Copy copy, Moment now) {
     Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
     next.computeIfPresent(copy, (same, standby) -> standby.dropped(now));
-    return new Standbys(next, leaving, lsn, polledAt);
+    return StandbysBuilder.from(this).standbys(next).build();
   }
 
   public boolean streams(Copy copy) {
