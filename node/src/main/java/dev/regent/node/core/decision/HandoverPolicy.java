@@ -70,9 +70,8 @@ final class HandoverPolicy {
   /** Hands over because this member's disk is full and the target's is not. */
   static Phase leaveFullDisk(Primary phase, MemberId target, DecisionContext context) {
     context.warn(
-        "handing over to %s, which has free disk space: %s",
-        target,
-        context.facts().data().shortage().orElse("this member's disk was full until a moment ago"));
+        "this member is short of disk space (%s): handing over to %s, which has free space",
+        context.facts().data().shortage().orElse("its disk was full until a moment ago"), target);
     return begin(phase, Optional.of(target), context);
   }
 

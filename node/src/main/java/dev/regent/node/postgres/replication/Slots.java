@@ -284,9 +284,7 @@ public final class Slots {
       return new Terms(true, true, fromMemory);
     } catch (SQLException | IOException e) {
       LOG.info(
-          "{} does not provide a replication slot, streaming without one: {}",
-          primary.member(),
-          Failures.describe(e));
+          "cannot create a replication slot on {}: {}", primary.member(), Failures.describe(e));
       return new Terms(reached, false, fromMemory);
     }
   }

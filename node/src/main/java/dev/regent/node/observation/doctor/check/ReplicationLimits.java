@@ -36,8 +36,8 @@ public record ReplicationLimits(Function<String, CompletionStage<List<List<Strin
   private static Finding finding(String setting, String taken, String whole) {
     return Finding.warning(
         ProblemCode.REPLICATION_LIMIT_REACHED,
-        "%s of %s = %s are in use: a returning standby may find none free"
-            .formatted(taken, setting, whole),
+        "%s is %s, and %s are in use: a standby may be unable to rejoin"
+            .formatted(setting, whole, taken),
         ("stop replication clients that you no longer need, or raise postgres.settings.%s in"
                 + " application.conf")
             .formatted(setting));

@@ -41,7 +41,7 @@ class ServerChecksIT {
       assertThat(findings)
           .extracting(Finding::problem)
           .containsExactly(
-              "10 of max_replication_slots = 10 are in use: a returning standby may find none free");
+              "max_replication_slots is 10, and 10 are in use: a standby may be unable to rejoin");
     }
   }
 
