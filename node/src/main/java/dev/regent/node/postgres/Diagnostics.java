@@ -46,8 +46,8 @@ final class Diagnostics {
   }
 
   Optional<Finding> loginProblem() {
-    // A standby that was started with lower limits is expected to reject logins. LowerLimits
-    // already reports that state.
+    // A standby that was started with a lower max_connections (or a related limit) than its primary
+    // is expected to reject logins. LowerLimits already reports that state.
     return components.postmaster.runs() && components.lowerLimits.finding().isEmpty()
         ? components.sessions.loginProblem()
         : Optional.empty();

@@ -206,7 +206,8 @@ final class PostgresComponents {
     finalArchiving = new FinalArchiving(data, commands);
     archivedWal = new ArchivedWal(data, configuration, commands, sessions, slots::recreateOn);
     rewinding = new Rewinding(me, folder, adaptation, versions.commands(), conninfo, sessions);
-    // This session stays open, because clients may be blocked while a command runs in it.
+    // This session stays open, so that its commands need no new login. They must be fast, because
+    // clients may be waiting for them, for example during a failover.
     PersistentSession orders = new PersistentSession(sessions, COMMAND_TIMEOUT);
     ConnectionCheck connection = new ConnectionCheck(sockets.socket, settings.port());
     Reload reload = new Reload(folder, postmaster, connection, orders, commands);
@@ -214,8 +215,8 @@ final class PostgresComponents {
         new HbaClientAccess(
             folder, configuration, postmaster, sessions, reload, settings.startsOpen());
     watch = new ServerWatch(folder, postmaster);
-    // This is a separate Commands instance, so that stopping the server does not kill the programs
-    // that it runs.
+    // Stopping the server kills the programs that the shared Commands instance is running. The
+    // programs that test settings use this separate instance, so that they can finish.
     Commands untilDone = versions.commands();
     SettingsTrial trial = new SettingsTrial(data, configuration, untilDone);
     lowerLimits = new LowerLimits(data, configuration, postmaster);

@@ -215,8 +215,9 @@ final class ReplicationOperations {
   }
 
   /**
-   * Reads the state of replication. If there is a new logical subscription, it is checked at once,
-   * because it must not confirm changes to its publisher before a standby has them.
+   * Reads the state of replication. If there is a new logical subscription, its
+   * {@code synchronous_commit} is checked at once. The subscription must not confirm changes to its
+   * publisher before a standby has those changes.
    */
   private ReplicationView readReplication() throws Exception {
     ReplicationView view = components.replication.poll();

@@ -147,8 +147,9 @@ final class ServerOperations {
   }
 
   /**
-   * Uses short deadlines if commits are synchronous, because killing the server then loses no
-   * commit.
+   * Shuts the primary down for a handover. If commits are synchronous, each stage of the shutdown
+   * gets only a short deadline, because killing the server loses no acknowledged commit. If commits
+   * are asynchronous, each stage may take as long as the whole stop deadline.
    */
   CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
     Duration whole = settings.stopDeadline();

@@ -26,7 +26,7 @@ public final class CaveatProbe {
     this.status = status;
   }
 
-  /** A probe that checks once a period. */
+  /** Creates an actor that runs the check once a period. */
   public static Behavior<Poller.Command> create(
       Supplier<CompletionStage<List<Finding>>> question,
       Duration period,

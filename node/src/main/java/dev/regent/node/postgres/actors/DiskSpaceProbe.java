@@ -28,9 +28,9 @@ public final class DiskSpaceProbe {
   }
 
   /**
-   * A probe that checks once a period.
+   * Creates an actor that checks the free space once a period.
    *
-   * @param shortage says why there is too little space; empty if there is enough
+   * @param shortage returns a description of the lack of space; empty if there is enough space
    */
   public static Behavior<Poller.Command> create(
       Supplier<CompletionStage<Optional<String>>> shortage,

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the replication slots of the local PostgreSQL periodically. If the list of the other
- * data members has changed, each run first passes the new list to {@link Postgres#peers}, until
- * that call succeeds.
+ * Runs the maintenance jobs of the local PostgreSQL periodically, such as updating its replication
+ * slots. If the list of the other data members has changed, each run first passes the new list to
+ * {@link Postgres#peers}, until that call succeeds.
  */
 public final class PeriodicMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicMaintenance.class);
@@ -32,10 +32,9 @@ public final class PeriodicMaintenance {
   private volatile String lastError = "";
 
   /**
-   * Creates the slot maintenance for one PostgreSQL server.
-   *
-   * @param peers sets the other data members, normally {@link Postgres#peers}
-   * @param maintenance updates the slots, normally {@link Postgres#runMaintenance}
+   * Creates the periodic maintenance for one PostgreSQL server. The two arguments are normally
+   * {@link Postgres#peers}, which sets the other data members, and {@link Postgres#runMaintenance},
+   * which runs the jobs.
    */
   public PeriodicMaintenance(
       Function<List<Upstream>, CompletionStage<Void>> peers,
@@ -44,14 +43,12 @@ public final class PeriodicMaintenance {
     this.maintenance = slots;
   }
 
-  /** Creates an actor that updates the slots once a period. */
+  /** Creates an actor that runs the maintenance jobs once a period. */
   public Behavior<Poller.Command> every(Duration period) {
     return Poller.create(Duration.ZERO, period, this::runOnce, (done, failure) -> {});
   }
 
-  /**
-   * Sets the other data members. They are passed to PostgreSQL before the next update of the slots.
-   */
+  /** Sets the other data members. They are passed to PostgreSQL before the next run of the jobs. */
   public void setPeers(List<Upstream> others) {
     changedPeers.set(others);
   }
@@ -62,7 +59,7 @@ public final class PeriodicMaintenance {
         others == null
             ? CompletableFuture.completedStage(null)
             : peers.apply(others).handle((done, failure) -> onPeersSet(others, failure));
-    // The slots are updated even if a member's name cannot be resolved.
+    // The jobs run even if a member's host name cannot be resolved.
     return peersSet
         .thenCompose(any -> maintenance.get())
         .exceptionally(PeriodicMaintenance::failed);

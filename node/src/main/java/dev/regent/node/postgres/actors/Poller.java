@@ -42,14 +42,16 @@ public final class Poller {
      */
     FIRST,
     /**
-     * The timer for the most recent {@code Within} request. That request may concern a change that
-     * happened after the query for the first request.
+     * The timer for the most recent {@code Within} request. It causes a second query, because that
+     * request may concern a change that the query for the first request was too early to see.
      */
     LAST
   }
 
   /**
-   * @param listener takes the result, on this actor's thread
+   * The result of a query has arrived.
+   *
+   * @param listener passes the result to the listener; it is run on this actor's thread
    */
   private record Answered(Runnable listener, boolean failed) implements Command {}
 

@@ -79,8 +79,8 @@ public final class ServerActuator {
    * @param ends how many requested stops are not complete yet
    * @param asked whether the next exit of PostgreSQL was requested, so that it is not reported as a
    *     crash
-   * @param starts whether a start is waiting for the stops to complete. It must wait, because a
-   *     pending stop would stop the new server
+   * @param starts whether a start is waiting for the stops to complete. The start must wait,
+   *     because a pending stop would otherwise stop the new server
    */
   private record Stage(int ends, boolean asked, boolean starts) {
     Stage ending() {

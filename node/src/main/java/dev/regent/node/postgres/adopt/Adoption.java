@@ -63,7 +63,8 @@ public final class Adoption {
     int majorVersion = folder.binariesMajorVersion();
     configuration.generate(data, majorVersion, ControlFile.of(data).limits());
     AdoptionMark mark = new AdoptionMark(data);
-    // If undo statements exist, an interrupted adoption has already changed the roles.
+    // The undo statements are recorded only once. If they already exist, an interrupted adoption
+    // may have changed the roles, so the original state can no longer be read from the database.
     if (mark.undo().isEmpty()) {
       mark.undoBy(rolesAndDatabases.undoing(data));
     }

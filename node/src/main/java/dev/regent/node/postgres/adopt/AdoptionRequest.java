@@ -279,8 +279,8 @@ public final class AdoptionRequest {
 
   /**
    * Durably marks the directory for adoption. A backup still contains the copy id of the server
-   * that it was taken from (S4). That id is deleted first, because the node ignores the mark in a
-   * directory that has a copy id.
+   * that it was taken from (S4). This method deletes that copy id first, because the node does not
+   * adopt a directory that has a copy id, even if the directory is marked.
    */
   public void mark() throws IOException {
     if (BackupLabel.isIn(folder.data)) {

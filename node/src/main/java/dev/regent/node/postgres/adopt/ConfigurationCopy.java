@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
  * rejects are recorded and removed from the copy, so that the other lines can still be read.
  */
 final class ConfigurationCopy implements AutoCloseable {
-  /** Overrides a message locale that may not be installed. Regent always uses English messages. */
+  /**
+   * Overrides {@code lc_messages}, because the locale that the database uses for it may not be
+   * installed here. Regent always uses English messages.
+   */
   private static final String MESSAGES = "\nlc_messages = 'C'\n";
 
   /** Matches PostgreSQL's error for a syntax error or an invalid value. */

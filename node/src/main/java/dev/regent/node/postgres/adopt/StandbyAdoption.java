@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
  * Adopts the data directory of an existing standby, or a base backup, in place as this member's
  * data directory. The directory must have been marked by {@code regent adopt}.
  *
- * <p>The missing WAL is fetched from the primary and replayed first. That WAL creates Regent's
- * roles, which the node needs to log in: the primary created them after the standby was stopped.
- * The server cannot stream that WAL itself, because it always starts without an upstream (S5).
+ * <p>The node can log in only after Regent's roles exist in the directory. The primary created
+ * those roles after the standby was stopped, so this class first fetches the missing WAL from the
+ * primary and replays it. The server cannot stream that WAL itself, because it always starts
+ * without an upstream (S5).
  */
 public final class StandbyAdoption {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyAdoption.class);

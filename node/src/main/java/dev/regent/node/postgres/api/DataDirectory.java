@@ -35,7 +35,8 @@ public sealed interface DataDirectory {
   /**
    * A database that Regent did not create, marked for adoption.
    *
-   * @param standbys whether it is a standby or a base backup, as opposed to a primary
+   * @param standbys true for the directory of a standby or a base backup; false for that of a
+   *     primary
    * @param past the LSN at which each timeline after the first began
    */
   record Adoptable(String systemId, boolean standbys, Map<Integer, Lsn> past)

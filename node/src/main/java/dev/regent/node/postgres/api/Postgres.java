@@ -39,9 +39,9 @@ public interface Postgres {
   CompletionStage<Void> refuseForeignServer();
 
   /**
-   * Reports what the data directory contains. First cleans up after an earlier run of this node:
-   * stops a server that is still running, and completes or undoes an interrupted replacement of the
-   * directory by a clone.
+   * Reports what the data directory contains. First cleans up after an earlier run of this node, in
+   * two steps. It stops a server that is still running. If a clone was interrupted while it was
+   * replacing the data directory, it completes or undoes that replacement.
    */
   CompletionStage<DataDirectory> inspect();
 
@@ -67,8 +67,8 @@ public interface Postgres {
    * it gets a new copy id and replaces the data directory. Uses {@code pg_basebackup}, or SQL if
    * that program is not installed. The local server must be stopped.
    *
-   * <p>If the data directory is a standby's, is marked for adoption and matches the source's
-   * history, it is adopted instead.
+   * <p>If a standby's data directory is marked for adoption, and its timeline history matches the
+   * source's, that directory is adopted and nothing is cloned.
    */
   CompletionStage<DataDirectory.Present> cloneFrom(Upstream source);
 
@@ -134,19 +134,19 @@ public interface Postgres {
   Optional<Finding> cloneProblem();
 
   /**
-   * Detaches this standby, then fetches and replays all further WAL that the archive and these
-   * members have (S16). A delayed standby replays the WAL without its delay. Returns the new end of
-   * the WAL.
+   * Detaches this standby from its upstream. Then fetches and replays any WAL that this standby
+   * lacks from the archive and from the given members (S16). A delayed standby replays the WAL
+   * without its delay. Returns the new end of the WAL.
    */
   CompletionStage<Position> fetchWal(List<Upstream> members);
 
   /**
-   * Saves the local WAL that is not part of the cluster's timeline history, if that WAL contains a
-   * commit (S16).
+   * Saves the local WAL that has diverged from the cluster's timeline history, if that WAL contains
+   * a commit (S16).
    *
-   * @param recorded the LSN at which each timeline in the cluster state begins
-   * @param reason why the commits may have been acknowledged, worded to follow "because" in a
-   *     message
+   * @param recorded the LSN at which each timeline in the cluster state begins, by timeline number
+   * @param reason why that WAL may contain acknowledged commits. A message to the operator quotes
+   *     this text after the word "because"
    */
   CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason);
 
@@ -207,9 +207,10 @@ public interface Postgres {
   CompletionStage<Position> detach();
 
   /**
-   * Sets {@code synchronous_standby_names}. The result completes once commits wait for the new list
-   * (S7). Its value is an LSN that was read after that moment, or {@link Lsn#ZERO} on a standby. A
-   * database login is needed only on a primary whose previous list was empty.
+   * Sets {@code synchronous_standby_names}. The result completes once commits wait for the standbys
+   * in the new list (S7). On a primary, its value is the end of the WAL, read after the new list
+   * took effect. On a standby, its value is {@link Lsn#ZERO}. A database login is needed only on a
+   * primary whose previous list was empty.
    */
   CompletionStage<Lsn> setSyncStandbys(InSyncSet list);
 
@@ -246,8 +247,8 @@ public interface Postgres {
 
   /**
    * Resumes ({@code true}) or suspends ({@code false}) the subscriptions and other background
-   * workers of a primary. They can write data, but a fence cannot block them. This method does not
-   * block.
+   * workers of a primary. These workers can write data, but the fence cannot block them, because
+   * they run inside the server. This method returns without waiting.
    */
   void admitInside(boolean clients);
 
@@ -289,8 +290,9 @@ public interface Postgres {
   CompletionStage<Health> probe();
 
   /**
-   * Finds data in the running primary that Regent's guarantees do not cover; empty in recovery. May
-   * be called once a minute.
+   * Finds data in the running primary that Regent's guarantees do not cover, such as unlogged
+   * tables. Also reports other problems that need an operator, such as damaged pages or a missing
+   * locale. May be called once a minute.
    */
   CompletionStage<List<Finding>> caveats();
 
@@ -339,9 +341,10 @@ public interface Postgres {
   CompletionStage<List<PendingSetting>> configure(PostgresSettings settings);
 
   /**
-   * Prepares a standby for {@code remote_write} by recording in its data directory that it may
-   * acknowledge WAL that it has not flushed (S4). This is recorded now, and again whenever the
-   * standby begins to stream.
+   * Prepares a standby for {@code remote_write}. Records in the data directory that this standby
+   * may acknowledge WAL before flushing it, so that Regent knows after a reboot that acknowledged
+   * WAL may be lost (S4). The fact is recorded now, and again whenever the standby begins to
+   * stream.
    */
   CompletionStage<Void> confirmFromMemory();
 

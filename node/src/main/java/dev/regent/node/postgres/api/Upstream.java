@@ -7,7 +7,7 @@ import dev.regent.protocol.values.MemberId;
  * the local server.
  *
  * @param reservedPorts whether that server connects from reserved source ports (below 1024). If so,
- *     all other connections from its machine count as client connections
+ *     a connection from any other port of its machine counts as a client connection
  * @param remote whether that server is in another site
  */
 public record Upstream(

@@ -27,7 +27,7 @@ public record WalUsage(
    *
    * @param kind {@code session}, {@code prepared_transaction} or {@code slot}
    * @param name the role of the sessions or prepared transactions, or the name of the slot
-   * @param age the age of its oldest xmin, in transactions
+   * @param age the age of the holder's oldest xmin, in transactions
    */
   public record Holder(String kind, String name, long age) {}
 
@@ -57,7 +57,7 @@ public record WalUsage(
    * @param waiting how many complete segments are not archived yet
    * @param backupSeconds when the last backup ended, by the clock of the primary at that time; 0 if
    *     never
-   * @param gapless whether a new primary archives what the old one could not archive
+   * @param gapless whether a new primary archives the WAL that the old primary had not archived yet
    */
   public record Archive(
       double lastSeconds,

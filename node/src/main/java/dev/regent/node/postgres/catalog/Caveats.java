@@ -42,8 +42,8 @@ public final class Caveats {
       List<CommitLevels.Setting> levels, String unreadableLines, String closedDatabases) {}
 
   /**
-   * Checks the running server. Returns nothing on a standby, because the primary reports the same
-   * findings.
+   * Checks the running server. Returns an empty list on a standby, because the primary reports the
+   * same findings.
    */
   public List<Finding> now() throws SQLException, IOException, InterruptedException {
     Optional<Catalog> catalog =

@@ -35,7 +35,8 @@ public final class CommitLevels {
 
   /**
    * Finds the setting in the raw bytes of a row. The pattern lists the possible values instead of
-   * matching any word, because the byte after the value may look like a letter.
+   * matching any word, because the value has no terminator in the row, and the byte after it may
+   * look like a letter.
    */
   private static final Pattern WRITTEN =
       Pattern.compile(

@@ -18,7 +18,10 @@ import java.util.List;
 public final class MissingLocales {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Selects one database for each locale, except the locale of the current database. */
+  /**
+   * Selects one database for each locale in use. The locale of the current database is left out,
+   * because this session proves that it is installed.
+   */
   private static final String ONE_OF_EACH =
       """
       select min(datname), datcollate from pg_database

@@ -81,9 +81,12 @@ public final class ArchiveCommand {
 
   /**
    * Wraps the operator's {@code archive_command} so that archiving is idempotent, because a new
-   * primary may archive a file for the second time. Archiving such a file succeeds if the archive
-   * already has it with the same content. An empty history file never replaces a file in the
-   * archive. Returns empty unless both {@code archive_command} and {@code restore_command} are set.
+   * primary may archive a file for the second time. If the operator's command fails, the wrapper
+   * fetches the file with {@code restore_command}, and succeeds if the archived file has the same
+   * content. An empty history file only reserves a timeline number, so it never replaces a file in
+   * the archive.
+   *
+   * <p>Returns empty unless both {@code archive_command} and {@code restore_command} are set.
    *
    * @throws IllegalArgumentException if a setting contains a shell comment, which would hide the
    *     rest of the wrapper
@@ -114,8 +117,11 @@ public final class ArchiveCommand {
 
   /**
    * Returns the wrapped {@code archive_command} to give to PostgreSQL. Returns empty if the
-   * operator's setting is used without a wrapper. PostgreSQL 15 truncates a long command, so it
-   * gets the most complete wrapper that fits.
+   * operator's setting is used without a wrapper.
+   *
+   * <p>The full wrapper makes archiving idempotent and captures the command's output. PostgreSQL 15
+   * truncates a long command. If the full wrapper is too long for that version, a wrapper with only
+   * one of the two features is used, preferably the idempotent one.
    */
   static Optional<String> forServer(Map<String, String> own, int majorVersion) {
     Optional<String> capturingOnly =

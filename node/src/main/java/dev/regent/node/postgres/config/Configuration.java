@@ -39,8 +39,8 @@ public final class Configuration {
   public static final String READING = "regent.reading";
 
   /**
-   * The setting that tells a standby whether the primary may use {@code remote_write}, so that
-   * commits rely on WAL that the standby has not flushed to disk yet (S4).
+   * The setting that tells a standby whether the primary may use {@code remote_write}. At that
+   * level, a commit is acknowledged before the standby has flushed its WAL to disk (S4).
    */
   public static final String FROM_MEMORY = "regent.from_memory";
 
@@ -61,8 +61,8 @@ public final class Configuration {
   private volatile String setAside = "";
 
   /**
-   * Whether {@code remote_write} is in effect. It takes effect only after every standby has
-   * recorded on disk that it confirms commits before flushing them.
+   * Whether {@code remote_write} is in effect. The level takes effect only after every standby has
+   * recorded in its data directory that it may confirm commits before flushing them.
    */
   private volatile boolean reliesOnMemory;
 
@@ -81,7 +81,10 @@ public final class Configuration {
   /** Whether the server turns on logical decoding when the first logical slot is created. */
   private volatile boolean decodesOnDemand;
 
-  /** Whether the server was started with {@code hot_standby = off}, to lower its limits. */
+  /**
+   * Whether the server was started with {@code hot_standby = off}, so that it can use a lower
+   * {@code max_connections} or related limit than its primary.
+   */
   private volatile boolean withoutHotStandby;
 
   private volatile List<Upstream> peers;
@@ -191,9 +194,11 @@ public final class Configuration {
   /**
    * Writes the same configuration files, for a start with or without hot standby.
    *
-   * @param lowerLimits whether the server uses the configured {@code max_connections} and related
-   *     limits even if they are lower than the values passed to this method. The server then
-   *     accepts no connections until it is promoted
+   * @param limits the minimum values of {@code max_connections} and the related settings for a hot
+   *     standby, from {@code pg_control}
+   * @param lowerLimits whether the server uses the configured values even if they are below
+   *     {@code limits}. The server then runs without hot standby, and accepts no connections until
+   *     it is promoted
    */
   public void generate(
       Path directory, int majorVersion, Map<String, Integer> limits, boolean lowerLimits)
@@ -347,9 +352,10 @@ public final class Configuration {
   }
 
   /**
-   * Whether this standby synchronizes failover slots. Synchronization needs {@code
-   * hot_standby_feedback}, so with {@code wal_level = replica} it is enabled only while failover
-   * slots exist.
+   * Whether this standby should synchronize failover slots. Synchronization needs
+   * {@code hot_standby_feedback}, which holds back vacuum on the primary. So with {@code wal_level
+   * = replica} (PostgreSQL 19 and later), synchronization is enabled only while failover slots
+   * exist.
    */
   public boolean synchronizesSlots(boolean slotsExist) {
     return (copiesSlots || (decodesOnDemand && slotsExist))
@@ -415,9 +421,9 @@ public final class Configuration {
 
   /**
    * Sets {@code wal_retrieve_retry_interval} on a primary to PostgreSQL's default, unless the
-   * operator has configured a value. A primary waits this long before it retries a failed
-   * subscription, and the value that Regent uses for standbys is far too short for that. The next
-   * start restores the value for standbys.
+   * operator has configured a value. On a primary, this setting is the delay before a failed
+   * subscription is retried. The 100 ms that Regent uses on standbys would retry it far too often.
+   * The next start restores the 100 ms.
    *
    * @param isPrimary whether the server is still the primary. It is checked under the lock, so that
    *     a server that was just restarted as a standby is not affected

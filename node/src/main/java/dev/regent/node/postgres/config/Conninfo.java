@@ -17,8 +17,8 @@ public final class Conninfo {
           + " tcp_user_timeout=3000 gssencmode=disable";
 
   /**
-   * Sets how long the WAL sender waits for an unresponsive member. Logical subscribers keep the
-   * server's own {@code wal_sender_timeout}.
+   * Sets how long the WAL sender waits for an unresponsive member. The timeout is set per
+   * connection, so that logical subscribers keep the server's own {@code wal_sender_timeout}.
    */
   private static final String SENDER = " options='-c wal_sender_timeout=4s'";
 
@@ -46,16 +46,17 @@ public final class Conninfo {
   /**
    * Returns the TLS parameters that verify the other server; empty without TLS.
    *
-   * <p>A member's certificate is verified against the cluster's CA. An operator's own certificate
-   * is not issued by that CA. In that case SCRAM channel binding is required instead, with which
-   * the server proves that it knows the role's password verifier.
+   * <p>If the server presents its member's certificate, that certificate is verified against the
+   * cluster's CA. If the server presents the operator's own certificate, which that CA did not
+   * issue, SCRAM channel binding is required instead. With channel binding, the server proves that
+   * it knows the role's password verifier.
    */
   public String encryption() {
     if (!tls.enabled()) {
       return "";
     }
-    // libpq verifies the certificate whenever the sslrootcert file exists. To prevent that,
-    // /dev/null/none names a file that cannot exist.
+    // libpq verifies the certificate whenever the sslrootcert file exists, even with
+    // sslmode=require. To prevent that verification, sslrootcert names a file that cannot exist.
     return hasOperatorCertificate.getAsBoolean()
         ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
         : " sslmode=verify-full sslrootcert="

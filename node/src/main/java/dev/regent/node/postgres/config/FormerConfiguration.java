@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * The configuration files that a data directory had before Regent adopted it. They are saved in the
- * subdirectory {@code regent.adopted}, also in every clone, because some of their settings stay in
- * effect.
+ * subdirectory {@code regent.adopted}. Every clone also has that subdirectory, because some of the
+ * original settings stay in effect.
  */
 public final class FormerConfiguration {
   public static final String FOLDER = "regent.adopted";
@@ -167,7 +167,10 @@ public final class FormerConfiguration {
     return new String(Files.readAllBytes(file), BYTE_PRESERVING_CHARSET);
   }
 
-  /** Encodes new text for {@link #write}. */
+  /**
+   * Converts text for {@link #write}, so that the text is written as UTF-8. Each character of the
+   * result stands for one byte.
+   */
   static String bytes(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), BYTE_PRESERVING_CHARSET);
   }

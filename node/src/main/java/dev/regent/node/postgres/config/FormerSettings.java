@@ -36,8 +36,8 @@ public final class FormerSettings {
   public static final String PRELOADED = "shared_preload_libraries";
 
   /**
-   * Regent overrides these settings without reporting it, because the files only move into the data
-   * directory.
+   * Regent overrides these settings without telling the operator, because the only change is that
+   * the two files are now in the data directory.
    */
   private static final Set<String> PLACES = Set.of("hba_file", "ident_file");
 

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Interprets those of the operator's {@code hba} lines that concern roles whose logins Regent
- * restricts.
+ * Interprets the operator's {@code hba} lines, to find those that concern logins that Regent
+ * restricts: the superuser, Regent's own roles, and physical replication.
  */
 final class HbaLines {
   private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|[^\\s\"])++");
@@ -42,11 +42,11 @@ final class HbaLines {
 
   /**
    * Selects the operator's lines that apply to the role {@code postgres}, and rewrites them to
-   * match only that role. They are placed before Regent's own rules for the role.
+   * match only that role. The selected lines are placed before Regent's own rules for the role.
    *
    * <p>A line admits {@code postgres} only if it names the role explicitly; a line for {@code all}
-   * never admits it. A preceding line that rejects {@code all} is selected too, because PostgreSQL
-   * uses the first matching line.
+   * never admits it. If a line that rejects {@code all} comes before a selected line, it is
+   * selected too. PostgreSQL uses the first matching line, so the rejection must still come first.
    */
   static List<String> forSuperuser(List<String> lines) {
     List<String> selected = new ArrayList<>();

@@ -63,7 +63,8 @@ public final class HostAuthentication {
    * @param address its IP address. A host name is not used, because PostgreSQL would need a reverse
    *     DNS lookup
    * @param membersOnly whether {@code pg_hba.conf} must reject clients from this address. That is
-   *     necessary if the firewall always admits all connections from the member's machine
+   *     necessary if the member does not connect from reserved ports. The firewall then admits all
+   *     connections from the member's machine, and cannot block the clients there
    */
   public record Peer(String address, boolean membersOnly) {}
 

@@ -133,8 +133,8 @@ public final class OfflineSettings {
    * @throws PostgresException with PostgreSQL's error message
    */
   public void requireCertificate() throws IOException, InterruptedException {
-    // Asking for this setting tests the certificate, because PostgreSQL initializes SSL before it
-    // computes the value.
+    // Reading shared_memory_size tests the certificate, because PostgreSQL initializes SSL before
+    // it computes that value.
     ask(
         "shared_memory_size",
         List.of("ssl_ca_file=", "ssl_crl_file=", "ssl_crl_dir=", "ssl_dh_params_file="));

@@ -72,9 +72,13 @@ public record RuntimeSettings(
    * <p>{@code wal_receiver_timeout} is set only while streaming, so that subscriptions on a primary
    * keep the server's default.
    *
-   * <p>Slot synchronization is enabled only while logical decoding is possible, because PostgreSQL
-   * would not start otherwise. A delayed standby synchronizes no slots. Synchronization needs
-   * {@code hot_standby_feedback}, which would hold back vacuum on the primary for the whole delay.
+   * <p>Slot synchronization is enabled only if {@code primary_conninfo} names a database. That is
+   * the case only while logical decoding is possible, because PostgreSQL would not start with slot
+   * synchronization otherwise.
+   *
+   * <p>A delayed standby synchronizes no slots, because synchronization needs
+   * {@code hot_standby_feedback}. That feedback would hold back vacuum on the primary for the whole
+   * delay.
    */
   String render() {
     return HEADER

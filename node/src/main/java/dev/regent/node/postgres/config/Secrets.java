@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the roles' passwords from the secrets directory. The passwords of {@code replicator} and
- * {@code rewind} are also written to a libpq password file next to the data directory, which only
- * its owner can read. They are stored nowhere else. If the secrets directory is lost, a running
+ * {@code rewind} are also written to a libpq password file next to the data directory, and nowhere
+ * else. Only the owner of that file can read it. If the secrets directory is lost, a running
  * cluster continues with the password file.
  */
 public final class Secrets {

@@ -38,8 +38,9 @@ final class ServerSettings {
   private static final String SLOT_CAP = "max_slot_wal_keep_size";
 
   /**
-   * The limits that clients and members share. PostgreSQL cannot reserve slots or WAL senders, so
-   * Regent adds {@code OF_MEMBERS} to the operator's value, or to PostgreSQL's default if the
+   * The limits that clients and members share. PostgreSQL cannot reserve replication slots or WAL
+   * senders for a role, so Regent raises each limit by {@code OF_MEMBERS} to make space for the
+   * members. It adds that number to the operator's value, or to PostgreSQL's default if the
    * operator has set none.
    */
   private static final List<String> SHARED = List.of("max_replication_slots", "max_wal_senders");
@@ -128,8 +129,10 @@ final class ServerSettings {
 
   /**
    * Throws an {@link IllegalArgumentException} that names the first setting that cannot be used.
-   * Without a firewall, {@code logging_collector} is rejected as well: Regent must then recognize
-   * client sessions among PostgreSQL's processes, and that setting adds another process.
+   *
+   * <p>With {@code fence.kind = process}, {@code logging_collector} is rejected as well. That fence
+   * has no firewall, and must tell client sessions from PostgreSQL's other processes. The log
+   * collector would be one more process to tell apart.
    */
   static void check(PostgresSettings settings) {
     settings.own().forEach((name, value) -> check(name, value, settings));
@@ -172,7 +175,7 @@ final class ServerSettings {
     render(text, completed(settings.own()));
     ArchiveCommand.forServer(settings.own(), majorVersion)
         .ifPresent(command -> text.append(RuntimeSettings.line(ArchiveCommand.ARCHIVE, command)));
-    // S5: a standby receives WAL from its upstream only.
+    // restore_command is cleared, so that a standby receives WAL only from its upstream (S5).
     text.append(RuntimeSettings.line(ArchiveCommand.RESTORE, ""));
     Map<String, String> requested = requested(settings, place);
     new TreeMap<>(place.limits()).forEach((name, limit) -> atLeast(text, name, limit, requested));
@@ -264,8 +267,8 @@ final class ServerSettings {
               lines.put("ssl_key_file", certificate.key().toString());
             });
     if (HbaLines.admitPhysicalReplication(settings.clients().lines())) {
-      // Each logged replication command makes Regent check, before streaming begins, that no client
-      // uses a member's application_name (S7).
+      // PostgreSQL then logs each replication command. Each such log line makes Regent check that
+      // no client uses a member's application_name, before that client can begin to stream (S7).
       lines.put("log_replication_commands", "on");
     }
     lines.put(WAL_LEVEL, "replica");
@@ -284,8 +287,9 @@ final class ServerSettings {
       lines.put("reserved_connections", reservedConnections(requested(settings, place)));
     }
     if (majorVersion >= 18) {
-      // Before version 18, max_replication_slots also limited the number of subscriptions. The new
-      // setting gets the same value, because an upgraded server might not start with a lower one.
+      // Before version 18, max_replication_slots also limited the number of subscriptions. In
+      // version 18, max_active_replication_origins does that. It gets the same value, because an
+      // upgraded server might not start with a lower one.
       String slots = lines.get("max_replication_slots");
       lines.put(
           "max_active_replication_origins",
@@ -322,9 +326,9 @@ final class ServerSettings {
   }
 
   /**
-   * Whether pg_cron is loaded and the operator has not set {@code cron.host}. By default pg_cron
-   * logs in at localhost without a password, which {@code pg_hba.conf} does not allow, so it must
-   * use background workers instead.
+   * Whether pg_cron must run its jobs in background workers. That is the case if pg_cron is loaded
+   * and the operator has not set {@code cron.host}. By default, pg_cron logs in at localhost
+   * without a password, which {@code pg_hba.conf} does not allow.
    */
   private static boolean needsCronWorkers(Map<String, String> requested) {
     return !requested.containsKey("cron.host")

@@ -19,8 +19,8 @@ public interface BaseBackup {
   /**
    * The directories that a base backup uses.
    *
-   * @param side the directory that receives the backup. It may contain files from an interrupted
-   *     backup, unless the source has tablespaces
+   * @param side the directory that receives the backup. If the source has no tablespaces, the
+   *     directory may still contain files from an interrupted backup
    * @param old an older data directory whose files may be reused; it need not exist
    * @param tablespaces the local directory of each tablespace, by its path on the source
    * @param wal the directory for the WAL, if the WAL is kept outside the data directory

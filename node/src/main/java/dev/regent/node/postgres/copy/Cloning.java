@@ -177,9 +177,10 @@ public final class Cloning {
   }
 
   /**
-   * Fails if the source is a standby whose last restartpoint is older than the last promotion, even
-   * after a checkpoint. A backup of a standby begins at that restartpoint, so {@link #checkEnd}
-   * would reject the clone, possibly hours later.
+   * Fails early if {@link #checkEnd} would reject the clone, possibly hours later. A backup of a
+   * standby begins at the standby's last restartpoint, which must be on the timeline that the
+   * standby is replaying. If the restartpoint is on an older timeline, this method runs
+   * {@code CHECKPOINT} on the standby, and fails if that does not help.
    */
   private void checkBeginning(Session session, Upstream source) throws SQLException, IOException {
     if (!session.inRecovery()) {
@@ -197,9 +198,9 @@ public final class Cloning {
   }
 
   /**
-   * Fails if the source changed its timeline during the clone, because it followed a new primary.
-   * The clone may then lack WAL. Its server starts without an upstream (S5), and would wait for
-   * that WAL forever.
+   * Fails if the source is a standby that changed its timeline during the clone, because it
+   * followed a new primary. The clone may then lack WAL. A server started from that clone has no
+   * upstream (S5), and would wait for the missing WAL forever.
    */
   private static void checkEnd(Upstream source, Path side)
       throws IOException, InterruptedException {

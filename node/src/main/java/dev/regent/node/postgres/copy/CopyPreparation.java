@@ -30,8 +30,8 @@ public final class CopyPreparation {
 
   /**
    * Deletes the files that belong to the source, and configures the directory as a standby. The
-   * copy id is written last, because an adoption mark requests an adoption only while the directory
-   * has no copy id.
+   * copy id is written last, so that an interrupted adoption is repeated: the node adopts a marked
+   * directory only while it has no copy id.
    */
   public void adapt(Path side, Copy copy) throws IOException, InterruptedException {
     int major = folder.checkVersion(side);

@@ -101,7 +101,8 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
     long end = from;
     for (int at = 0; at + DIGEST <= theirs.length; at += DIGEST) {
       boolean same = Arrays.equals(theirs, at, at + DIGEST, here, at, at + DIGEST);
-      // After the source was truncated, both chunks may be empty and lie beyond the older file.
+      // If the source file was truncated, both chunks may be empty, and the offset may lie beyond
+      // the end of the older file. The length is then 0.
       long length = same ? Math.clamp(older.size() - end, 0, CHUNK) : send(path, end, file);
       if (same && damaged.get(at / DIGEST)) {
         pages.note(path); // The page is damaged on the source as well.

@@ -42,7 +42,7 @@ public final class FinalArchiving {
 
   /**
    * Archives the files. Failures are only logged. The files are not marked as archived, because
-   * PostgreSQL would remove them and pg_rewind may need them.
+   * PostgreSQL would then remove them, and {@code pg_rewind} may still need them.
    */
   public void run() throws IOException, InterruptedException {
     List<String> waiting = status.waiting();

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 
 /**
  * The failover slots of a former primary (PostgreSQL 17 and later). {@code pg_rewind} deletes all
- * slots, including those that were created too late to be synchronized to a standby. This class
- * restores them, so that their consumers can continue when this member is the primary again.
+ * slots, including those that the new primary lacks because they were created too late to be
+ * synchronized. This class restores such slots after the rewind, so that their consumers can
+ * continue when this member is the primary again.
  */
 final class FormerSlots {
   private static final String FOLDER = "pg_replslot";

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * Finds damaged pages in the files of tables, as {@code pg_basebackup} does. Pages that were
- * written since the backup began are not checked: they may be incomplete, and are restored from
- * WAL.
+ * written since the backup began are not checked: they may have been read while they were being
+ * written, and WAL replay restores them.
  */
 final class PageChecksums {
   private static final int PAGE = 8192;

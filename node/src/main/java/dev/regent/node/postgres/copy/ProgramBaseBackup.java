@@ -111,9 +111,9 @@ public final class ProgramBaseBackup implements BaseBackup {
   }
 
   /**
-   * Fetches the remaining WAL for a backup that contains damaged pages. If it finds such pages,
-   * {@code pg_basebackup} exits after it has copied all files, but before it has fetched the last
-   * WAL. The backup is used anyway, because a standby is especially important when the primary is
+   * Fetches the remaining WAL for a backup that contains damaged pages. When {@code pg_basebackup}
+   * finds such pages, it still copies all files, but exits before it has fetched the last WAL.
+   * Regent uses the backup anyway, because a standby is especially important when the primary is
    * damaged.
    */
   private void complete(Upstream source, Place to, String name)

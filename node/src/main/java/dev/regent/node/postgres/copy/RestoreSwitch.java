@@ -33,8 +33,9 @@ public final class RestoreSwitch {
   }
 
   /**
-   * Checks the restored database, and marks it with the system identifier of the database from
-   * before the restore. The members keep that older database, so that the restore can be undone.
+   * Checks the restored database, and writes a {@link RestoreMark} into it. The mark contains the
+   * system identifier of the database from before the restore. Each member keeps its data directory
+   * of that older database, so that the restore can be undone.
    */
   public void prepare(String systemId, String keptSystemId)
       throws IOException, InterruptedException {

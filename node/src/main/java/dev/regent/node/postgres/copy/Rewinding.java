@@ -125,10 +125,10 @@ public final class Rewinding {
   }
 
   /**
-   * Moves the data directory aside, so that it cannot be started during the rewind, and deletes its
-   * signal files. Without those files, {@code pg_rewind} first runs a complete crash recovery,
-   * which writes a checkpoint at the end of the WAL. Without that checkpoint, {@code pg_rewind}
-   * might overlook WAL of a server that was stopped in recovery.
+   * Moves the data directory aside, so that it cannot be started during the rewind. Also deletes
+   * {@code standby.signal} and {@code recovery.signal}, so that {@code pg_rewind} first runs a
+   * complete crash recovery. That recovery writes a checkpoint at the end of the WAL. Without the
+   * checkpoint, {@code pg_rewind} might overlook some WAL of a server that was stopped in recovery.
    */
   private Path moveAside() throws IOException {
     Path side = folder.side.moveAsideForRewind();

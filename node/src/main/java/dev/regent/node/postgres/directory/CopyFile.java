@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file that stores a data directory's copy id (S4). If the standby acknowledges WAL before
- * flushing it ({@code remote_write}), the file also stores the machine's boot id.
+ * flushing it ({@code remote_write}), the file also stores the machine's boot id. A different boot
+ * id later shows that the machine has rebooted, so that acknowledged WAL may be lost.
  */
 public final class CopyFile {
   public static final String NAME = "regent.copy";
@@ -93,8 +94,8 @@ public final class CopyFile {
 
   /**
    * Records the boot id if the standby acknowledges unflushed WAL. Must be called each time before
-   * the standby begins to stream, but after PostgreSQL has started, because startup flushes all
-   * earlier WAL.
+   * the standby begins to stream. Must not be called before PostgreSQL has started, because WAL
+   * that was received earlier is certain to be on disk only after the start has flushed it.
    *
    * @param fromMemory whether the standby acknowledges WAL that is not on disk yet
    */

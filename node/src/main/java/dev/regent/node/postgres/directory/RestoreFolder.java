@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * The directory {@code <data>.restore}, in which {@code regent restore} prepares a database next to
- * the live data directory. The node only moves the finished database out of this directory. It
- * deletes nothing else there.
+ * the live data directory. The node itself only moves the finished database out of this directory.
+ * Its cleanup never deletes an unfinished restore.
  */
 public final class RestoreFolder {
   /** Whether this member is to create a new cluster from a restored backup. */
@@ -116,8 +116,9 @@ public final class RestoreFolder {
       var unused = work.resolve(Tablespaces.FOLDER).toFile().setWritable(true);
       Durable.deleteTree(work);
     }
-    // Only the list is deleted here. If no restored directory was left, the node has already moved
-    // it into place, and the listed tablespaces are in use.
+    // This deletes the list of tablespace folders, but not the folders. If there was no restored
+    // directory to delete, the node has already made it the data directory, and the listed folders
+    // are in use.
     tablespaces.forget();
   }
 }

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 
 /**
  * The file that marks a database as the result of {@code regent restore}. It contains the system
- * identifier of the database from before the restore. A clone copies the file too, so each standby
- * can tell whether to keep the old data directory that its clone replaces.
+ * identifier of the database from before the restore. A clone includes the file. When the clone
+ * replaces a standby's data directory, the standby keeps the old directory if it has that system
+ * identifier.
  */
 public final class RestoreMark {
   public static final String NAME = "regent.restored";

@@ -46,15 +46,16 @@ public final class SideFolder {
    */
   private final Path replaced;
 
-  /** Whether the next cleanup skips {@link #replaced}. */
+  /** Whether the next call of {@link #clearOwn} keeps {@link #replaced} instead of deleting it. */
   private volatile boolean postponed;
 
   /** When {@link #restore} last ran. It runs before each start of PostgreSQL. */
   private volatile long restoredAt = System.nanoTime();
 
   /**
-   * Held while the data directory is moved. Also held while a replaced copy is deleted, because the
-   * deletion reads the data directory to find out which files both share.
+   * The lock that is held while the data directory is moved, and while a replaced directory is
+   * deleted. The two must not overlap, because the deletion reads the data directory to find out
+   * which tablespace and WAL folders are still in use.
    */
   private final ReentrantLock moving = new ReentrantLock();
 
@@ -212,8 +213,9 @@ public final class SideFolder {
   }
 
   /**
-   * Deletes the directory whose deletion was postponed, unless another thread is already deleting
-   * or moving directories. Call this only while the local server is running.
+   * Deletes the replaced directory whose deletion was postponed, unless another thread is already
+   * deleting or moving directories. Also deletes an interrupted clone that is too old or cannot be
+   * resumed. Call this only while the local server is running.
    */
   public void deleteReplaced() throws IOException {
     boolean expired = System.nanoTime() - restoredAt > CLONE_RETENTION.toNanos();
@@ -341,8 +343,8 @@ public final class SideFolder {
    * the disk is not kept, because PostgreSQL could not start in the old data directory.
    *
    * <p>A clone copies {@code pg_control} last, so a folder that contains this file is not an
-   * interrupted clone. It may be the output of an upgrade, which shares its files with the data
-   * directory.
+   * interrupted clone. Such a folder may be the output of {@code pg_upgrade --link}. A clone must
+   * not write to those files, because they are hard links to the files of the data directory.
    */
   private boolean isCloneResumable() throws IOException {
     return Files.isDirectory(clone)

@@ -41,9 +41,9 @@ public final class Tablespaces {
           + " where pg_tablespace_location(oid) like '/%'";
 
   /**
-   * The file that lists the tablespace folders that a clone may have created. Without the list, the
-   * folders of an interrupted clone could not be found, because {@code pg_tblspc} links to them
-   * only when the clone is complete.
+   * The file that lists the tablespace folders that a clone may have created. The list is needed to
+   * find the folders of an interrupted clone, because the clone's {@code pg_tblspc} gets its links
+   * to those folders only when the clone is complete.
    */
   private final Path list;
 
@@ -186,8 +186,9 @@ public final class Tablespaces {
   }
 
   /**
-   * Deletes a copy and its tablespaces, except for files that {@code other} also uses. After an
-   * upgrade, both copies have a version-specific folder in the same tablespace.
+   * Deletes the data directory {@code copy} and its tablespaces, except for files that the data
+   * directory {@code other} also uses. After an upgrade, the old and the new directory use the same
+   * tablespace location, each with a folder for its own major version.
    */
   static void deleteWithCopy(Path copy, Path other) throws IOException {
     Path version = copy.resolve(VERSION);

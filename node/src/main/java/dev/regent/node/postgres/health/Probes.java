@@ -73,7 +73,10 @@ public final class Probes {
     this.secondSession = new SessionCheck(sessions);
   }
 
-  /** Probes the server. Takes at most three times the deadline. Concurrent calls wait in turn. */
+  /**
+   * Probes the server. Takes at most four times the deadline: once each for a new connection, two
+   * sessions and a test write. Concurrent calls run one after the other.
+   */
   public Health probe() throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -166,9 +169,9 @@ public final class Probes {
   }
 
   /**
-   * Whether one of this node's sessions is waiting for a lock, which shows that the server itself
-   * works. A standby can hold such a lock until its promotion, if it replayed the lock from a
-   * primary that then failed.
+   * Whether one of this node's sessions is waiting for a lock. If so, the server itself works,
+   * although the session does not answer. On a standby such a wait can last until the promotion:
+   * the standby may have replayed a lock from a primary that failed before releasing it.
    */
   private boolean waitsForLock() {
     return postmaster.titles().stream().anyMatch(title -> WAITS.matcher(title).matches());

@@ -61,8 +61,8 @@ final class SessionCheck {
   }
 
   /**
-   * Whether the session answers before the deadline. If an earlier query is still unanswered, it
-   * gets no additional time.
+   * Whether the session answers before the deadline. If the query of an earlier call is still
+   * unanswered, this method returns false without waiting again.
    *
    * @throws PostgresException with the server's reason if it refuses a session
    */

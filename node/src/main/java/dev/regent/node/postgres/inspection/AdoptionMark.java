@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file that marks a data directory for adoption. The file stays until the first promotion
- * begins, because until then no client can have written and the adoption can be undone. Once the
- * directory has a copy id, the file no longer triggers an adoption, and only stores the undo
- * statements.
+ * The file that marks a data directory for adoption. Once the directory has a copy id, the file no
+ * longer triggers an adoption, and only stores the SQL statements that undo the adoption.
+ *
+ * <p>The adoption can be undone as long as the file exists. So the file is removed before clients
+ * can depend on the directory: when the first promotion begins, or when a standby first follows a
+ * primary.
  */
 public final class AdoptionMark {
   public static final String NAME = "regent.adopt";

@@ -85,7 +85,10 @@ public final class Inspection {
     return new AdoptionMark(data).isSet() && folder.copyFile().read().isEmpty();
   }
 
-  /** Whether the adoption has begun. Files from a backup of an adopted directory do not count. */
+  /**
+   * Whether the adoption has begun. The saved original configuration does not prove that in a base
+   * backup, because the backup may have copied it from a directory that was adopted earlier.
+   */
   public boolean isBegun() {
     return Replay.isIn(data) || (new FormerConfiguration(data).isKept() && !BackupLabel.isIn(data));
   }

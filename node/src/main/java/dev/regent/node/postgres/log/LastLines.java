@@ -55,7 +55,10 @@ public final class LastLines {
     return String.join("; ", reasons.isEmpty() ? lines : reasons);
   }
 
-  /** The message before the last line, with its detail if it has one. */
+  /**
+   * Returns the two lines before the last line, which are normally an error and its detail. A line
+   * that only reports SIGHUP is left out.
+   */
   public synchronized String beforeLast() {
     return lines.stream()
         .skip(Math.max(0, lines.size() - 3))

@@ -8,8 +8,8 @@ import java.util.Set;
 /**
  * Suppresses repeated log messages of a standby that cannot stream. Such a standby retries ten
  * times a second, and its messages would push everything else out of a log of limited size. Each
- * message is passed on once every five seconds, which is PostgreSQL's default retry interval. Not
- * thread-safe.
+ * distinct message is logged only once every five seconds, which is PostgreSQL's default retry
+ * interval. Not thread-safe.
  */
 public final class RetryMessages {
   private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Checks that the postmaster can still start new processes. It opens a connection like a client and
- * closes it before authentication. So too many connections, a rejected login or a locked catalog do
- * not make the check fail.
+ * closes it before authentication. The check therefore still succeeds if {@code max_connections} is
+ * reached, logins are rejected or a catalog is locked.
  */
 public final class ConnectionCheck {
   /** PostgreSQL's SSLRequest, which a server answers with one byte before any authentication. */

@@ -21,8 +21,8 @@ public final class Initdb {
   private static final int BUILTIN_LOCALE_SINCE = 17;
 
   /**
-   * The size of a WAL segment. Small, because a promotion writes a complete segment while clients
-   * wait.
+   * The size of a WAL segment. It is smaller than PostgreSQL's default of 16 MB, because a
+   * promotion writes a complete segment while clients wait.
    */
   private static final int WAL_SEGMENT_MEGABYTES = 4;
 

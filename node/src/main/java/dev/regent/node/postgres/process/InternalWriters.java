@@ -42,8 +42,8 @@ public final class InternalWriters {
   /**
    * Creates an instance that watches the server's child processes.
    *
-   * @param own tests whether a local session may belong to this node. The role name alone does not
-   *     show that, because the node sometimes has to log in with an administrator's role
+   * @param own tests whether a local session may belong to this node. The role name is not enough
+   *     to tell, because the node sometimes logs in as {@code postgres}, as administrators do
    */
   public InternalWriters(Supplier<Stream<ProcessHandle>> children, Predicate<ProcessHandle> own) {
     this(children, own, Processes::isStopped);
@@ -140,8 +140,9 @@ public final class InternalWriters {
   }
 
   /**
-   * Sends SIGCONT to every process that was sent SIGSTOP, whatever its state. A process that waits
-   * for disk I/O stops only when the I/O completes, and SIGCONT discards that pending SIGSTOP.
+   * Sends SIGCONT to every process that was sent SIGSTOP, even if the process is not suspended yet.
+   * A process that waits for disk I/O would otherwise stop later, when the I/O completes. SIGCONT
+   * discards that pending SIGSTOP.
    */
   private void resumeWriters(SignalShell signals) throws IOException, InterruptedException {
     for (ProcessHandle child : List.copyOf(signalled)) {

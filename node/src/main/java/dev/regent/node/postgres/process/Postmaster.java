@@ -134,9 +134,11 @@ public final class Postmaster {
   }
 
   /**
-   * Promotes the server like {@code pg_promote}, but without a session: it creates the file {@code
-   * promote} and sends SIGUSR1. That file cannot promote a later server by accident, because no
-   * server can start during this call and PostgreSQL deletes the file at startup.
+   * Promotes the server like {@code pg_promote}, but without a session: it creates the file
+   * {@code promote} and sends SIGUSR1.
+   *
+   * <p>The file cannot promote a later server by accident. No server can start during this call,
+   * and PostgreSQL deletes a leftover file when it starts.
    */
   public synchronized void promote(BooleanSupplier ordered)
       throws IOException, InterruptedException {
@@ -285,9 +287,10 @@ public final class Postmaster {
   }
 
   /**
-   * Terminates connections that have not authenticated. A shutdown waits for them, and behind the
-   * firewall they may never close. Call this only after the shutdown checkpoint: before it, a child
-   * without a title may be a background process that is just starting.
+   * Terminates connections that have not authenticated. A shutdown waits for such connections, and
+   * they may never close while the firewall blocks their clients. They are recognized as child
+   * processes that have not set a process title. Call this only after the shutdown checkpoint,
+   * because until then such a child may also be a background process that is just starting.
    */
   public void terminateUnauthenticated() {
     children()

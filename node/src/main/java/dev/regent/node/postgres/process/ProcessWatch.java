@@ -105,7 +105,8 @@ public final class ProcessWatch {
     }
     boolean works = !now.state().equals("S");
     sleeping = works ? 0 : sleeping + 1;
-    // A waiting process wakes up now and then. That alone does not count as progress.
+    // A waiting process also wakes up now and then. So it counts as working only if two consecutive
+    // samples find it awake and its counters have changed.
     boolean progresses = works && worked && !now.counted().equals(seen.counted());
     if (progresses || !now.at().equals(seen.at())) {
       progressAt = polledAt;

@@ -149,7 +149,10 @@ public final class Processes {
       this.processes = processes;
     }
 
-    /** Whether all these processes have exited. Any server that runs now was then started later. */
+    /**
+     * Whether all these processes have exited. If so, any server that is running now was started
+     * after the suspension.
+     */
     public boolean isOver() {
       return processes.stream().noneMatch(Processes::isAlive);
     }

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes sure that every failover slot is synchronized to this standby within seconds. Once a
- * second, the primary updates the {@link SlotRecord}, and each standby compares that record with
- * its own slots.
+ * second, the primary records the names of its slots in the database ({@link SlotRecord}), and each
+ * standby compares those names with its own slots.
  */
 public final class FailoverSlots {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverSlots.class);

@@ -59,8 +59,8 @@ public final class Impostors {
 
   /**
    * Runs the check in the background, without waiting for the next poll. Call this whenever a WAL
-   * sender logs a line. A client has to send several replication commands before it can confirm any
-   * WAL, and PostgreSQL logs each of them.
+   * sender logs a line. The check then starts before a client can confirm any WAL, because the
+   * client must first send several replication commands, and PostgreSQL logs each of them.
    */
   public void checkNow() {
     if (configuration.admitsPhysicalReplication() && isCheckQueued.compareAndSet(false, true)) {

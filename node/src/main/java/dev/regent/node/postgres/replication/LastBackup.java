@@ -52,8 +52,8 @@ public final class LastBackup {
   public void keep() throws SQLException, IOException, InterruptedException {
     String ended = session.ask(NEWER, Session.Reader::text);
     if (!ended.isEmpty()) {
-      // The write is registered as the node's own. Otherwise recording the first backup after a
-      // major upgrade would look like a client write, which a rollback of the upgrade would lose.
+      // The transaction is registered as one of the node's own. Otherwise, after a major upgrade,
+      // it would be mistaken for a client write that a rollback of the upgrade would lose.
       try (Session writer = sessions.open(TIMEOUT)) {
         ownTransactions.run(
             writer, List.of("alter role regent set %s = '%s'".formatted(SETTING, ended)));

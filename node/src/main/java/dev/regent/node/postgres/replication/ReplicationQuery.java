@@ -34,9 +34,10 @@ public final class ReplicationQuery {
   private static final double NANOS = 1e9;
 
   /**
-   * Selects the position that a standby has replayed. An idle primary's flushed WAL may end in the
-   * middle of a record, which a standby cannot replay; in that case the standby's flush position
-   * counts.
+   * Selects the position that a standby has replayed. The flushed WAL of an idle primary may end in
+   * the middle of a record. A standby cannot replay that incomplete record, so it would seem to
+   * lag. In that case, if the standby has flushed all of the primary's flushed WAL, its flush
+   * position is selected instead.
    */
   private static final String REPLAYED =
       """
@@ -126,9 +127,10 @@ public final class ReplicationQuery {
   }
 
   /**
-   * Records the end of the WAL after a start or after WAL was fetched. The query alone is not
-   * enough: it returns an older timeline for a while, and on a delayed standby it returns an older
-   * position until the WAL is replayed.
+   * Records the end of the WAL on disk, after a start or after WAL was fetched. Later results are
+   * never lower than this position. The SQL query alone could report too little: for a while it
+   * returns an older timeline, and on a delayed standby it returns an older LSN until the WAL is
+   * replayed.
    */
   public void reached(Position end) {
     timelineFloor = end.timeline();

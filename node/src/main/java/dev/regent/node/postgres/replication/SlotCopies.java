@@ -39,9 +39,10 @@ public final class SlotCopies {
   }
 
   /**
-   * Drops each slot that is left from this standby's time as primary if the new primary has a slot
-   * of the same name. Such a name conflict stops all slot synchronization. Slots that exist only on
-   * this standby are kept. A failure is harmless, because the call is repeated.
+   * Drops the failover slots that this standby still has from its time as primary, if the new
+   * primary has slots of the same names. A single such name conflict stops PostgreSQL from
+   * synchronizing any slot. Slots that exist only on this standby are kept. A failure is harmless,
+   * because the call is repeated.
    */
   public void dropObstructing(Upstream primary) {
     try (Session session = sessions.open(TIMEOUT)) {

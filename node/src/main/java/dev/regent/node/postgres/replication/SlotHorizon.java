@@ -14,10 +14,11 @@ import java.util.List;
  * of the primary's failover slots. It lets the standby synchronize those slots even if their
  * consumers are idle.
  *
- * <p>PostgreSQL creates a synchronized slot at the oldest position that any local slot protects.
- * The synchronized slot stays temporary until the primary's slot has passed that position. If the
- * standby has no local slot, PostgreSQL uses the current position, which an idle consumer never
- * reaches.
+ * <p>PostgreSQL creates a synchronized slot at the oldest position that any slot on the standby
+ * protects, or at the current position if there is no such slot. The synchronized slot stays
+ * temporary until the primary's slot has passed that position. The slot of an idle consumer does
+ * not advance, so it would never pass the current position. This class therefore provides a slot on
+ * the standby that is as old as the primary's slots.
  *
  * <p>Using the older position is safe. The primary's slot has kept vacuum from removing the
  * required catalog rows, and a physical standby has the same rows as its primary.

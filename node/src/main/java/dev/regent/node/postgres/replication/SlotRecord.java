@@ -88,15 +88,15 @@ public final class SlotRecord {
         .formatted(setting);
   }
 
-  /** Keeps the record unchanged until {@link #promoted} is called. */
+  /** Keeps the recorded slot names unchanged until {@link #promoted} is called. */
   public void promoting() {
     promoting = true;
   }
 
   /**
-   * Notes which slots exist after the promotion. Call this before clients are admitted, because
-   * some consumers recreate a missing slot and then silently skip changes. This method needs no
-   * login.
+   * Notes which slots exist after the promotion, so that lost slots can be reported. Call this
+   * before clients are admitted. Some consumers recreate a missing slot and then silently skip
+   * changes, which would hide the loss. This method needs no login.
    */
   public void promoted() {
     try {
@@ -107,7 +107,10 @@ public final class SlotRecord {
     promoting = false;
   }
 
-  /** Brings the record up to date. Does nothing on a standby. */
+  /**
+   * Updates the recorded slot names, and reports the slots that a promotion has lost. Does nothing
+   * on a standby.
+   */
   public void update() throws SQLException, IOException, InterruptedException {
     lock.lockInterruptibly();
     try {

@@ -42,8 +42,9 @@ final class SlotSynchronization {
           and invalidation_reason is null""";
 
   /**
-   * Stops the slot synchronization worker. That drops the worker's temporary slots, whose start
-   * position is too recent.
+   * Stops the slot synchronization worker. That drops the temporary slots that the worker has
+   * created. They start at a later position than the primary's slots, so they cannot become
+   * persistent yet.
    */
   private static final String STOP_WORKER =
       "select pg_terminate_backend(pid, 3000) from pg_stat_activity"
@@ -112,9 +113,10 @@ final class SlotSynchronization {
   }
 
   /**
-   * Stops the slot synchronization worker, and calls {@code pg_sync_replication_slots()} instead,
-   * because PostgreSQL restarts the worker at most every 10 seconds. If the worker restarts first,
-   * the call fails, and the worker synchronizes the slots.
+   * Stops the slot synchronization worker, and synchronizes the slots with
+   * {@code pg_sync_replication_slots()}. Waiting for a new worker would be slower, because
+   * PostgreSQL restarts the worker at most every 10 seconds. If a new worker starts first, the
+   * function call fails. That is harmless, because the new worker then synchronizes the slots.
    */
   private static void synchronize(Session local, List<String> names) throws Exception {
     String reason = "PostgreSQL's log says why";

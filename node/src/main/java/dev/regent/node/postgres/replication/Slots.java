@@ -73,13 +73,15 @@ public final class Slots {
       "slot_name like 'regent\\_%' and slot_type = 'physical' and not temporary and not active";
 
   /**
-   * Matches the slots on a standby that hold back vacuum. A former primary's slots keep the {@code
-   * xmin} of the last hot standby feedback that they received. As a standby, the server reports
-   * that {@code xmin} to the new primary forever.
+   * Matches the slots on a standby that hold back vacuum. A former primary's slots keep the
+   * {@code xmin} of the last hot standby feedback that they received. Once that server is a
+   * standby, it keeps reporting the old {@code xmin} to the new primary, whose vacuum then cannot
+   * remove dead rows.
    *
    * <p>Advancing a slot does not clear its {@code xmin}, so the slot is dropped and created again.
-   * The new slot keeps no WAL from before the last restartpoint. So a slot that still keeps such
-   * WAL for a lagging member is matched only once its {@code xmin} is a million transactions old.
+   * The new slot keeps no WAL from before the last restartpoint, but a lagging member may still
+   * need that WAL. So a slot that keeps such older WAL is matched only once its {@code xmin} is a
+   * million transactions old.
    */
   private static final String HOLDS_BACK_VACUUM =
       """
@@ -173,9 +175,10 @@ public final class Slots {
   }
 
   /**
-   * Advances this standby's slots, but not past its last restartpoint, because an old primary may
-   * need WAL from there for a rewind. The slots for other standbys and for the archive are also not
-   * advanced past the slot of the same name on the primary.
+   * Advances this standby's slots, so that they release old WAL. No slot is advanced past this
+   * standby's last restartpoint, because a former primary may need the WAL from there on for a
+   * rewind. The slots for other standbys and for the archive have a second limit: the position of
+   * the slot of the same name on the primary.
    */
   private void advance(Session session, Upstream primary, List<String> slots)
       throws SQLException, IOException {
@@ -255,11 +258,12 @@ public final class Slots {
   }
 
   /**
-   * Creates this member's slot on the primary. Uses the replication protocol, which the role {@code
-   * replicator} is allowed to use.
+   * Creates this member's slot on the primary. Uses the replication protocol, which the role
+   * {@code replicator} is allowed to use.
    *
-   * @param timelines this member's timeline history files. Timeline numbers that the primary's
-   *     history skips are reserved there
+   * @param timelines this member's timeline history files. This method adds an empty file for each
+   *     timeline number that the primary's history skips, so that PostgreSQL does not request each
+   *     of those files before it streams
    */
   Terms reserveOn(Upstream primary, Timelines timelines) throws InterruptedException {
     String name = nameOf(me);
@@ -346,8 +350,8 @@ public final class Slots {
   }
 
   /**
-   * Connects to the primary, and retries for a moment, because the fence may just be unblocking the
-   * connection.
+   * Connects to the primary. Retries for up to a second if the primary is unreachable, because the
+   * fence may be about to allow the connection.
    */
   private Session connectWithRetries(Upstream primary)
       throws SQLException, IOException, InterruptedException {

@@ -35,7 +35,7 @@ public final class Subscriptions {
   public void keep() throws SQLException, IOException, InterruptedException {
     String level = synchronousCommit.get();
     List<String> enough = CommitLevels.notBelow(level);
-    if (enough.contains("local") // Then the commits of clients do not wait for standbys either.
+    if (enough.contains("local") // At such a low level, clients do not wait for standbys either.
         || session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
       return;
     }

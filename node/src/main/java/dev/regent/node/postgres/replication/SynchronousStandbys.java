@@ -25,15 +25,15 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Puts {@code synchronous_standby_names} into effect (S7). A reload alone is not sufficient:
- * commits wait only after the checkpointer has set a flag in shared memory, and each WAL sender has
- * to read the new list itself.
+ * Puts {@code synchronous_standby_names} into effect (S7). A reload alone is not sufficient, for
+ * two reasons. Commits wait for standbys only after the checkpointer has read the setting and set a
+ * flag in shared memory. And each WAL sender has to read the new list itself.
  */
 public final class SynchronousStandbys {
   /** The timeout for a checkpointer that makes no progress. */
   private static final Duration IDLE = Duration.ofSeconds(60);
 
-  /** The timeout for a standby's background wait for the checkpointer's flag. */
+  /** How long a standby waits in the background for its checkpointer to set the flag. */
   private static final Duration AHEAD = Duration.ofHours(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -106,8 +106,8 @@ public final class SynchronousStandbys {
     reload.until("synchronous_standby_names", names);
     boolean isPrimary = server.isPrimary();
     if (!isPrimary && !list.isEmpty() && !isFlagged()) {
-      // A standby waits for the flag now, in the background, so that clients need not wait for it
-      // after a promotion.
+      // On a standby, the wait for the checkpointer's flag starts now, in the background. After a
+      // promotion, clients then need not wait for the flag.
       var unused = Calls.run("waiting for the checkpointer", AHEAD, this::awaitFlag);
     }
     if (!isPrimary) {
@@ -119,8 +119,8 @@ public final class SynchronousStandbys {
     if (!newest.getAsBoolean()) {
       throw new SupersededException("the change of synchronous_standby_names");
     }
-    // Any commit that did not wait for standbys lies before this LSN, because PostgreSQL flushes a
-    // commit before it checks synchronous_standby_names.
+    // Any commit that did not wait for standbys lies before the LSN returned here, because
+    // PostgreSQL flushes a commit before it checks synchronous_standby_names.
     return server.end().lsn();
   }
 

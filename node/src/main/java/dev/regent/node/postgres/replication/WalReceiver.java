@@ -58,8 +58,8 @@ public final class WalReceiver {
   private volatile boolean confirmsFromMemory;
 
   /**
-   * The source of the WAL: the member's name with cascading replication, or {@code
-   * PostgresSettings.Remote.ARCHIVE} for the archive. Empty if WAL comes from the primary.
+   * The source of the WAL. This is empty for the primary, the name of another member with cascading
+   * replication, or {@code PostgresSettings.Remote.ARCHIVE} for the archive.
    */
   private volatile String upstream = "";
 
@@ -204,7 +204,8 @@ public final class WalReceiver {
       // end with an incomplete record, which is never replayed.
       return orders.ask(IS_HELD_BACK, Session.Reader::text).equals("t");
     } catch (SQLException | IOException | PostgresException e) {
-      // If in doubt, report a backlog, so that the delayed standby's data is not replaced.
+      // If the query fails, assume that WAL is waiting to be replayed. A delayed standby with such
+      // a backlog does not have its data directory replaced.
       return true;
     }
   }
@@ -276,14 +277,15 @@ public final class WalReceiver {
 
   /**
    * Records in {@code regent.copy} that this standby may confirm commits before flushing them. The
-   * record must be on disk before any commit relies on such a confirmation (S4). If the standby is
-   * not streaming yet, the record is written when streaming begins.
+   * file must be on disk before any commit relies on such a confirmation (S4). If the standby is
+   * not streaming yet, the file is updated when streaming begins.
    */
   public void confirmFromMemory() throws Exception {
     CopyFile file = folder.copyFile();
     Optional<Copy> copy = file.read();
     if (copy.isEmpty() || confirmsFromMemory) {
-      // If confirmsFromMemory is set, follow() records it whenever streaming begins.
+      // If confirmsFromMemory is already set, follow() updates regent.copy whenever streaming
+      // begins.
       return;
     }
     configuration.changeRuntime(
@@ -310,8 +312,8 @@ public final class WalReceiver {
   }
 
   /**
-   * Waits until two consecutive checks find no WAL receiver. A single check could miss one that is
-   * being replaced.
+   * Waits until two consecutive checks find no WAL receiver. A single check could fall between the
+   * exit of one WAL receiver and the start of the next.
    */
   private void awaitReceiverEnd() throws InterruptedException {
     long start = System.nanoTime();

@@ -48,8 +48,9 @@ public final class WalUsageQuery {
           .formatted(LastBackup.KNOWN);
 
   /**
-   * Selects the oldest holders of the xmin horizon. Sessions are grouped by role, so that their
-   * number does not multiply the time series. Vacuum ignores the xmin of other vacuum processes.
+   * Selects the oldest holders of the xmin horizon. Sessions are grouped by role, so that the
+   * metrics do not get one time series per session. Vacuum processes are left out, because vacuum
+   * ignores the xmin of other vacuum processes.
    */
   private static final String HOLDERS =
       """

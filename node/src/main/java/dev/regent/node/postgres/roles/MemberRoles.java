@@ -48,7 +48,8 @@ public final class MemberRoles {
   private final OwnTransactions ownTransactions;
 
   /**
-   * Passwords that were already checked, by role. Each check takes milliseconds of processor time.
+   * The combinations of verifier and password that are known to match, by role. They are cached,
+   * because each check takes milliseconds of processor time.
    */
   private final Map<String, String> known = new HashMap<>();
 

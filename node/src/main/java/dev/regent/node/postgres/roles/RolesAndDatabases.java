@@ -175,7 +175,10 @@ public final class RolesAndDatabases {
     return "create role %s %s".formatted(name, attributes(name));
   }
 
-  /** The statement for an existing role. The role {@code app} keeps its other settings. */
+  /**
+   * Returns the statement that updates an existing role. It also removes the role's connection
+   * limit and expiry date, except for the role {@code app}.
+   */
   private String knownRole(String name) throws IOException {
     String freed = name.equals(APP) ? "" : " connection limit -1 valid until 'infinity'";
     return "alter role %s %s%s".formatted(name, attributes(name), freed);

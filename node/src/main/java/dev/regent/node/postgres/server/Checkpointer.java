@@ -29,9 +29,9 @@ public record Checkpointer(PersistentSession session, ProcessWatch process) {
           + " and wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')";
 
   /**
-   * Whether the checkpointer has reloaded the configuration since the last SIGHUP. It must be seen
-   * sleeping in one of these wait events twice, because at the first check it may not have handled
-   * the signal yet.
+   * Whether the checkpointer has reloaded the configuration since the last SIGHUP. The checkpointer
+   * must be seen asleep twice in one of the wait events of {@code IDLE_CHECKPOINTER}, because at
+   * the first check it may not have handled the signal yet.
    */
   public boolean hasReadConfiguration() throws SQLException, IOException, InterruptedException {
     String process = idlePid();

@@ -112,7 +112,10 @@ public final class HbaClientAccess {
     }
   }
 
-  /** Called when the server accepts sessions. Makes sure that client access is as configured. */
+  /**
+   * Verifies that clients cannot log in, if the server was started with client access blocked.
+   * Called once the server accepts sessions.
+   */
   void confirmStart() throws Exception {
     lock.lockInterruptibly();
     try {
@@ -161,7 +164,8 @@ public final class HbaClientAccess {
       }
       boolean admitClients = before == ClientAccess.OPEN;
       if ((admitClients && !wanted) || configuration.admits(folder.data, admitClients)) {
-        // Either access is about to be blocked, which writes the file, or the file is up to date.
+        // No rewrite is needed. Either the file is up to date, or a pending request to block
+        // clients is about to write it.
         return;
       }
       try {
@@ -262,11 +266,12 @@ public final class HbaClientAccess {
   }
 
   /**
-   * Verifies with a login attempt that clients are rejected. The settings alone do not prove that,
-   * because PostgreSQL keeps the old {@code pg_hba.conf} if it cannot read the new one. The attempt
-   * is repeated if all connection slots are taken by clients that are being rejected. The check
-   * also passes if the attempt waits for a lock or PostgreSQL has exited, because no client can log
-   * in then.
+   * Waits until a test login shows that clients cannot log in: the login is rejected, it waits for
+   * a lock, or PostgreSQL has exited. After any other result, such as "too many clients", the login
+   * is tried again.
+   *
+   * <p>Checking the settings is not enough, because PostgreSQL keeps the old {@code pg_hba.conf} if
+   * it cannot read the new one.
    */
   private void awaitRefusal() throws Exception {
     if (!Polling.until(

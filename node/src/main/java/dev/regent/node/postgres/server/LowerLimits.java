@@ -91,9 +91,9 @@ public final class LowerLimits {
 
   /**
    * Makes a hot standby exit if its primary has higher limits, so that the node restarts the
-   * standby with the primary's values. This is needed after the promotion of a member that still
-   * has the higher values. PostgreSQL then pauses replay on the standby, and exits when this method
-   * resumes replay.
+   * standby with the primary's values. This happens if a member that still has the higher values is
+   * promoted. When the standby reads those values in the WAL, PostgreSQL pauses replay. This method
+   * resumes replay, which makes PostgreSQL exit.
    */
   void restartIfInsufficient(PersistentSession session) throws Exception {
     String isInsufficient =

@@ -55,7 +55,7 @@ public final class OwnCertificate {
 
   /**
    * Identifies the current version of the files. Unreadable files count as unchanged: PostgreSQL
-   * keeps the old certificate, and the doctor reports the problem.
+   * keeps the old certificate, and {@code regent doctor} reports the problem.
    */
   private List<Object> version() {
     PostgresSettings current = settings.get();

@@ -85,7 +85,8 @@ public final class Promotion {
       // More WAL arrived after prepare() had marked the segments.
       renewArchiveStatus(new Position(reached.timeline(), began));
     }
-    // This record must be on disk before the promotion is reported.
+    // The boot id must be removed from regent.copy before the promotion is reported. Otherwise a
+    // reboot would give the primary's data directory a new copy id.
     new CopyFile(me, data).recordPrimary();
     return new PromotionRecord(epoch, me, timeline, began);
   }

@@ -30,8 +30,9 @@ public final class Reconfiguration {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * Selects settings that PostgreSQL rejects, except those that only need a restart. For a removed
-   * setting, {@code pg_file_settings} has the name only in the error message.
+   * Selects settings that PostgreSQL rejects, except those that only need a restart. For a setting
+   * that was removed from the file, the {@code name} column of {@code pg_file_settings} is null, so
+   * the query looks for the name in the error message.
    */
   private static final String REFUSED =
       """
@@ -244,8 +245,8 @@ public final class Reconfiguration {
             String name = rows.getString("name");
             String value = rows.getString("value");
             // unix_socket_directories is set on the command line, where it also lists the node's
-            // own directory. It needs no restart if that value already contains the operator's
-            // directories.
+            // own directory, so it never equals the configured value. No restart is needed if the
+            // command-line value already contains the operator's directories.
             String configured = configuration.settings().own().getOrDefault(name, "");
             if (!tooHigh.containsKey(name)
                 && (!rows.getBoolean("given") || !value.contains(configured))) {

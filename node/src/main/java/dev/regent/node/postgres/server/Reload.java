@@ -45,14 +45,15 @@ public final class Reload {
   }
 
   /**
-   * Makes the server reload its configuration files, which must already set the given setting to
-   * the given value. When this returns, the postmaster and all new processes use the value, and all
-   * other processes have been signalled.
+   * Makes the server reload its configuration files, and verifies that the given setting then has
+   * the given value. The caller must already have written that value to the files. When this
+   * returns, the postmaster and all new processes use the value, and all other processes have been
+   * signalled.
    *
    * <p>The postmaster reads the files and signals its children before it accepts the next
-   * connection, so a new connection proves that it has reloaded. However, it keeps its old settings
-   * if the files are invalid. So the value is also checked through an open session or with {@code
-   * postgres -C}.
+   * connection, so a new connection proves that it has reloaded. However, the postmaster keeps its
+   * old settings if the files are invalid. So the value is also checked through an open session or
+   * with {@code postgres -C}.
    */
   public void until(String setting, String value) throws Exception {
     postmaster.reload();

@@ -121,7 +121,10 @@ public final class ServerWatch {
         .forEach(ProcessHandle::destroy);
   }
 
-  /** Records the replication state, so that {@link #end} has less WAL to read from disk. */
+  /**
+   * Records a position up to which WAL is known to exist, so that {@link #end} has less WAL to read
+   * from disk.
+   */
   public void note(ReplicationView view) {
     Lsn whole = view.inRecovery() ? view.replayed() : view.lsn();
     known = new Position(view.timeline(), Lsn.max(known.lsn(), whole));

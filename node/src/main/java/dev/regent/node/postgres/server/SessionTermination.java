@@ -18,8 +18,8 @@ final class SessionTermination {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /**
-   * How long a process without a title may take to finish its login before it is terminated. It may
-   * turn out to be a member's session, which should be kept.
+   * How long a process that has not set its title yet may take to finish its login before it is
+   * terminated. The process may turn out to be another member's session, which should be kept.
    */
   private static final Duration GRACE = Duration.ofMillis(30);
 

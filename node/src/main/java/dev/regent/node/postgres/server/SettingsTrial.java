@@ -126,7 +126,8 @@ public final class SettingsTrial {
 
   /**
    * Runs the test. The shared memory of the running server counts as available, because it is freed
-   * before the next server starts.
+   * before the next server starts. So the test allocates only the additional memory that the new
+   * settings need.
    */
   private void prepare(Path scratch) throws IOException, InterruptedException {
     OfflineSettings prepared = new OfflineSettings(commands, scratch);

@@ -59,9 +59,9 @@ public final class Shutdown {
 
   /**
    * Shuts the server down. If the successor's WAL sender exits after the shutdown checkpoint, the
-   * successor has all WAL, and {@code shutDown} is called without waiting for the other processes.
-   * If the WAL sender exits before that checkpoint, it has lost its connection, and {@code
-   * shutDown} is not called.
+   * successor has all WAL. In that case {@code shutDown} is called at once, without waiting for the
+   * other processes. If the WAL sender exits before that checkpoint, it has lost its connection.
+   * The successor may then lack WAL, so {@code shutDown} is not called.
    */
   private Optional<Position> stop(
       Limits limits, Optional<ProcessHandle> sender, Consumer<Position> shutDown) throws Exception {

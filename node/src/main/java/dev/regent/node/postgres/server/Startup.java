@@ -103,8 +103,8 @@ public final class Startup {
   }
 
   /**
-   * Starts the server with the configured settings or, if it would not start with them, with those
-   * of its last start.
+   * Starts the server with the configured settings. If the server does not start with them, starts
+   * it with the settings of its last successful start.
    */
   private Position startWithEither(
       PostgresSettings wanted, PostgresSettings other, BooleanSupplier ordered) throws Exception {
@@ -204,9 +204,9 @@ public final class Startup {
   }
 
   /**
-   * Waits until all WAL is replayed, for as long as replay makes progress. A query detects the end
-   * of replay sooner than watching the startup process does. Both are used, because a login may not
-   * be possible.
+   * Waits until all WAL is replayed, and fails if replay stops making progress. The end of replay
+   * is detected in two ways: with a query, which is faster, and by watching the startup process,
+   * which also works if no login is possible.
    */
   private Position recover() throws Exception {
     Progress progress = new Progress("WAL replay", server.replay(), TIMEOUT);

@@ -18,7 +18,8 @@ import java.util.UUID;
 /**
  * The trigger file, with which an operator requests a promotion. Its directory may be
  * world-writable, so only a regular file owned by this user counts. The file is renamed to a unique
- * name before it is checked, so that it cannot be swapped in between.
+ * name before it is checked, so that another user cannot replace it between the check and the
+ * deletion.
  */
 public final class TriggerFile {
   /**

@@ -21,7 +21,10 @@ public final class Checkpoints {
     this.sessions = sessions;
   }
 
-  /** Repeats checkpoints until one is short or takes more than half as long as the previous one. */
+  /**
+   * Repeats checkpoints until one takes at most 100 ms, or until they stop getting much shorter,
+   * which means that one takes at least half as long as the previous one.
+   */
   public void run() throws SQLException, IOException {
     try (Session session = sessions.open(TIMEOUT)) {
       session.timeout(Duration.ZERO); // No timeout.

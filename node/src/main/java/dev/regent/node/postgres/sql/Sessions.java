@@ -43,7 +43,9 @@ public final class Sessions {
           + " -c lock_timeout=0 -c idle_session_timeout=0"
           + " -c idle_in_transaction_session_timeout=0";
 
-  /** Resets all other per-role and per-database settings. */
+  /**
+   * Resets the per-role and per-database settings that the session options do not already override.
+   */
   private static final String RESET_OTHER_SETTINGS =
       "select set_config(name, boot_val, false) from pg_settings"
           + " where source in ('global', 'database', 'user', 'database user')"
@@ -410,8 +412,8 @@ public final class Sessions {
   }
 
   /**
-   * Whether the login failed because the server lacks the database that members use to connect to
-   * each other. Older releases of Regent did not create that database.
+   * Whether the login failed because the server lacks the database {@code regent_members}, through
+   * which members connect to each other. Older releases of Regent did not create that database.
    */
   private static boolean isWithoutMembersDatabase(SQLException refusal) {
     return Set.of(REFUSED, "3D000").contains(String.valueOf(refusal.getSQLState()));

@@ -8,8 +8,8 @@ import java.sql.SQLException;
  */
 public final class WalWrite {
   /**
-   * The statement for versions that cannot flush a non-transactional message. It uses a transaction
-   * ID, like a write by a client.
+   * The statement for versions before 17, which cannot flush a non-transactional message. Like a
+   * write by a client, this statement consumes a transaction ID.
    */
   private static final String COMMITTED = "select pg_logical_emit_message(true, 'regent', '')";
 

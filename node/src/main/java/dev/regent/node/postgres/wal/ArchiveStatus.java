@@ -25,9 +25,10 @@ public final class ArchiveStatus {
   private static final String SEGMENT = "[0-9A-F]{24}";
 
   /**
-   * The maximum number of empty history files from earlier promotions that are archived again. This
-   * is enough for the timeline numbers that a forced promotion skips. It is not enough for the gaps
-   * of more than a thousand numbers that Regent 0.3.0 left.
+   * The maximum number of empty history files from earlier promotions that are archived again. Each
+   * such file reserves one timeline number. The limit covers all the numbers that a forced
+   * promotion skips. It does not cover the gaps of more than a thousand numbers that Regent 0.3.0
+   * left.
    */
   private static final int MAX_PLACEHOLDERS = 100;
 
@@ -42,12 +43,13 @@ public final class ArchiveStatus {
   }
 
   /**
-   * Marks all complete WAL segments as ready for archiving, for a promotion. A standby marks the
+   * Before a promotion, marks all complete WAL segments as ready for archiving. A standby marks the
    * WAL that it receives as archived, but the old primary may have failed before archiving that
    * WAL.
    *
    * @param end the end of the standby's WAL. The segment that contains this position is skipped,
-   *     because it is incomplete. So is the last segment of each older timeline
+   *     because it is incomplete. The last segment of each older timeline is skipped for the same
+   *     reason
    */
   public void renew(Position end, int segmentSize) throws IOException {
     List<String> names = names(wal);
@@ -73,10 +75,11 @@ public final class ArchiveStatus {
    * Marks history files as ready for archiving. Skips the files of timelines that ended before the
    * oldest local segment, because those files are already archived.
    *
-   * <p>PostgreSQL archives history files before any segment, so many history files would delay the
-   * segments. The empty file of a reserved timeline number is therefore skipped if this member has
-   * already archived it. It is also skipped if an earlier promotion reserved the number and the
-   * file is not among the newest {@code MAX_PLACEHOLDERS}.
+   * <p>PostgreSQL archives history files before any segment, so a large number of history files
+   * would delay the segments. The empty file of a reserved timeline number is therefore skipped in
+   * two cases. The first is that this member has already archived the file. The second is that an
+   * earlier promotion reserved the number, and the file is not among the newest
+   * {@code MAX_PLACEHOLDERS} history files.
    */
   private void renewHistories(List<String> names, @Nullable Integer archived) throws IOException {
     String last = archived == null ? "" : Timelines.nameOf(archived);
@@ -105,8 +108,9 @@ public final class ArchiveStatus {
   }
 
   /**
-   * Marks a file as ready for archiving, although the archive may already have it. The marker file
-   * is not empty, which lets Regent's {@code archive_command} wrapper recognize this case.
+   * Marks a file as ready for archiving, although the archive may already have it. Unlike
+   * PostgreSQL's own {@code .ready} files, this marker file is not empty. That tells Regent's
+   * {@code archive_command} wrapper to accept an identical file that is already in the archive.
    * PostgreSQL itself reads only the names of marker files.
    */
   public void archiveAgain(String name) throws IOException {

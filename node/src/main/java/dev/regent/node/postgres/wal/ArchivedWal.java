@@ -206,8 +206,8 @@ public final class ArchivedWal {
   }
 
   /**
-   * Verifies that recovery can read through the standby's own WAL and on through the fetched WAL.
-   * Changes none of the standby's own files.
+   * Verifies that recovery can read the standby's own WAL and then continue into the fetched WAL
+   * without a gap. Changes none of the standby's own files.
    */
   private void check(Path side, ControlFile control, Position end, List<WalSegment> missing)
       throws IOException {

@@ -54,7 +54,10 @@ public record PrimaryWal(
     Durable.syncTree(wal);
   }
 
-  /** Deletes old files, which would otherwise be replayed or taken for a newer timeline. */
+  /**
+   * Deletes the local segments from {@code first} on, which recovery would otherwise replay. Also
+   * deletes the history files of later timelines, which recovery would otherwise try to follow.
+   */
   private void clear(WalSegment first) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(wal)) {

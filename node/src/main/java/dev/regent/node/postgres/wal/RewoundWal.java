@@ -49,7 +49,8 @@ public final class RewoundWal {
   /**
    * Makes the primary flush its WAL beyond this position, and returns the flushed LSN. Recovery of
    * the rewound directory has to reach the primary's insert position, which may lie slightly after
-   * the end of the last record. So this method writes and flushes one more record.
+   * the end of the last record. Recovery can pass that position only by replaying a later record,
+   * so this method writes and flushes one more record.
    */
   public static Lsn flushed(Session session, Lsn end) throws SQLException {
     WalWrite.flush(session);
@@ -63,8 +64,8 @@ public final class RewoundWal {
   }
 
   /**
-   * Fails if WAL between the point of divergence and the end is missing, because the primary may
-   * have removed it.
+   * Fails if a segment is missing between the start of recovery and its end. The primary may have
+   * removed such a segment during the rewind.
    */
   private static void check(Path wal, Lsn start, Position end, int segmentSize) throws IOException {
     Set<String> there;

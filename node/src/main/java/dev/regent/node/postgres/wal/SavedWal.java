@@ -43,9 +43,9 @@ public final class SavedWal {
    * Saves the WAL after the position at which the local timeline history diverges from the
    * cluster's history. Does nothing if that WAL contains no commit, or has been saved before.
    *
-   * @param recorded the LSN at which each timeline in the cluster state begins
-   * @param reason why the commits may have been acknowledged, worded to follow "because" in a
-   *     message
+   * @param recorded the LSN at which each timeline in the cluster state begins, by timeline number
+   * @param reason why that WAL may contain acknowledged commits. A message to the operator quotes
+   *     this text after the word "because"
    * @throws PostgresException if there is not enough disk space
    */
   public synchronized void save(Map<Integer, Lsn> recorded, String reason)

@@ -66,8 +66,9 @@ public final class Timelines {
   }
 
   /**
-   * Writes missing older history files, including those of reserved numbers. A base backup contains
-   * only the newest one, but a standby requests every history file since its own timeline.
+   * Writes the missing history files of older timelines, including the empty files of reserved
+   * numbers. A base backup contains only the newest history file. But a standby that streams from
+   * this server requests the history file of every timeline after its own.
    */
   public void complete() throws IOException {
     NavigableMap<Integer, Path> files = histories();
@@ -109,8 +110,8 @@ public final class Timelines {
 
   /**
    * Reserves the timeline numbers that a primary's history skips. Otherwise the standby would
-   * request the history file of each skipped number before it streams. After a forced promotion,
-   * that takes more than a thousand requests.
+   * request the history file of each skipped number before it streams. A forced promotion skips
+   * dozens of numbers, and one by Regent 0.3.0 skipped more than a thousand.
    *
    * @param timeline the primary's timeline
    */

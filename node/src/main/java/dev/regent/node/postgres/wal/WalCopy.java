@@ -36,7 +36,7 @@ public final class WalCopy {
   private WalSegment next;
   private long lastPoll = System.nanoTime();
 
-  /** Begins with this segment. */
+  /** Creates a copier whose first segment to copy is {@code first}. */
   WalCopy(Session session, RemoteFiles remote, Path to, WalSegment first) {
     this.session = session;
     this.remote = remote;
@@ -44,7 +44,10 @@ public final class WalCopy {
     this.next = first;
   }
 
-  /** Begins with the segment of this position, on the timeline of the latest checkpoint. */
+  /**
+   * Creates a copier that begins with the segment that contains {@code start}, on the timeline of
+   * the server's latest checkpoint.
+   */
   public static WalCopy from(Session session, RemoteFiles remote, Lsn start, Path to)
       throws SQLException {
     WalSegment first =
@@ -93,7 +96,7 @@ public final class WalCopy {
     lastPoll = System.nanoTime();
   }
 
-  /** Copies the rest, up to the segment with this position. */
+  /** Copies the remaining segments, including the one in which the WAL up to {@code end} ends. */
   public void copyThrough(Lsn end) throws SQLException, IOException {
     WalSegment last = WalSegment.at(next.timeline(), new Lsn(end.value() - 1), next.size());
     while (next.number() <= last.number()) {

@@ -11,10 +11,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * Computes where a WAL record ends. After a clean shutdown the end of the last record is exactly
- * the position that a standby has received. Follows PostgreSQL's {@code XLogBytePosToEndRecPtr}:
- * records are padded to 8 bytes, and pages begin with a header that is longer on the first page of
- * a segment.
+ * Computes where a WAL record ends. After a clean shutdown, the end of the last record is exactly
+ * the position that a standby reports once it has received all WAL. The calculation follows
+ * PostgreSQL's {@code XLogBytePosToEndRecPtr}: records are padded to 8 bytes, and pages begin with
+ * a header that is longer on the first page of a segment.
  */
 public final class WalEnd {
   private static final int HEADER = 24;

@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
  * Extends the WAL of a server in recovery with the WAL that the archive and other members have,
  * also across later timelines (S16). The server must not be receiving WAL meanwhile.
  *
- * <p>Regent copies the files itself, because PostgreSQL cannot stream from several servers, and
- * would query the archive for every reserved timeline number during the promotion.
+ * <p>Regent copies the files itself, for two reasons. PostgreSQL cannot stream from several
+ * servers. And with a {@code restore_command}, PostgreSQL would query the archive for every
+ * reserved timeline number during the promotion.
  */
 public final class WalFetch {
   private static final Logger LOG = LoggerFactory.getLogger(WalFetch.class);
@@ -163,8 +164,8 @@ public final class WalFetch {
     }
 
     /**
-     * Fetches the segment with this number. A timeline that begins in the segment is preferred,
-     * because its file also contains the WAL before the switch.
+     * Fetches the segment with this number. If a later timeline begins in this segment, the file of
+     * that timeline is preferred, because it also contains the WAL from before the timeline switch.
      */
     private boolean fetch(long number) throws Exception {
       WalSegment current = new WalSegment(timeline, number, control.segmentSize());
@@ -195,7 +196,10 @@ public final class WalFetch {
       return found;
     }
 
-    /** S16: a local segment is replaced only by one that begins with the same WAL. */
+    /**
+     * Whether the fetched segment may be installed. A local segment is replaced only by a segment
+     * that begins with the same WAL and is at least as long (S16).
+     */
     private boolean extendsLocalWal(WalSegment segment, int minimumBytes) throws IOException {
       Path fetched = data.resolve(FETCHED);
       long written = writtenBytes(fetched, segment);
@@ -235,14 +239,16 @@ public final class WalFetch {
 
     /**
      * Moves the fetched segment into {@code pg_wal}. A timeline's history file is installed only
-     * after the first segment of that timeline. Otherwise a promotion would name that timeline as
-     * the parent of the new one, although replay has not reached it.
+     * after the first segment of that timeline. If the history file came first, a promotion could
+     * name the fetched timeline as the parent of its new timeline, although replay has not reached
+     * the fetched timeline.
      */
     private void install(WalSegment segment) throws IOException {
       try (FileChannel file = FileChannel.open(data.resolve(FETCHED))) {
         file.force(true);
       }
-      // The lock keeps a newer request from starting a WAL receiver before the file is in place.
+      // changeRuntime is called only for its lock. The lock keeps a newer request from starting a
+      // WAL receiver before the segment is in place.
       configuration.changeRuntime(
           data,
           wanted,

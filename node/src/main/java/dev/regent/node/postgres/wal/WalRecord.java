@@ -49,8 +49,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final int IN_PLACE = 0x70;
 
   /**
-   * The Heap2 operations that rewrite, insert or lock rows. The others are cleanup, or accompany
-   * another record.
+   * The Heap2 operations that rewrite, insert or lock rows. The other Heap2 operations are cleanup,
+   * or only accompany another record.
    */
   private static final Set<Integer> WRITES_ROWS = Set.of(0x00, 0x50, 0x60);
 

@@ -30,7 +30,7 @@ public record WalSegment(int timeline, long number, int size) implements WalSegm
     return "%08X%08X%08X".formatted(timeline, number / perNumber, number % perNumber);
   }
 
-  /** Its first position. */
+  /** The first position in the segment. */
   public Lsn start() {
     return new Lsn(number * size);
   }

@@ -50,7 +50,10 @@ interface WalSource {
 
   /** The WAL archive, which is read with the operator's {@code restore_command}. */
   final class Archive implements WalSource {
-    /** Short, because the archive may have been lost together with the primary. */
+    /**
+     * The timeout until the archive has delivered its first file. It is short, because the archive
+     * may have been lost together with the primary.
+     */
     private static final Duration FIRST_FILE_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration FILE_TIMEOUT = Duration.ofMinutes(2);
@@ -88,9 +91,9 @@ interface WalSource {
     }
 
     /**
-     * Runs {@code restore_command}, and returns whether it delivered the file. A timeout is thrown
-     * as an error. Any other failure counts as a missing file, because the two cannot be told
-     * apart.
+     * Runs {@code restore_command}, and returns whether it delivered the file. Throws an exception
+     * if the command times out. Any other failure counts as a missing file, because the exit status
+     * does not distinguish a missing file from an error.
      */
     private boolean restore(String name, Path to) throws IOException, InterruptedException {
       Files.deleteIfExists(command.data().resolve(to));

@@ -61,7 +61,10 @@ public final class WalTail {
   private @Nullable WalSegment open;
   private @Nullable FileChannel channel;
 
-  /** The beginning of the next record, and the beginning and end of the last one. */
+  /**
+   * The LSN at which the next record begins. The fields {@code last} and {@code end} are the LSNs
+   * at which the last record that was read begins and ends.
+   */
   private long next;
 
   private long last;
