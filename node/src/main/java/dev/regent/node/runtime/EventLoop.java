@@ -22,7 +22,8 @@ import scala.concurrent.package$;
 public final class EventLoop {
   /**
    * Repeated tasks run early (see {@link EarlyTimers}) only if the loop was idle for this long
-   * before it woke up. Running them early saves wakeups, and a busy loop does not sleep anyway.
+   * before it woke up. The purpose of running them early is to save a later wakeup. A busy loop
+   * does not sleep, so it has no wakeup to save.
    */
   private static final long MIN_IDLE_NANOS = 5_000_000;
 

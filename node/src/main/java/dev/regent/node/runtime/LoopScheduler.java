@@ -88,9 +88,10 @@ public class LoopScheduler extends AbstractScheduler implements Closeable {
       Task run = new Task(this::run, true, executor);
       next = run;
       run.start(after);
+      // Check the flags after the start, because another thread may set them at any time.
       if (cancelled.get() || closed) {
         run.end();
-      } // Checked after the start, because either flag may be set at any time.
+      }
     }
 
     private void run() {

@@ -55,8 +55,8 @@ public final class ServerLogAppender extends UnsynchronizedAppenderBase<ILogging
             .filter(name -> !name.isBlank())
             .map(Path::of),
         MAX_FILE_BYTES,
-        // Bypass System.err. If the reader hangs, a write would hold its lock and block other
-        // threads.
+        // Bypass System.err. If the process that reads standard error hangs, a write would hold the
+        // lock of System.err and block other threads.
         new FileOutputStream(FileDescriptor.err));
   }
 

@@ -93,8 +93,8 @@ final class Guardian {
   }
 
   /**
-   * Creates the root actor of the control system, the actor system that runs everything except
-   * gossip.
+   * Creates the root actor of the control system. A node has two actor systems: one for gossip, and
+   * the control system for everything else.
    *
    * @param started completed when all actors have started
    * @param exit completed when the node has to exit

@@ -80,12 +80,15 @@ record LocalDatabase(
    */
   private static final Duration SLOTS_PERIOD = Duration.ofSeconds(30);
 
-  /** How long PostgreSQL needs to remove a session that has ended. */
+  /**
+   * How long to wait after a replication session has ended before polling, so that PostgreSQL has
+   * removed the session from {@code pg_stat_replication}.
+   */
   private static final Duration SESSION_END_DELAY = Duration.ofMillis(10);
 
   /**
    * How long slot maintenance waits after a replication session ends. The session may have ended
-   * because of a failover, and slot maintenance must not compete with that.
+   * because of a failover, and slot maintenance must not slow that failover down.
    */
   private static final Duration FAILOVER_DELAY = Duration.ofSeconds(2);
 

@@ -49,7 +49,7 @@ public final class Node {
   /**
    * The time allowed during a shutdown for stopping all processes and resigning. It is added to the
    * timeouts for the handover and for PostgreSQL's shutdown. When the total has passed, the process
-   * exits regardless, and the kernel blocks clients.
+   * exits regardless. The lease then expires, and the fence blocks clients.
    */
   private static final Duration STOP_RESERVE = Duration.ofSeconds(15);
 

@@ -43,12 +43,15 @@ public interface ProcessServices {
   Executor observerThread();
 
   /**
-   * Whether the history, the hooks and the metrics receive a change after a short delay. If false,
-   * they receive it after the longer delay of routine decisions.
+   * Whether the history, the hooks and the metrics learn of a state change after 100 ms instead of
+   * 2 s. A shared arbiter returns false, to leave the CPU to the elections of other clusters.
    */
   boolean observesPromptly();
 
-  /** Whether the primary's heartbeats are passed to the failure detector of the gossip ring. */
+  /**
+   * Whether the failure detector of the gossip ring counts the primary's heartbeats as signs of
+   * life.
+   */
   boolean monitorsHeartbeats();
 
   /** Whether the member checks the cluster for problems periodically. */

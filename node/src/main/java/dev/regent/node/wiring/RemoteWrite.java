@@ -22,8 +22,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * Enables {@code synchronous_commit = remote_write} safely (S4). At that level a standby confirms
  * WAL that is only in memory, and a reboot can lose that WAL. Every standby must therefore first
- * write a marker to disk, so that it is not trusted after a reboot. Until all have done so, commits
- * wait for the standby to flush WAL to disk.
+ * write a marker file, which ensures that the standby no longer counts as in sync after a reboot.
+ * Until all standbys have written the marker, commits use the level {@code on} and wait for the
+ * standby to flush WAL to disk.
  */
 final class RemoteWrite {
   private static final String LEVEL = "remote_write";
@@ -48,7 +49,10 @@ final class RemoteWrite {
   /**
    * Asks the standbys to write their markers, and enables {@code remote_write} if all of them have.
    * Does nothing if another level is configured or {@code remote_write} is already in effect. This
-   * method blocks. A standby that connects later reads the level from this member's PostgreSQL.
+   * method blocks.
+   *
+   * <p>A standby that connects later need not be asked. It reads the level from this member's
+   * PostgreSQL, and writes the marker on its own.
    *
    * @return the condition that is not met yet, as text; empty if the configured level is in effect
    */

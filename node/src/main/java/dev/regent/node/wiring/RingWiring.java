@@ -38,7 +38,10 @@ import org.apache.pekko.management.cluster.javadsl.ClusterHttpManagementRoutes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the gossip ring to the witnesses, the coordinator and the HTTP routes. */
+/**
+ * Connects the gossip ring to the witnesses, the coordinator and the HTTP routes. The gossip ring
+ * is the Pekko cluster of this site's members, and is used only for failure detection.
+ */
 final class RingWiring implements Witnesses, RingListener, StatusSource, CommandRouter {
   private static final Logger LOG = LoggerFactory.getLogger(RingWiring.class);
 
@@ -230,8 +233,8 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
           "unreachable (gossip): {}",
           now.stream().sorted().map(MemberId::name).collect(Collectors.joining(", ")));
     } else if (!lost.isEmpty() && ring != 0) {
-      // After this node has left the ring, an empty set does not mean that all members are
-      // reachable.
+      // The set is also empty when this node has left the gossip ring (ring == 0). In that case
+      // nothing is known about the other members, so nothing is logged.
       LOG.info("all members are reachable again (gossip)");
     }
     lost = now;
@@ -266,8 +269,8 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
   }
 
   /**
-   * Returns the members of this site, including this node. Only their witnesses take part in
-   * granting the number of a new gossip ring.
+   * Returns the members of this site, including this node. Each site has its own gossip ring, so
+   * only these members are asked for permission to form a new ring.
    */
   private Set<MemberId> site() {
     Set<MemberId> site = new HashSet<>(currentMembers.inMySite().names());

@@ -170,7 +170,8 @@ final class SettingsReload {
     } catch (SettingsException e) {
       return new Answer.Declined(String.valueOf(e.getMessage()), false);
     } catch (CompletionException e) {
-      // The failed reload may have interrupted enabling the current commit level, so resume that.
+      // The failed reload may have interrupted the switch to remote_write, so apply the previously
+      // configured synchronous_commit level again.
       applyCommitLevel(inForce.now().value(LEVEL));
       return new Answer.Declined(Failures.describe(e), false);
     }

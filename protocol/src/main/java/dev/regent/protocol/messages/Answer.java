@@ -43,7 +43,10 @@ public sealed interface Answer {
   /** The request was executed. */
   sealed interface Confirmation extends Answer {}
 
-  /** An answer intended for operators. Only {@link StatusReported} can also affect a decision. */
+  /**
+   * An answer to an operator's command or to a status request. Of these answers, only {@link
+   * StatusReported} can also affect a failover decision.
+   */
   sealed interface ToOperator extends Answer {}
 
   /**
@@ -60,8 +63,8 @@ public sealed interface Answer {
    * the witness would grant its vote.
    *
    * @param restarted true if the witness has not acknowledged a heartbeat since its node started.
-   *     Its record may then have been restored from a snapshot (S16). Versions before 0.4.0 do not
-   *     send this field
+   *     Such a witness may have been restored from a snapshot, so its record may be outdated (S16).
+   *     Versions before 0.4.0 do not send this field
    */
   record VoteGranted(
       Epoch epoch,
@@ -85,9 +88,10 @@ public sealed interface Answer {
   record Detached(Epoch epoch, Copy copy, Position position) implements Confirmation {}
 
   /**
-   * The standby has written the marker that {@code remote_write} requires. Because it may now
-   * confirm WAL that is only in memory, it is no longer considered in sync after a reboot of its
-   * machine (S4).
+   * The standby has written the marker file that {@code synchronous_commit = remote_write}
+   * requires. At that level the standby confirms WAL that may be only in memory, and a reboot can
+   * lose that WAL. The marker ensures that the standby no longer counts as in sync after a reboot
+   * (S4).
    */
   record ConfirmsFromMemory() implements Confirmation {}
 
@@ -95,8 +99,8 @@ public sealed interface Answer {
   record ResignationRecorded(Epoch epoch) implements Confirmation {}
 
   /**
-   * The request was refused. The answer includes the witness's promised epoch and cluster state,
-   * because the sender's may be out of date (S2).
+   * The request was refused. The answer includes the witness's promised epoch and its cluster
+   * state, so that a sender with outdated information learns the newer values (S2).
    */
   record Refused(
       Epoch promise,
@@ -108,10 +112,12 @@ public sealed interface Answer {
   /**
    * The member's knowledge of the cluster, in reply to {@link Request.Inquire}.
    *
-   * @param recorded whether its witness has a record; without one it does not vote (S2)
+   * @param recorded whether its witness has a record on disk; a witness without a record does not
+   *     vote (S2)
    * @param holdsData whether it has a data directory
-   * @param ring the number of its gossip ring; 0 if it is in none
-   * @param promisedRing the highest ring number that its witness knows
+   * @param ring the number of the gossip ring (the Pekko cluster) that it has joined; 0 if it is in
+   *     no ring
+   * @param promisedRing the highest number of a gossip ring that its witness knows
    * @param toAdopt the system identifier of its existing database, if a new cluster should adopt it
    * @param configured the members in its configuration, in order; a cluster is created only if all
    *     members have the same list
@@ -198,7 +204,10 @@ public sealed interface Answer {
     }
   }
 
-  /** The witness allows the sender of the request to form the gossip ring with this number. */
+  /**
+   * The witness allows the sender of the request to form the gossip ring (the Pekko cluster) with
+   * this number.
+   */
   record RingGranted(long number) implements Confirmation {}
 
   /** The request was received. This does not promise any action. */

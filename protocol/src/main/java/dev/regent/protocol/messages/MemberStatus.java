@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The status that a member reports about itself. No decision depends on it, except that a primary
- * with a full disk looks for a successor that is {@code ready}.
+ * The status that a member reports about itself. The status is meant for operators. The failover
+ * policy reads only the field {@code ready}: a member with a full disk uses that field to find a
+ * standby that can replace it.
  *
  * @param role {@code primary}, {@code standby}, {@code arbiter}, or {@code none} while undecided
  * @param phase the state of its coordinator, and what it is waiting for
@@ -69,7 +70,10 @@ public record MemberStatus(
     List<Finding> findings,
     Optional<BackupStatus> backups) {
 
-  /** The longest text of {@code trouble} in characters. It may contain messages of PostgreSQL. */
+  /**
+   * The maximum length of {@code trouble} and {@code loss}, in characters. The limit is needed
+   * because {@code trouble} may quote messages of PostgreSQL.
+   */
   private static final int MAX_TEXT_LENGTH = 4000;
 
   /** These limits keep a status within the largest message that the transport sends. */

@@ -36,8 +36,8 @@ public sealed interface OperatorCommand {
    * Makes the primary hand over to this member or, if none is named, to the standby with the most
    * WAL (S14).
    *
-   * @param during the epoch that the operator saw, so that a repeated command does not cause a
-   *     second switchover
+   * @param during the epoch that was current when the operator ran the command. The command is
+   *     rejected in any other epoch, so that a repeated command does not cause a second switchover
    */
   record SwitchOver(Optional<MemberId> to, Optional<Epoch> during) implements OperatorCommand {}
 
@@ -51,10 +51,12 @@ public sealed interface OperatorCommand {
    * Promotes a member without an election, because a majority of the voters is permanently lost.
    * The epoch jumps to a new generation (see {@link Epoch}).
    *
-   * @param off the members that the operator has confirmed to be powered off; this matters because
-   *     an old primary that is still running would keep serving clients
-   * @param generation the lowest generation to use; it grows with time, so that forced promotions
-   *     on two isolated members do not start the same generation
+   * @param off the members that the operator has confirmed to be powered off ({@code --off}). The
+   *     old primary must be among them unless it is the member to promote, because it could
+   *     otherwise keep serving clients
+   * @param generation the lowest generation number to use. The value increases with time, so that
+   *     two members that cannot reach each other do not start the same generation if both are
+   *     promoted by force
    */
   record ForcePromotion(MemberId member, Set<MemberId> off, long generation)
       implements OperatorCommand {
@@ -81,15 +83,19 @@ public sealed interface OperatorCommand {
     }
   }
 
-  /** Adds a member, or changes the address and settings of an existing one. */
+  /**
+   * Adds a member, or changes the priority and similar settings of an existing member. The command
+   * cannot change the address, role or site of an existing member.
+   */
   record Add(Member member) implements OperatorCommand {}
 
   /** Removes a member. The member first loses its vote, and commits stop waiting for it. */
   record Remove(MemberId member) implements OperatorCommand {}
 
   /**
-   * Records the new host of an arbiter. The sender must move the witness record to that host and
-   * stop the old arbiter, because two nodes with the same name would both vote (S1).
+   * Stores the new host of an arbiter in the cluster state. The sender must move the arbiter's
+   * witness record to that host and stop the old arbiter, because two nodes with the same name
+   * would both vote (S1).
    */
   record Move(MemberId member, String host) implements OperatorCommand {}
 

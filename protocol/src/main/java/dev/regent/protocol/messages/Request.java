@@ -45,7 +45,8 @@ public sealed interface Request {
       implements ToWitness, OfDataMember {
     /**
      * Returns how long a witness refuses to vote for another member after it has granted a lease.
-     * That is 2% longer than the lease, because clocks may run at different speeds.
+     * This time is 2% longer than the lease, because the clocks of the primary and the witness may
+     * run at different speeds.
      */
     public static long hold(long leaseNanos) {
       return leaseNanos + leaseNanos / 50;
@@ -53,8 +54,8 @@ public sealed interface Request {
   }
 
   /**
-   * Asks whether the witness would vote for the sender, without a promise. Sent before {@link
-   * RequestVote}.
+   * Asks whether the witness would vote for the sender. The witness promises nothing by answering.
+   * A candidate sends this request before {@link RequestVote}.
    */
   record PreVote(Epoch epoch) implements ToWitness, OfDataMember {}
 
@@ -76,30 +77,40 @@ public sealed interface Request {
   /** Reports that the primary has ended its own epoch (S14). */
   record Resign(Resignation resignation) implements ToWitness, OfDataMember {}
 
-  /** Asks a standby to become a candidate, because it has more WAL than the sender (S4). */
+  /**
+   * Asks a standby to become a candidate, because that standby has more WAL than the sender (S4),
+   * or the same WAL and a higher priority.
+   */
   record BecomeCandidate(Epoch epoch) implements ToNode, OfDataMember {}
 
   /**
-   * Asks the primary to remove the sender from the in-sync set. The sender is about to stop, and
-   * commits should not wait for it.
+   * Asks the primary to remove the sender from the in-sync set, so that commits do not wait for the
+   * sender. A standby sends this request before it stops, before it is cloned again, and while its
+   * disk is full.
    */
   record Leave() implements ToNode, OfDataMember {}
 
   /**
-   * Asks a standby to write a marker to disk, which says that it may confirm WAL that is only in
-   * memory. Sent before {@code remote_write} takes effect (S4).
+   * Asks a standby to write a marker file before {@code remote_write} takes effect. The marker
+   * states that the standby may confirm WAL that is only in memory, so that the standby no longer
+   * counts as in sync after a reboot (S4).
    */
   record ConfirmFromMemory() implements ToNode, OfDataMember {}
 
   /** Asks what the member knows. Answered even by a witness without a record (S2). */
   record Inquire() implements ToWitness {}
 
-  /** Asks the witness for permission to form the gossip ring with this number. */
+  /**
+   * Asks the witness for permission to form the gossip ring (the Pekko cluster) with this number.
+   */
   record ClaimRing(long number) implements ToWitness {}
 
   /** Forwards an operator's command to the member that can execute it. */
   record ExecuteCommand(OperatorCommand order) implements ToNode {}
 
-  /** Asks for the member's status, for operators and for a primary that looks for a successor. */
+  /**
+   * Asks for the member's status. The status is shown to operators, and a member with a full disk
+   * uses it to find a standby that can replace it.
+   */
   record ReportStatus() implements ToNode {}
 }

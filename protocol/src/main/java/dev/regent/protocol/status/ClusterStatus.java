@@ -75,7 +75,9 @@ public record ClusterStatus(
     }
   }
 
-  /** A member's copy of the data. */
+  /**
+   * A data directory, identified by its member and its copy id.
+   */
   public record CopyRow(String member, String copy) {}
 
   /**

@@ -142,7 +142,9 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       code = code == null ? Optional.empty() : code;
     }
 
-    /** Whether the arbiter knows if the cluster has a primary. */
+    /**
+     * Whether the arbiter can tell if the cluster has a primary or not.
+     */
     public boolean known() {
       return commitsTone != Tone.UNKNOWN;
     }

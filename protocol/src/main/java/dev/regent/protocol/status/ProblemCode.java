@@ -177,8 +177,8 @@ public enum ProblemCode {
   }
 
   /**
-   * Whether both the status and {@code regent doctor} detect this problem. The doctor then uses the
-   * result of its own check, because the status may be a minute old.
+   * Whether both the status and {@code regent doctor} detect this problem. The doctor then ignores
+   * the finding in the status, which may be a minute old, and reports the result of its own check.
    */
   public boolean isCheckedByDoctor() {
     return kind == Kind.CHECKED_BY_DOCTOR;

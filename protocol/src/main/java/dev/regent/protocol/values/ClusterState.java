@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  *
  * @param revision starts at 1 in each epoch and increases by one with each change
  * @param primaryCopy the primary's own data directory; the primary can be re-elected only if it
- *     still has this directory (S4). Empty until the first bootstrap is complete
- * @param systemId PostgreSQL's system identifier; empty until the first bootstrap is complete
+ *     still has this directory (S4). Empty until the cluster's database has been created
+ * @param systemId PostgreSQL's system identifier; empty until the cluster's database has been
+ *     created
  * @param history the latest promotions, newest last; the length is limited because the state is
  *     sent with every vote
  * @param paused whether an operator has paused the cluster, so that only the primary itself can be
@@ -41,8 +42,9 @@ public record ClusterState(
   private static final String NO_COPY = "0".repeat(16);
 
   /**
-   * How many promotions of the former system (the database from before an upgrade or a restore) are
-   * kept. A member that returns after a rollback compares its data with these promotions.
+   * How many of the former system's promotions are kept. The former system is the database from
+   * before an upgrade or a restore. A member that returns after a rollback compares its WAL with
+   * these promotions to find out whether it has diverged.
    */
   private static final int FORMER_PROMOTIONS = 10;
 
@@ -101,7 +103,8 @@ public record ClusterState(
   }
 
   /**
-   * The next revision, with the promotion of this epoch.
+   * Returns the next revision, with this promotion added to the history. The promotion replaces any
+   * entry of the same epoch.
    *
    * @param kept how many promotions are kept; the oldest are dropped (S13)
    */
@@ -138,9 +141,11 @@ public record ClusterState(
 
   /**
    * Returns the first revision of a later epoch. If the primary changes, a pause ends and an
-   * upgrade is cancelled. The field {@code primaryCopy} is cleared until the primary records its
-   * copy again. If the same primary continues an upgrade, the field is kept, because the upgrade
-   * needs to identify the data directory from which it started.
+   * upgrade is cancelled.
+   *
+   * <p>The field {@code primaryCopy} is cleared, and the elected primary sets it again. The
+   * exception is a primary that is re-elected during its upgrade. The field is then kept, because
+   * it identifies the data directory from which the upgrade started.
    */
   public ClusterState succeededBy(Epoch later, MemberId newPrimary, InSyncSet newInSync) {
     boolean same = newPrimary.equals(primary);
@@ -196,8 +201,9 @@ public record ClusterState(
   }
 
   /**
-   * Returns this state with the database system that {@code pg_upgrade} has created. The primary
-   * may then run either that system or the current one. The revision does not change.
+   * Returns this state with the new database system that {@code pg_upgrade} or a restore has
+   * created. The primary may then run either the new system or the current system. The revision
+   * does not change.
    */
   public ClusterState withNextSystem(DatabaseSystem next) {
     return ClusterStateBuilder.from(this).upgrade(Optional.of(upgradeOrNone().made(next))).build();
@@ -208,19 +214,26 @@ public record ClusterState(
     return ClusterStateBuilder.from(this).upgrade(upgrade.map(Upgrade::cancelled)).build();
   }
 
-  /** Returns the upgraded system, as long as no client has been admitted to it. */
+  /**
+   * Returns the new database system of an upgrade or a restore in progress. Returns empty once that
+   * system has become the current one, which happens before clients are admitted.
+   */
   public Optional<DatabaseSystem> nextSystem() {
     return upgrade.flatMap(Upgrade::next);
   }
 
-  /** Returns the system of the old major version, if it is kept for a rollback. */
+  /**
+   * Returns the database system from before the last upgrade or restore, if it is kept for a
+   * rollback.
+   */
   public Optional<DatabaseSystem> formerSystem() {
     return upgrade.flatMap(Upgrade::former);
   }
 
   /**
-   * Returns the next revision, in which the upgraded system is the current one and the given
-   * promotion starts its history. The old system's data directories stay listed for a rollback.
+   * Returns the next revision, in which the upgraded or restored database system has become the
+   * current one. The history starts again with the given promotion. The state still lists the data
+   * directories of the old system, so that a rollback is possible.
    */
   public ClusterState upgraded(PromotionRecord promotion) {
     DatabaseSystem next = nextSystem().orElseThrow();
@@ -259,10 +272,11 @@ public record ClusterState(
   }
 
   /**
-   * Returns a state whose current database system has the identifier {@code id}, for a forced
-   * promotion. If {@code id} is the database from before an upgrade or a restore, the result is a
-   * rollback. If {@code id} is neither that database nor the current one, its past is unknown, so
-   * the result has an empty history and an empty in-sync set.
+   * Prepares a forced promotion: returns a state whose current database system is the one with the
+   * system identifier {@code id}. If {@code id} identifies the database from before an upgrade or a
+   * restore, the result is a rollback. If {@code id} identifies neither that database nor the
+   * current one, nothing is known about its past, so the history and the in-sync set of the result
+   * are empty.
    */
   public ClusterState withCurrentSystem(String id) {
     if (systemId.isEmpty() || systemId.get().equals(id)) {
@@ -321,7 +335,10 @@ public record ClusterState(
     return compareTo(other) > 0;
   }
 
-  /** Whether the other state belongs to another database, and so to another cluster. */
+  /**
+   * Whether the other state belongs to another cluster. That is the case if neither state knows the
+   * other state's system identifier.
+   */
   public boolean isForeignTo(ClusterState other) {
     return systemId.isPresent()
         && other.systemId.isPresent()

@@ -3,9 +3,9 @@ package dev.regent.protocol.values;
 import java.util.regex.Pattern;
 
 /**
- * A copy of the data: a member's data directory, identified by a random id that changes with each
- * initdb, clone, rewind or restore (S4). A member that gets a new directory keeps its name, but has
- * a new copy.
+ * One data directory of a member, identified by a random id (S4). The id changes with each initdb,
+ * clone, rewind or restore. Under {@code remote_write}, a standby's id also changes with each
+ * reboot. A member that gets a new directory keeps its name, but has a new copy.
  */
 public record Copy(MemberId member, String id) implements Comparable<Copy> {
   private static final Pattern ALLOWED = Pattern.compile("[0-9a-f]{16}");

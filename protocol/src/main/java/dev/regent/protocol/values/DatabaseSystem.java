@@ -21,17 +21,18 @@ public record DatabaseSystem(
   }
 
   /**
-   * Whether this system was replaced by a restore rather than by an upgrade. Only a restore leaves
-   * the primary's data directory intact, because an upgrade reuses its files. So only after a
-   * restore is that directory in the in-sync set.
+   * Whether this system was replaced by a restore rather than by an upgrade. A restore leaves the
+   * primary's old data directory intact, and adds that directory to this system's in-sync set. An
+   * upgrade reuses the directory's files, so the directory is not added. This method checks which
+   * of the two happened.
    */
   public boolean precedesRestore() {
     return primaryCopy.filter(inSync::contains).isPresent();
   }
 
   /**
-   * Returns this system with the primary's data directory added to the in-sync set. The number of
-   * confirmations increases by one, because that directory has every commit.
+   * Returns this system with the primary's data directory added to the in-sync set. That directory
+   * has every commit, so it counts as one more confirmation, and {@code acks} increases by one.
    */
   DatabaseSystem keptByPrimary() {
     return new DatabaseSystem(

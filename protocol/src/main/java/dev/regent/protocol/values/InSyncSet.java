@@ -25,7 +25,10 @@ public record InSyncSet(List<Copy> copies, int acks) {
     }
   }
 
-  /** Creates a set of these copies. The confirmations are limited by the number of copies. */
+  /**
+   * Creates a set of these copies. The number of confirmations is {@code wishedAcks}, but at least
+   * 1 and at most the number of copies.
+   */
   public static InSyncSet of(List<Copy> copies, int wishedAcks) {
     long distinct = copies.stream().distinct().count();
     return new InSyncSet(
@@ -45,7 +48,9 @@ public record InSyncSet(List<Copy> copies, int acks) {
     return copies.stream().filter(copy -> copy.member().equals(member)).findFirst();
   }
 
-  /** Adds a copy. The confirmations are limited by the number of copies. */
+  /**
+   * Adds a copy. The number of confirmations is {@code wishedAcks}, limited as in {@code of}.
+   */
   public InSyncSet with(Copy copy, int wishedAcks) {
     return of(Stream.concat(copies.stream(), Stream.of(copy)).toList(), wishedAcks);
   }

@@ -6,9 +6,10 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 /**
  * A promotion: which member begins which timeline, and at which LSN (S13).
  *
- * @param unverified whether this was a failover that may have lost acknowledged commits unnoticed
- *     (S16). That is the case if the elected member or one of its voters had restarted since its
- *     last contact with the old primary, because that member may have been restored from a snapshot
+ * @param unverified whether this promotion was a failover that may have lost acknowledged commits
+ *     without any member noticing (S16). The flag is set if the elected member, or a member that
+ *     voted for it, had restarted since its last contact with the old primary. A member that has
+ *     restarted may have been restored from a snapshot
  */
 @RecordBuilder
 public record PromotionRecord(

@@ -3,9 +3,10 @@ package dev.regent.protocol.values;
 import java.util.Optional;
 
 /**
- * A primary's statement that it no longer serves clients in this epoch and that its PostgreSQL
- * server has exited, including all backends (S14). A resignation with a target but without a
- * position is an early resignation, sent while PostgreSQL is still shutting down.
+ * A primary's statement that it no longer serves clients in this epoch (S14). Normally the primary
+ * resigns after its PostgreSQL server has shut down or crashed, when no client session is left. An
+ * early resignation is sent while PostgreSQL is still shutting down. It has a {@code target} but no
+ * {@code finalPosition}.
  *
  * @param finalPosition the end of its WAL; empty after a crash, when it is unknown
  * @param target the member that should take over; empty if there is none
@@ -31,8 +32,8 @@ public record Resignation(
   }
 
   /**
-   * Whether this resignation is newer than the other. It is newer if it has a later epoch, or if it
-   * has the same epoch and only the other is an early resignation.
+   * Whether this resignation is newer than the other. A resignation of a later epoch is newer.
+   * Within one epoch, the final resignation is newer than the early resignation.
    */
   public boolean isNewerThan(Resignation other) {
     return epoch.isAfter(other.epoch)

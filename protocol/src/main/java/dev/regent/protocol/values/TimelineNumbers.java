@@ -11,9 +11,10 @@ package dev.regent.protocol.values;
  */
 public final class TimelineNumbers {
   /**
-   * The minimum number of timelines that a forced promotion skips. The lost members may have used
-   * those numbers already, or may still be running behind a broken network link and use them later.
-   * The gap is small, because each skipped number needs an empty history file in the WAL archive.
+   * The minimum number of timeline numbers that a forced promotion skips. The lost members may have
+   * used the next numbers already. They may also still be running behind a broken network link, and
+   * use those numbers later. The gap is kept small, because each skipped number needs an empty
+   * history file in the WAL archive.
    */
   private static final int GAP = 50;
 
@@ -42,10 +43,10 @@ public final class TimelineNumbers {
   }
 
   /**
-   * Returns the epoch of a forced promotion. Each epoch since the last promotion in the history may
-   * have started a timeline that was never recorded. The number of those epochs is therefore added
-   * to the first epoch of the new generation, so that the gap in the timeline numbers begins above
-   * all of those timelines.
+   * Returns the epoch of a forced promotion. The result is the first epoch of the new generation,
+   * plus the number of epochs since the last promotion in the history. Each of those epochs may
+   * have started a timeline that is missing from the history. Because {@code next} derives the
+   * timeline from the epoch, a higher epoch skips those timelines too.
    *
    * @param promise the highest epoch that a witness is known to have promised
    * @param generation a lower bound for the number of the new generation

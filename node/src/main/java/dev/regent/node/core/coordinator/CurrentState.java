@@ -33,7 +33,10 @@ public final class CurrentState implements Coordinator.Observer {
     return !pause && observe().serves();
   }
 
-  /** Adds this member's WAL position to its witness's answer to an inquiry (S16). */
+  /**
+   * Adds this member's WAL position to the witness's answer if that answer is the reply to an
+   * {@code Inquire} request (S16). Other answers are returned unchanged.
+   */
   public Answer complete(Answer answer) {
     return answer instanceof Answer.Known known ? SnapshotPolicy.describe(known, state) : answer;
   }

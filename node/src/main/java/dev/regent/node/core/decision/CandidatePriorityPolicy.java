@@ -52,9 +52,10 @@ final class CandidatePriorityPolicy {
   }
 
   /**
-   * Whether this member yields because of a resignation. For one lease after a resignation, only
-   * the named successor may be a candidate. A successor in another site gets more time. If no
-   * successor was named, the resigned primary yields to the other members.
+   * Whether this member lets another member go first after the primary has resigned. If the
+   * resignation names a successor, only that successor may be a candidate for one lease, or for
+   * longer if the successor is in another site. If the resignation names no successor, the resigned
+   * primary itself waits, so that an in-sync standby can go first.
    */
   private static boolean yieldsToTarget(ClusterState clusterState, DecisionContext context) {
     boolean first =
@@ -77,7 +78,10 @@ final class CandidatePriorityPolicy {
         : context.rules().lease();
   }
 
-  /** A reachable in-sync member with a higher priority has a head start. */
+  /**
+   * Whether this member waits for a reachable in-sync standby with a higher priority. It waits one
+   * {@code HEAD_START} for each member that ranks above it.
+   */
   private static boolean yieldsToHigherPriority(
       Standby phase, ClusterState clusterState, DecisionContext context) {
     boolean another =
@@ -92,7 +96,10 @@ final class CandidatePriorityPolicy {
             .isNewerThan(Durations.times(context.rules().place(), HEAD_START), context.now());
   }
 
-  /** A promotion needs disk space for WAL, so a member that is short of it yields. */
+  /**
+   * Whether this standby lets another reachable member go first because its own disk is full. A
+   * promotion needs disk space for WAL.
+   */
   private static boolean yieldsForDiskSpace(
       Standby phase, ClusterState clusterState, DecisionContext context) {
     boolean another =
@@ -114,10 +121,11 @@ final class CandidatePriorityPolicy {
   }
 
   /**
-   * Chooses the member to promote: the one with the most WAL (S4). In a tie, the higher priority
-   * normally wins. However, this member wins a tie if it was asked to become primary. It also wins
-   * a tie if the election has already taken one lease period, because the member with the higher
-   * priority may be unable to get elected.
+   * Chooses the member to promote: the one with the most WAL (S4). If several members have the same
+   * WAL, the member with the highest priority normally wins. This member wins such a tie regardless
+   * of priority in two cases. The first is that {@code isDesignated} is true. The second is that an
+   * election has been possible for a whole lease period, which suggests that the member with the
+   * higher priority cannot get elected.
    */
   static Answer.Detached winner(
       Collection<Answer.Detached> told,

@@ -299,8 +299,8 @@ final class CommandPolicy {
     }
     if (waiting) {
       SiteRestartPolicy.waive(context);
-      // Reject the command as temporary, so that it is also sent to the other members. The next
-      // attempt here is accepted.
+      // Reject the command as temporary, so that the sender also passes it to the other members,
+      // which may be waiting too. This member accepts the command when it is repeated.
       return context
           .decline(
               replyId, "%s has stopped waiting for the other site".formatted(context.me()), true)
@@ -349,8 +349,9 @@ final class CommandPolicy {
 
   /**
    * Replaces this standby's data directory with a new clone. The data of an in-sync standby is
-   * never replaced (S4). Such a standby first asks to leave the in-sync set, and the command has to
-   * be repeated.
+   * never replaced (S4). An in-sync standby therefore asks the primary to remove it from the
+   * in-sync set, and rejects the command as temporary. The clone begins when the command is
+   * repeated after that removal.
    */
   private static Phase reinitialize(
       Phase phase, OperatorCommand.Reinitialize command, long replyId, DecisionContext context) {

@@ -41,8 +41,8 @@ final class DemotionPolicy {
   /**
    * Blocks clients first, then kills every process of PostgreSQL.
    *
-   * @param withoutStandby whether no standby is in sync, neither in the cluster state in force nor
-   *     in a newer revision (S11)
+   * @param withoutStandby whether the in-sync set is empty (S11), both in the cluster state that a
+   *     majority has stored and in any newer revision that this member has proposed
    */
   static Phase demote(
       DemotionReason reason, ClusterState own, boolean withoutStandby, DecisionContext context) {
@@ -78,12 +78,13 @@ final class DemotionPolicy {
             context.rules().others(),
             new Request.Resign(context.facts().witnesses().resignation().orElseThrow()));
       }
-      // If the witness refused, another primary was elected, so the resignation is not sent on.
+      // If this member's own witness refused the resignation, another primary has been elected, and
+      // the other members need not be told.
       return restartAsStandby(context.rules().lease(), context);
     }
     boolean late =
         context.facts().stopping() && phase.until().filter(context.now()::isAfter).isPresent();
-    // This member's witness does not answer, for example because its disk hangs.
+    // A stopping node does not wait for ever for its own witness, whose disk may hang.
     return late ? stop(false, context) : phase;
   }
 

@@ -74,8 +74,8 @@ final class ElectionPolicy {
   }
 
   /**
-   * Whether the member list has just changed. The round then starts again, because it may need the
-   * vote of a new member.
+   * Whether the member list has just changed. The vote round then starts again, because the
+   * candidate may need the vote of a new member that it has not asked.
    */
   private static boolean hasAskedTooFew(VoteRound voteRound, DecisionContext context) {
     return voteRound.stage() != VoteRound.Stage.ELECTED
@@ -116,7 +116,8 @@ final class ElectionPolicy {
     }
     SnapshotPolicy.checkVoters(voteRound, context);
     if (PrimaryCopy.isHere(bound, context)) {
-      // The in-sync set stays as it is, and no standby has to detach.
+      // The primary was re-elected with its own data directory. The in-sync set stays as it is, and
+      // no standby has to detach.
       context.log(
           "re-elected primary for epoch %s by the votes of %s",
           voteRound.epoch(), voters(voteRound));

@@ -66,7 +66,7 @@ public final class FailoverPolicy {
   }
 
   /**
-   * Whether an operator has just finished an upgrade, so that the data of the old version is no
+   * Whether an operator has just finished an upgrade or a restore, so that the old data is no
    * longer needed for a rollback.
    */
   private static boolean isFormerSystemGivenUp(
@@ -129,9 +129,9 @@ public final class FailoverPolicy {
   }
 
   /**
-   * Returns the cluster state that supersedes this primary's own, if one is known. That state may
-   * name this same member as the primary, if this member's witness record was restored from a
-   * snapshot.
+   * Returns the cluster state that supersedes this primary's own state, if such a state is known.
+   * The newer state usually names another member as primary. It can also name this member, if this
+   * member was restored from a snapshot and has forgotten its later epochs.
    */
   private static Optional<ClusterState> successorOf(ClusterState own, DecisionContext context) {
     return context

@@ -83,8 +83,10 @@ final class ForcedPromotionPolicy {
   }
 
   /**
-   * Whether this member is a primary that has lost its majority, and nothing else prevents a forced
-   * promotion. Such a primary restarts as a standby, so that the repeated command can promote it.
+   * Whether this member is the primary named in the cluster state, has lost its majority, and has
+   * no other obstacle to a forced promotion. Only a standby can be promoted by force. Such a
+   * primary therefore restarts PostgreSQL as a standby and rejects the command as temporary. The
+   * repeated command then promotes it.
    */
   private static boolean hasLostMajority(
       Phase phase, ClusterState last, Set<MemberId> off, DecisionContext context) {
@@ -96,7 +98,8 @@ final class ForcedPromotionPolicy {
   }
 
   /**
-   * This member's standby state. A candidate also counts, because without a majority it cannot win.
+   * Returns this member's {@code Standby} phase, if it has one. A candidate counts as a standby
+   * here, because it cannot win its election without a majority.
    */
   private static Optional<Standby> standby(Phase phase) {
     return phase instanceof Candidate candidate
@@ -147,7 +150,8 @@ final class ForcedPromotionPolicy {
     long holders =
         last.inSync().copies().stream().filter(copy -> on.contains(copy.member())).count();
     boolean electable =
-        // If the primary is another member, it is listed in --off (checked above).
+        // The old primary can be re-elected only if it is this member. Any other old primary is
+        // powered off, as checked above.
         (PrimaryCopy.isHere(last, context)
                 && SnapshotPolicy.problem(context.facts(), context.me()).isEmpty())
             || (!last.inSync().isEmpty() && holders >= last.inSync().votersNeeded());

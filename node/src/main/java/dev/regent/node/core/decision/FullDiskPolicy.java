@@ -20,9 +20,10 @@ import java.util.stream.Collectors;
 /**
  * Handles a full disk. A primary with a full disk hands over to a standby that has space.
  *
- * <p>A standby with a full disk asks to leave the in-sync set. It could not take over in a
- * failover. Its witness also could not record that it has detached, and that could block the
- * promotion of any other standby (S4, S5).
+ * <p>A standby with a full disk asks to leave the in-sync set, for two reasons. First, it could not
+ * take over in a failover. Second, it could block the promotion of another standby: a failover may
+ * need this standby to detach from the old primary, and its witness could not write that fact to
+ * the full disk (S4, S5).
  */
 final class FullDiskPolicy {
   private FullDiskPolicy() {}

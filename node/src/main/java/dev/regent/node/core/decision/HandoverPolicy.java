@@ -143,10 +143,13 @@ final class HandoverPolicy {
   }
 
   /**
-   * Whether this member can end the handover, and stop or restart. It waits until half a lease
-   * after its resignation, because stopping or restarting uses CPU time that the successor may
-   * need. In strict mode a member that will restart as a standby does not wait, because the new
-   * primary blocks clients until it has a standby.
+   * Whether this member can end the handover, and then stop or restart as a standby. A node that is
+   * stopping waits until a successor has been elected. A member that restarts needs only a majority
+   * to know of its resignation.
+   *
+   * <p>Both also wait until half a lease after the resignation, because stopping or restarting uses
+   * CPU time that the successor may need. In strict mode a member that restarts skips this delay,
+   * because the new primary blocks clients until it has a standby.
    */
   private static boolean mayLeave(HandingOver phase, boolean succeeded, DecisionContext context) {
     boolean told = phase.clusterState().voters().hasMajority(phase.notified());
@@ -184,8 +187,9 @@ final class HandoverPolicy {
     Primary now = ServingPolicy.keepServing(before.before(), event, context);
     HandingOver phase = before.withBefore(now);
     if (event instanceof Event.Checkpointed(Optional<String> hindrance)) {
-      // If the disk is full and commits are synchronous, the handover continues despite the
-      // problem: the standby has every acknowledged commit even if the shutdown fails.
+      // A problem normally cancels a switchover. If the disk is full and commits are synchronous,
+      // the handover continues anyway, because the standby has every acknowledged commit even if
+      // the shutdown fails.
       boolean full =
           context.facts().data().shortage().isPresent()
               && !context.rules().commits().asynchronous();
@@ -205,8 +209,9 @@ final class HandoverPolicy {
     if (phase.server() == Expected.DRAIN) {
       return phase;
     }
-    // DrainConsumers blocks writers only for a few seconds. If the shutdown cannot begin right
-    // after that step, the step has to be repeated later.
+    // If DrainConsumers has just finished and the successor is ready, shut down now, while writers
+    // are still blocked. Otherwise writers are admitted again within seconds, and DrainConsumers
+    // must run again before the shutdown.
     return before.server() == Expected.DRAIN && isReady(phase, context)
         ? demote(phase, context)
         : demoteUnlessHindered(phase, context);
@@ -313,9 +318,10 @@ final class HandoverPolicy {
   }
 
   /**
-   * Resigns while PostgreSQL is still shutting down, so that the successor can collect votes
-   * meanwhile. This is not done with asynchronous commits, because the successor might never learn
-   * where the old primary's WAL ended.
+   * Sends an early resignation while PostgreSQL is still shutting down, so that the successor can
+   * collect its votes during the shutdown. The caller does not use this method with asynchronous
+   * commits. The successor might never learn where the old primary's WAL ended, and could then take
+   * over without some acknowledged commits.
    */
   private static HandingOver resignAhead(
       HandingOver phase, Copy successor, DecisionContext context) {
@@ -346,8 +352,8 @@ final class HandoverPolicy {
       return resign(phase.expecting(Expected.NOTHING), end, context);
     }
     if (phase.isOverdue(context.now())) {
-      // S3: this member may resign only after PostgreSQL has exited, and without a kill it may
-      // never exit.
+      // The handover cannot finish until PostgreSQL has shut down or exited, and a hung server may
+      // never do so (S3, S14).
       context.warn("PostgreSQL did not shut down in time: killing it");
       return context
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
@@ -382,10 +388,12 @@ final class HandoverPolicy {
   }
 
   /**
-   * Whether it is pointless to wait for a new primary. That is the case if no successor is left,
-   * and either a majority or every reachable member knows of the resignation. A target that gossip
-   * reports as unreachable still gets time for an election, because a standby that has just
-   * restarted may be in sync before gossip notices its return.
+   * Whether it is pointless to keep waiting for a new primary. That is the case if there is no
+   * successor, and either a majority or every reachable member knows of the resignation.
+   *
+   * <p>An unreachable successor counts as gone only two leases after the resignation. The reason is
+   * that gossip may still report a restarted standby as unreachable when that standby is already in
+   * sync.
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();
@@ -405,9 +413,11 @@ final class HandoverPolicy {
   }
 
   /**
-   * Resigns, and reports the end of the WAL if it is known. This member's own witness records the
-   * resignation first, unless {@code resignAhead} has already announced it. For the rest of this
-   * epoch, this member sends no heartbeats, proposes no cluster state and serves no clients.
+   * Resigns, and reports the end of the WAL if it is known. For the rest of this epoch, this member
+   * sends no heartbeats, proposes no cluster state and serves no clients.
+   *
+   * <p>This member's own witness writes the resignation to disk before the other members are told.
+   * If {@code resignAhead} has already sent an early resignation, all members are told at once.
    */
   static Phase resign(HandingOver phase, Optional<Position> known, DecisionContext context) {
     boolean ahead = context.facts().hasResigned(phase.clusterState().epoch());

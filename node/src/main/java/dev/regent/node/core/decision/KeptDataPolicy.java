@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
  *
  * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
  * only proof of that is a regular failover, in which another member of the in-sync set was elected
- * (S4). The proof holds only if neither that member nor its voters can have been restored from a
- * snapshot.
+ * (S4). A failover is no proof if the elected member, or a member that voted for it, may have been
+ * restored from a snapshot.
  *
  * <p>Each {@code reasonToKeep} method returns empty if that proof exists. Otherwise it returns the
  * reason to keep the data, as a clause for a message to the operator.
@@ -48,9 +48,13 @@ final class KeptDataPolicy {
   }
 
   /**
-   * The reason to keep a data directory whose WAL extends beyond the promotion at index {@code
-   * first} of the history. Later promotions are checked too if they branched off at an even earlier
-   * LSN, because the primary then lacks even more of the local WAL.
+   * Returns the reason to keep a data directory whose WAL extends beyond the promotion at index
+   * {@code first} of the history. A later promotion is checked too if it branched off at an even
+   * earlier LSN, because the primary then lacks even more of the local WAL.
+   *
+   * @param confirmed the position that this member stored when it was last the primary. Every
+   *     in-sync standby had the WAL up to that position, so a promotion at an earlier LSN has lost
+   *     commits
    */
   static Optional<String> reasonToKeepExtraWal(
       List<PromotionRecord> history, int first, Position confirmed) {
@@ -97,16 +101,17 @@ final class KeptDataPolicy {
   }
 
   /**
-   * The reason to keep the data if this member was promoted in an epoch that is missing from the
-   * history. Clients are admitted only after a promotion has been added to the history (S13). So if
-   * a regular election of the same generation came next, this member never served clients in that
-   * epoch, and its data may be discarded.
+   * Returns the reason to keep the data if this member began a promotion that is missing from the
+   * history. A primary admits clients only after its promotion has been added to the history (S13).
+   * So if the next promotion was a regular failover, this member never served clients after its own
+   * promotion, and its data may be discarded.
    */
   static Optional<String> reasonToKeepOwnPromotion(
       BegunPromotion begun, Position confirmed, MemberId me, List<PromotionRecord> history) {
     Epoch epoch = begun.epoch();
-    // A primary stores a confirmed position only after its promotion is in the history. If such a
-    // position exists for this timeline, the history has lost the promotion.
+    // A primary stores a confirmed position only after its promotion has been added to the history.
+    // A confirmed position on this timeline therefore proves that the promotion was in the history
+    // once, and that the witnesses have lost it.
     boolean served = !confirmed.equals(Position.NONE) && confirmed.timeline() == begun.timeline();
     boolean usedByAnother =
         history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));
@@ -130,9 +135,9 @@ final class KeptDataPolicy {
   }
 
   /**
-   * The reason to keep a data directory with which PostgreSQL cannot start or stream. If PostgreSQL
-   * has never reported its WAL position, the WAL may extend beyond any promotion to a later
-   * timeline, so all of those promotions are checked.
+   * Returns the reason to keep a data directory with which PostgreSQL cannot start or stream. If
+   * PostgreSQL has never reported where the local WAL ends, the WAL may extend beyond the start of
+   * any later timeline. The promotions to all later timelines are then checked.
    */
   static Optional<String> reasonToKeepBrokenCopy(
       Facts.Data data, List<PromotionRecord> history, Optional<String> doubtAboutMismatch) {

@@ -18,20 +18,25 @@ import java.util.Optional;
 final class OldPrimary {
   private OldPrimary() {}
 
-  /** The time that a primary grants PostgreSQL for each stage of a shutdown. */
+  /**
+   * The time that a primary allows PostgreSQL for each stage of a shutdown. After an early
+   * resignation, the successor waits at least this long for the final WAL position.
+   */
   private static final Duration SHUTDOWN_STAGE = Duration.ofSeconds(2);
 
   /**
-   * How long a candidate waits for a poll to show that it has received all of the old primary's
-   * WAL. Waiting for that poll is faster than detaching.
+   * How long a candidate waits for a replication poll to show that it has received all of the old
+   * primary's WAL. If a poll shows that, the candidate can skip the detach step, which takes
+   * longer.
    */
   private static final Duration WAL_CHECK = Duration.ofMillis(100);
 
   /**
-   * Whether the candidate waits for the old primary, which is shutting down or has just stopped
-   * (S14). If the old primary never reports the end of its WAL, the wait ends and the standbys
-   * detach. The wait lasts at least until any lease that the old primary held at its resignation
-   * has expired.
+   * Whether the elected candidate keeps waiting for the old primary, which is shutting down or has
+   * just stopped (S14). After an early resignation, the candidate waits for the final WAL position.
+   * If that position never arrives, the wait ends and the standbys detach as in a failover. That
+   * wait is long enough for the old primary's last lease to expire. After a clean shutdown, the
+   * candidate waits briefly for the last WAL: see {@code WAL_CHECK}.
    */
   static boolean isAwaited(ClusterState newest, DecisionContext context) {
     Facts facts = context.facts();
@@ -70,11 +75,13 @@ final class OldPrimary {
   }
 
   /**
-   * Whether the detach step can be skipped (S5). That is the case if the old primary's PostgreSQL
-   * has exited and this member was the only in-sync standby. After a clean shutdown, this member
-   * must also have the WAL up to the reported end. After a crash, commits must have been
-   * synchronous, so that this member has every acknowledged commit. A switchover to another site
-   * also skips the step: see {@code hasSentAllWal}.
+   * Whether the elected member can skip the step in which the standbys detach from the old primary
+   * (S5). The step is unnecessary if the old primary's PostgreSQL has stopped, this member was the
+   * only in-sync standby, and this member has every acknowledged commit.
+   *
+   * <p>After a clean shutdown, this member has every commit if its WAL reaches the final position
+   * that the old primary reported. After a crash, it has every acknowledged commit if commits were
+   * synchronous. A switchover to another site also skips the step: see {@code hasSentAllWal}.
    */
   static boolean hasEnded(ClusterState newest, DecisionContext context) {
     if (hasSentAllWal(newest, context)) {

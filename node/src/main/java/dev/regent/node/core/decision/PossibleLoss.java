@@ -104,8 +104,8 @@ public final class PossibleLoss {
   }
 
   /**
-   * How much WAL this copy lacks: an exact number if the end of the primary's WAL is known,
-   * otherwise a minimum.
+   * Describes how much WAL this standby lacks: an exact number if the end of the primary's WAL is
+   * known, otherwise a minimum.
    */
   private static String missingWal(ClusterState last, DecisionContext context) {
     Facts facts = context.facts();
@@ -136,8 +136,9 @@ public final class PossibleLoss {
 
   /**
    * Describes how long ago this standby was last known to be up to date, and when the last
-   * heartbeat arrived. A WAL receiver is slow to notice a broken link, so the standby counts as up
-   * to date no later than the primary's last heartbeat.
+   * heartbeat arrived. A WAL receiver is slow to notice a broken link, and makes the standby look
+   * up to date in the meantime. The first of the two times is therefore capped at the time of the
+   * last heartbeat.
    */
   private static String missingTime(ClusterState last, DecisionContext context) {
     WitnessKnowledge witnesses = context.facts().witnesses();

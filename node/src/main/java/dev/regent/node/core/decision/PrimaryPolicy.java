@@ -22,8 +22,9 @@ final class PrimaryPolicy {
   private PrimaryPolicy() {}
 
   /**
-   * A lone primary gets more time to answer: while no other member can be elected, killing a slow
-   * PostgreSQL only makes things worse.
+   * A lone primary (one without in-sync standbys) allows PostgreSQL this many times the normal
+   * timeout to answer. No other member can be elected, so killing a slow PostgreSQL would only
+   * prolong the outage.
    */
   private static final int ALONE_TIMEOUT_FACTOR = 3;
 
@@ -39,8 +40,9 @@ final class PrimaryPolicy {
             committed,
             Optional.empty(),
             Optional.empty(),
-            // Start from PostgreSQL's actual list. After an upgrade it still names standbys of the
-            // old version, which can no longer confirm commits.
+            // Start from the synchronous_standby_names that PostgreSQL actually uses. After an
+            // upgrade, that list still names standbys of the old version, which can no longer
+            // confirm commits.
             SyncReplication.unknown(
                 context.facts().data().syncStandbys().orElse(committed.inSync()),
                 context.rules(),

@@ -60,9 +60,10 @@ final class PromotionPolicy {
     if (context.facts().stopping()) {
       return DemotionPolicy.stop(true, context);
     }
+    // S3: a member whose PostgreSQL hangs must not stay primary for ever.
     boolean serverIsNeeded =
         phase.step().compareTo(PromotionStep.SETTING_SYNC_STANDBYS)
-            >= 0; // S3: a member whose PostgreSQL hangs must not stay primary for ever.
+            >= 0;
     if (serverIsNeeded && context.facts().health().isFatalAfter(TIMEOUT)) {
       context.warn(
           "PostgreSQL does not answer during its promotion, killing it: %s",
@@ -128,8 +129,9 @@ final class PromotionPolicy {
   }
 
   /**
-   * The operation that this step waits for. The failure of another operation belongs to an earlier
-   * step, and is ignored.
+   * Returns the operation that the current step waits for, or null if a failure in this step does
+   * not end the promotion. The caller ignores the failure of any other operation, because that
+   * operation belongs to an earlier step.
    */
   private static @Nullable Operation operationOf(Promoting phase) {
     return switch (phase.step()) {

@@ -175,8 +175,9 @@ final class RejoinPolicy {
 
   /**
    * Whether this data directory has begun a promotion that is missing from the history in the
-   * cluster state. A promotion that is older than the whole history is ignored here, because
-   * another check detects that the directory's timeline is missing from the history.
+   * cluster state. A promotion that is older than the oldest entry of the history is ignored here.
+   * The method {@code mismatch} detects that case separately, because the directory's timeline is
+   * then missing from the history.
    */
   private static boolean hasUnknownPromotion(
       Facts.Data data, ClusterState clusterState, MemberId me) {
@@ -329,8 +330,8 @@ final class RejoinPolicy {
   }
 
   /**
-   * Starts the clone. The new data directory gets a new copy id, so it does not count as in sync
-   * (S4).
+   * Starts the clone. The new data directory gets a new copy id, so the in-sync set does not
+   * mistake it for the old directory (S4).
    */
   private static Phase copy(MemberId primary, Optional<MemberId> standby, DecisionContext context) {
     return context
@@ -343,8 +344,9 @@ final class RejoinPolicy {
   }
 
   /**
-   * A reachable in-sync standby to clone instead of the primary. Returns empty if the local
-   * database is to be adopted, because it must then be compared with the primary itself.
+   * Returns a reachable in-sync standby to clone instead of the primary, if there is one. Returns
+   * empty if {@code regent adopt} has marked an existing database on this member, because that
+   * database must be compared with the primary itself.
    */
   private static Optional<MemberId> standbyToClone(MemberId primary, DecisionContext context) {
     Facts facts = context.facts();

@@ -21,9 +21,11 @@ final class SavedWalPolicy {
 
   /**
    * Whether the data directory may be replaced now, because its extra WAL has been saved or need
-   * not be saved. Otherwise this method requests that the WAL is saved. Saving is needed if it is
-   * unknown whether that WAL contains acknowledged commits. The member can then rejoin without
-   * waiting for an operator.
+   * not be saved. If the WAL still has to be saved, this method emits {@code SaveWal} and returns
+   * false.
+   *
+   * <p>The WAL has to be saved if it may contain acknowledged commits. Saving it lets the member
+   * rejoin without waiting for an operator's decision.
    */
   static boolean isWalSafe(
       Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {

@@ -137,7 +137,8 @@ final class ServingPolicy {
           .forEach(context::log);
       context.emit(Effect.SendHeartbeats.under(clusterState));
       if (!phase.committed().inSync().copies().containsAll(clusterState.inSync().copies())) {
-        // The old primary is a standby now, so this member may connect to it again (S5).
+        // A standby has joined the in-sync set, usually the old primary. Remove the block on
+        // connections to the old primary, which this member set before its promotion (S5).
         context.emit(new Effect.BlockUpstream(Optional.empty()));
       }
       return phase.committed(clusterState, context.now());
@@ -187,8 +188,9 @@ final class ServingPolicy {
     List<Copy> wanted = wanted(set, standbys, context);
     boolean unproven =
         replication.effectiveAfter().isEmpty() && wanted.stream().anyMatch(set::contains);
-    // After a promotion, the LSN from which the list applies is unknown. Setting the list again
-    // reports that LSN.
+    // After a promotion, it is unknown from which LSN on commits wait for the standbys in
+    // synchronous_standby_names. Set the same list again, because the SyncStandbysSet event reports
+    // that LSN.
     if (unproven) {
       return setSyncStandbys(phase, set, context);
     }
@@ -211,7 +213,8 @@ final class ServingPolicy {
   private static List<Copy> wanted(InSyncSet set, Standbys standbys, DecisionContext context) {
     List<Copy> wanted = standbys.wanted(set, context.rules(), context.now());
     Rules.Commits commits = context.rules().commits();
-    // With asynchronous commits, a standby that is never removed could lag without limit.
+    // Strict mode does not apply to asynchronous commits. No commit waits for the standby, so a
+    // standby that always stayed in the set could lag without limit.
     boolean strict = commits.strict() && !commits.asynchronous();
     return strict && wanted.stream().noneMatch(set::contains)
         ? Stream.concat(wanted.stream(), set.copies().stream()).toList()
@@ -227,7 +230,8 @@ final class ServingPolicy {
     Standbys standbys = phase.replication().standbys();
     Optional<Lsn> after = phase.replication().effectiveAfter();
     boolean leased =
-        // Once a standby is in sync, the primary needs a lease from a majority (S10).
+        // A lone primary gets its first in-sync standby only while a majority grants it a lease. It
+        // needs that lease to keep serving clients as soon as a standby is in sync (S10).
         !phase.isAlone() || phase.access().lease().isAfter(context.now());
     boolean confirmed =
         next.isEmpty()

@@ -16,8 +16,10 @@ import java.util.List;
 /**
  * Delays elections after an outage of the whole site (S16). The site elects no primary until the
  * data members of the other sites have answered, because one of them may have been promoted by
- * force during the outage. There is no delay if any member of this site has received a primary's
- * heartbeat since that member started, because the site was then not completely down.
+ * force during the outage.
+ *
+ * <p>There is no delay if any member of this site has received a heartbeat from a primary since its
+ * own start. Such a heartbeat shows that the site was not completely down.
  */
 public final class SiteRestartPolicy {
   private SiteRestartPolicy() {}

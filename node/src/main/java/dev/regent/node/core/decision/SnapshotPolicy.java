@@ -83,8 +83,8 @@ public final class SnapshotPolicy {
         phase.candidacyRequest().isPresent()
             || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
     Report primary = check.reports().get(state.primary());
-    // Yield to the old primary, because it either has the most WAL or will fetch the WAL that it
-    // lacks.
+    // Let the old primary be re-elected first. If it lacks WAL, it fetches that WAL from the other
+    // members before it becomes a candidate.
     return !invited
         && primary != null
         && isAwaited(primary, context)
@@ -163,8 +163,8 @@ public final class SnapshotPolicy {
 
   /**
    * Whether this member was the primary of the newest timeline, and has not passed the snapshot
-   * check yet. If another member has more WAL of that timeline, this member's disk must have been
-   * restored to an earlier state.
+   * check yet. A primary has all WAL of its own timeline. So if another member has more WAL of that
+   * timeline, this member's disk must have been restored to an earlier state.
    */
   private static boolean wasLastPrimary(ClusterState state, Facts facts, MemberId me) {
     SnapshotCheck check = facts.snapshotCheck();
@@ -212,9 +212,9 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Marks the snapshot check as not passed if one of the voters has just restarted. That voter may
-   * have been restored from a snapshot, and may then not know that this member has left the in-sync
-   * set.
+   * Marks the snapshot check as not passed if a member that voted for this member has just
+   * restarted. That voter may have been restored from a snapshot. Its outdated cluster state could
+   * then list this member as in sync although this member has left the in-sync set.
    */
   static void checkVoters(VoteRound votes, DecisionContext context) {
     if (votes.granted().values().stream().anyMatch(Answer.VoteGranted::restarted)) {
@@ -223,8 +223,8 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Marks a failover as unverified if the snapshot check has not passed. Any WAL that only the old
-   * primary has is then saved before that member rejoins.
+   * Marks a failover as unverified if the snapshot check has not passed. The flag makes the old
+   * primary save any WAL that the new primary lacks before the old primary is rewound or cloned.
    */
   static PromotionRecord marked(PromotionRecord promotion, ClusterState state, Facts facts) {
     boolean failover =
@@ -248,8 +248,10 @@ public final class SnapshotPolicy {
   /**
    * Returns the confirmed position: the LSN that all in-sync standbys have replayed. Their flushed
    * positions are not used, because a flushed position may be inside an incomplete WAL record,
-   * which a promotion discards. A lone primary uses its own position, because a standby must
-   * confirm that WAL before it can join the in-sync set (S7).
+   * which a promotion discards.
+   *
+   * <p>A primary without in-sync standbys returns the end of its own WAL. No standby can join the
+   * in-sync set, and so be elected, before it has confirmed that WAL (S7).
    */
   private static Lsn confirmed(Phase.Primary phase) {
     SyncReplication replication = phase.replication();

@@ -260,9 +260,12 @@ public final class StandbyPolicy {
   }
 
   /**
-   * Whether this cluster state allows this standby to become a candidate (S4). After the election
-   * the check is repeated with the newest cluster state among the votes. During a pause only the
-   * primary named in the cluster state may be a candidate, unless an election was requested.
+   * Whether this cluster state allows this standby to become a candidate (S4). After the election,
+   * the check is repeated with the newest cluster state among the votes.
+   *
+   * <p>While the cluster is paused, only the primary named in the cluster state may be a candidate.
+   * The exception is a standby that was explicitly asked to become a candidate, for example by
+   * {@code regent resume}.
    */
   public static boolean mayBeCandidate(
       Standby phase, ClusterState clusterState, DecisionContext context) {
@@ -313,7 +316,7 @@ public final class StandbyPolicy {
     }
     Standby staying = phase.staying();
     if (phase.server() != ServerState.RUNNING) {
-      // PostgreSQL has already exited, and the normal handling starts it again.
+      // PostgreSQL is not running, so there is nothing to stop. The method next() starts it again.
       return next(staying, context);
     }
     return context

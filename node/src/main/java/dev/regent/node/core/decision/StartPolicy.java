@@ -87,9 +87,10 @@ final class StartPolicy {
     if (context.rules().isArbiter() && !MembershipPolicy.isRemovalComplete(context)) {
       return context.log("arbiter is ready to vote").to(new Arbiter(context.now(), true));
     }
+    // A removed member waits until it is added again.
     return facts.data().directory().isEmpty()
             || MembershipPolicy.isRemovalComplete(
-                context) // A removed member waits until it is added again.
+                context)
         ? phase
         : joinOrCreate(phase, facts.data().directory().get(), context);
   }
@@ -129,10 +130,10 @@ final class StartPolicy {
   }
 
   /**
-   * Whether this member should create a new cluster. It must be the first data member in the member
-   * list, and every other member must have answered that it has no data and knows of no cluster. A
-   * database that is to be adopted does not count as data, but all such databases must have the
-   * same system identifier.
+   * Whether this member should create a new cluster. This member must be the first data member in
+   * the member list. Every other member must have answered that it has no data and knows of no
+   * cluster. An existing database that {@code regent adopt} has marked does not count as data, but
+   * all such databases must have the same system identifier.
    */
   private static boolean isNew(Starting phase, Directory directory, DecisionContext context) {
     Rules rules = context.rules();
@@ -158,7 +159,10 @@ final class StartPolicy {
         .min(Map.Entry.comparingByKey());
   }
 
-  /** Finds a member that is to adopt a database that this member does not have. */
+  /**
+   * Finds a member on which {@code regent adopt} has marked a database that this member does not
+   * have.
+   */
   private static Optional<MemberId> memberWithOtherDatabase(Starting phase, Directory directory) {
     return phase.known().entrySet().stream()
         .filter(each -> each.getValue().toAdopt().isPresent())

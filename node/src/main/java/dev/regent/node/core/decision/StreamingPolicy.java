@@ -65,9 +65,10 @@ final class StreamingPolicy {
   }
 
   /**
-   * Whether this may be a delayed standby with WAL that it has not replayed yet. A rewind or a
-   * clone would bypass the replay delay. After PostgreSQL starts, the answer is unknown until the
-   * first poll, so a remote standby is assumed to have such WAL for a limited time.
+   * Whether this may be a delayed standby with WAL that it has not replayed yet. Such a standby is
+   * not rewound or cloned yet, because that would bypass the replay delay. Whether such WAL exists
+   * is unknown until the first poll after PostgreSQL starts. Until then, for a limited time, every
+   * standby in another site is assumed to have such WAL.
    */
   private static boolean mayHaveDelayedWal(Standby phase, DecisionContext context) {
     Facts.Data data = context.facts().data();
@@ -78,10 +79,13 @@ final class StreamingPolicy {
   }
 
   /**
-   * Whether the mismatch is certain to keep this standby from following the primary. Extra WAL that
-   * has not been replayed is not proof: it may be the first part of a record that the old primary
-   * never completed, and PostgreSQL overwrites such WAL automatically. If the server cannot be
-   * queried, its replayed position is zero, and the extra WAL is assumed to be replayed.
+   * Whether the mismatch is certain to keep this standby from following the primary. WAL beyond the
+   * start of the new timeline proves a divergence only if the standby has replayed it. Unreplayed
+   * WAL may be just the first part of a record that the old primary never completed, and PostgreSQL
+   * overwrites such WAL automatically.
+   *
+   * <p>If the server cannot be queried, its replayed position is reported as zero. This method then
+   * assumes that the extra WAL has been replayed.
    */
   private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
     if (!mismatch.rewindable()) {
@@ -162,8 +166,8 @@ final class StreamingPolicy {
     }
     if (context.facts().data().shortage().isPresent()
         && phase.since().isOlderThan(RETRY_DELAY, now)) {
-      // With a full disk, the WAL receiver would fetch the same WAL ten times a second without
-      // reporting anything.
+      // Disconnect, because on a full disk the WAL receiver would fetch the same WAL ten times a
+      // second without reporting anything.
       return context
           .warn(
               "the disk is full: disconnected from primary %s until there is space for" + " WAL",

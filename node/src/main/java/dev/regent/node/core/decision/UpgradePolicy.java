@@ -179,9 +179,9 @@ final class UpgradePolicy {
 
   /**
    * Promotes the upgraded database once this member is re-elected (S15). The cluster state changes
-   * in two steps. Before the upgraded data directory is used, the cluster state lists the new
-   * database next to the old one. Before clients are admitted, the cluster state makes the new
-   * database the current one.
+   * in two steps. The first revision lists the new database next to the old database, and must be
+   * stored before the upgraded data directory is used. The second revision makes the new database
+   * the current one, and must be stored before clients are admitted.
    */
   private static Phase elected(Upgrading phase, DecisionContext context) {
     Directory made = phase.made().orElseThrow();
@@ -252,9 +252,10 @@ final class UpgradePolicy {
   }
 
   /**
-   * Describes what a rollback would lose. The amount is measured from the first promotion in the
-   * history, which is the promotion after the upgrade. If the history is full, that entry may have
-   * been dropped, so the amount is only a minimum.
+   * Describes how much WAL a rollback would lose. The amount is measured from the oldest promotion
+   * in the history, which is normally the promotion that completed the upgrade. If the history has
+   * reached its maximum length, that promotion may have been dropped, so the amount is only a
+   * minimum.
    */
   private static String loss(Primary phase, DecisionContext context) {
     List<PromotionRecord> history = phase.committed().history();
@@ -314,8 +315,8 @@ final class UpgradePolicy {
     if (!(event instanceof Event.CheckedForWrites looked)) {
       return phase;
     }
-    // Only the final check counts. A repeated command starts its own check, which may have run
-    // while clients could still write.
+    // Only the result of the final check may start the rollback. Any other result belongs to a
+    // repeated command, whose check may have run while clients could still write.
     return looked.replyId() != FINAL_CHECK_ID
         ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
         : phase

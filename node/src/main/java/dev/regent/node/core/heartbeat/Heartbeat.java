@@ -34,7 +34,8 @@ public final class Heartbeat {
   private enum Tick implements Command {
     DUE,
     /**
-     * A heartbeat that skipped the arbiters has not reached a majority, so they must be asked too.
+     * The last heartbeat was sent only to the data members, and no majority has acknowledged it. A
+     * new heartbeat is sent to all members, including the arbiters.
      */
     UNANSWERED
   }

@@ -67,7 +67,10 @@ public record ReplicationView(
     return withRemote(how);
   }
 
-  /** Returns this view marked as receiving WAL, even though no WAL receiver is streaming. */
+  /**
+   * Returns this view marked as receiving WAL. It is used for a standby that reads its WAL from the
+   * archive, and therefore has no WAL receiver.
+   */
   public ReplicationView asReceiving() {
     return withReceiving(true);
   }

@@ -3,8 +3,8 @@ package dev.regent.node.core.witness;
 import java.util.UUID;
 
 /**
- * A reference from a witness record's file to the entry in a shared arbiter's journal that may hold
- * a newer record.
+ * A reference from the file of a witness record to an entry in a shared arbiter's journal. A shared
+ * arbiter writes changes to the journal first, so that entry may hold a newer record than the file.
  *
  * @param journal the name of the journal file
  * @param entry the key of the entry. Every write of the record's file uses a new key, so an old

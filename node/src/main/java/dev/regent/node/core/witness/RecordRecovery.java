@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Rebuilds a missing witness record from the answers of the other witnesses (S2). A witness that is
- * not a voter in the newest cluster state needs answers from a majority of the voters. A voter
- * needs answers from all other members. A witness that may have been the only voter never recovers,
- * because it may have recorded something that no other member knows. This is a pure function. S2 in
- * docs/design/witness-record.md explains why it is safe.
+ * Rebuilds a missing witness record from the answers of the other witnesses (S2). This is a pure
+ * function. S2 in docs/design/witness-record.md explains why it is safe.
+ *
+ * <p>A witness that is not a voter in the newest cluster state needs answers from a majority of the
+ * voters. A voter needs answers from all other members. A witness that may have been the only voter
+ * never recovers automatically, because it may have stored a promise or a cluster state that no
+ * other member knows.
  */
 final class RecordRecovery {
   private RecordRecovery() {}
@@ -77,8 +79,8 @@ final class RecordRecovery {
     if (!voters.contains(me)) {
       return voters.hasMajority(recorded);
     }
-    // A non-voter that answers without a record can be ignored, because it cannot have voted or
-    // been a candidate.
+    // Every other member must have answered, and must have its own record. The exception is a
+    // non-voter that answers without a record: it cannot have voted or been a candidate.
     return !mayHaveBeenSoleVoter(me, newest.get())
         && others.stream()
             .filter(member -> voters.contains(member) || !answers.containsKey(member))
@@ -86,8 +88,9 @@ final class RecordRecovery {
   }
 
   /**
-   * Whether this member may have been the only voter. The primary proposes the voters, and may have
-   * made itself the only one when two members were left.
+   * Whether this member may have been the only voter. That is also possible if it is the primary
+   * and one of two voters: the primary may have made itself the only voter in a later revision that
+   * no other member has received.
    */
   private static boolean mayHaveBeenSoleVoter(MemberId me, ClusterState newest) {
     List<MemberId> list = newest.voters().members();

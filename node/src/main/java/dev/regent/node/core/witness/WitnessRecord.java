@@ -53,7 +53,11 @@ public record WitnessRecord(
     return WitnessRecordBuilder.from(this).promise(epoch).votedFor(candidate).build();
   }
 
-  /** Records the first heartbeat of an epoch, which ends the leases of earlier epochs (S10). */
+  /**
+   * Notes that a heartbeat is acknowledged. Normally only the first heartbeat of an epoch changes
+   * the record. From then on the witness refuses heartbeats of earlier epochs, so their leases
+   * cannot be renewed (S10).
+   */
   public WitnessRecord acknowledging(Epoch epoch, MemberId primary, long lease) {
     boolean raises = epoch.isAfter(promise);
     return WitnessRecordBuilder.from(this)

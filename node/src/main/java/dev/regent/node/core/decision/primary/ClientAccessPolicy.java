@@ -67,9 +67,10 @@ public final class ClientAccessPolicy {
   }
 
   /**
-   * Ends the self-renewed lease of a lone primary (S11) when the primary proposes its first in-sync
-   * standby. From then on, clients are admitted only under a lease that a majority has granted
-   * (S10).
+   * Ends the special lease of a lone primary when that primary proposes its first in-sync standby.
+   * A lone primary has no in-sync standby, and renews its lease without asking the witnesses (S11).
+   * From now on another member could be elected, so clients are admitted only under a lease that a
+   * majority has granted (S10).
    */
   public static Primary endLoneLease(Primary phase, InSyncSet next, DecisionContext context) {
     if (!phase.isAlone() || next.isEmpty() || !phase.access().shown()) {

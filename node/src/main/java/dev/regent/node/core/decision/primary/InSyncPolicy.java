@@ -26,12 +26,11 @@ public final class InSyncPolicy {
 
   /**
    * Checks the invariant S6: every group of standbys that can confirm a commit overlaps every group
-   * that is enough for a promotion. Any kL standbys of the list L can confirm a commit. Any
-   * |R|-kR+1 standbys of the set R are enough for a promotion.
+   * of standbys that is enough for a promotion. A commit needs any {@code list.acks()} standbys of
+   * the list. A promotion needs any {@code set.votersNeeded()} standbys of the set.
    *
-   * @param list the list L that is in force in PostgreSQL, with its number of confirmations kL
-   * @param set the in-sync set R of a cluster state that may be in force, with its number of
-   *     confirmations kR
+   * @param list the {@code synchronous_standby_names} that PostgreSQL uses
+   * @param set the in-sync set of a cluster state that a majority may have stored
    */
   public static boolean covers(InSyncSet list, InSyncSet set) {
     long strangers = list.copies().stream().filter(copy -> !set.contains(copy)).count();

@@ -102,12 +102,15 @@ public final class MembershipPolicy {
     }
     if (before
         .filter(it -> !it.hasSameAddress(configured))
-        .isPresent()) { // Otherwise two nodes would vote under one name.
+        .isPresent()) {
+      // The address cannot change in place, because two nodes could then vote under one name.
       return Optional.of(
           "%s is a member at another address: remove it first".formatted(configured.name()));
     }
     if (before.filter(it -> !it.site().equals(configured.site())).isPresent()) {
-      // A standby has to reconnect to the primary before it may confirm commits (S4).
+      // The site cannot change in place. A standby in another site is not asked to write the marker
+      // for remote_write (see RemoteWrite), so it must reconnect to the primary before it may
+      // confirm commits (S4). Removing the member and adding it again forces that.
       return Optional.of(
           "%s is a member in another site: remove it first".formatted(configured.name()));
     }
@@ -163,9 +166,9 @@ public final class MembershipPolicy {
   }
 
   /**
-   * Returns the member list without one leaving member that is no longer a voter or in sync.
-   * Returns empty if there is no such member, or if the voters changed within the last lease
-   * period.
+   * Takes the last step of a removal: returns the member list without one member that is marked as
+   * leaving and is neither a voter nor in sync any more. Returns empty if there is no such member,
+   * or if the voters changed within the last lease period.
    */
   public static Optional<MemberList> next(Primary phase, DecisionContext context) {
     if (!phase.votersSince().isOlderThan(context.rules().lease(), context.now())) {
@@ -185,8 +188,8 @@ public final class MembershipPolicy {
   }
 
   /**
-   * Whether the member is a voter or is in sync. An in-sync member may be the only one that has a
-   * commit.
+   * Whether the member is a voter or is in sync. Such a member cannot be dropped yet: its vote may
+   * be needed, or it may be the only standby that has some commit.
    */
   private static boolean isVoterOrInSync(MemberId member, ClusterState clusterState) {
     return clusterState.voters().contains(member)

@@ -18,8 +18,8 @@ public final class PrimaryCopy {
 
   /**
    * Whether the cluster state names this member as the primary, and the local data directory as the
-   * primary's copy. Until the cluster's database has been created, the cluster state names no copy,
-   * and only the member's name is compared.
+   * primary's data directory. Until the cluster's database has been created, the cluster state
+   * names no directory, and only the member's name is compared.
    */
   public static boolean isHere(ClusterState clusterState, DecisionContext context) {
     return isHere(clusterState, context.facts(), context.me());
@@ -61,7 +61,8 @@ public final class PrimaryCopy {
         .clusterState()
         .filter(
             clusterState -> clusterState.primary().equals(me) && !isHere(clusterState, facts, me))
-        // After the rollback of an upgrade, this member may be in sync with its old data directory.
+        // There is no problem if this member is in the in-sync set. That happens after a rollback,
+        // when the set lists this member's old data directory.
         .filter(clusterState -> clusterState.inSync().copyOf(me).isEmpty())
         // Nothing can be reported before the data directory has been inspected.
         .filter(clusterState -> facts.data().directory().isPresent())

@@ -19,8 +19,9 @@ public final class SuccessorPolicy {
   private SuccessorPolicy() {}
 
   /**
-   * The member that should be the only voter if two members are left and this primary is stopping.
-   * That is the successor, which can then elect itself. Without a successor it is this member.
+   * Returns the member that should be the only voter if just two members are left and this primary
+   * is stopping. That member is the successor, so that the successor can elect itself after this
+   * node has stopped. If there is no successor, this member is returned.
    */
   public static MemberId soleVoter(Primary phase, DecisionContext context) {
     return successor(phase, context).orElse(context.me());
@@ -44,8 +45,9 @@ public final class SuccessorPolicy {
   }
 
   /**
-   * Whether no change of the cluster state is pending. A revision that is stuck at this member's
-   * own witness does not count, because no other witness has seen it.
+   * Whether no change of the cluster state is pending. A revision that this member's own witness
+   * cannot write, for example to a full disk, does not count as pending, because no other witness
+   * has seen that revision.
    */
   public static boolean isSettled(Primary primary, DecisionContext context) {
     return primary.update().filter(it -> !it.isStuck(context)).isEmpty()
@@ -59,8 +61,8 @@ public final class SuccessorPolicy {
   }
 
   /**
-   * Why PostgreSQL is not healthy enough for a handover; empty if it is. Failed probes do not count
-   * if the disk is full, because that is a reason to hand over.
+   * Why PostgreSQL is not healthy enough for a handover; empty if it is. Failed probes are ignored
+   * if the disk is full, because a full disk is itself a reason to hand over.
    */
   public static Optional<String> health(DecisionContext context) {
     DatabaseHealth health = context.facts().health();

@@ -36,8 +36,9 @@ public final class VoterPolicy {
 
   /**
    * Decides whether the voters change. At least one lease must pass between two changes (S10).
-   * After one change, every new majority still includes a voter that granted the current lease.
-   * After two changes that is no longer certain.
+   * After one change, every majority of the new voters still includes a voter that granted the
+   * current lease, and that voter prevents an election. After two changes, another member could be
+   * elected while the lease is still running.
    */
   public static Change change(Primary phase, MemberId soleVoter, DecisionContext context) {
     if (phase.committed().paused()) {
@@ -80,9 +81,9 @@ public final class VoterPolicy {
   }
 
   /**
-   * Withdraws a change of voters that no majority has recorded within two leases, because it blocks
-   * all other changes. A new revision proposes the current voters again. The two lists of voters
-   * differ by only one member, so the proof of S1 still holds.
+   * Withdraws a change of voters that no majority has stored within two leases, because the pending
+   * revision blocks all other changes. A new revision proposes the current voters again. The
+   * withdrawn list and the current list differ by only one member, so the proof of S1 still holds.
    */
   public static Primary withdrawn(Primary phase, DecisionContext context) {
     Voters inForce = phase.committed().voters();

@@ -6,8 +6,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * Whether clients may connect to the primary, according to this member's last instruction to the
  * fence. The fence may have blocked clients since that instruction.
  *
- * @param shown whether clients may see this primary's data, because no failover can lose it any
- *     more (S9)
+ * @param shown whether this primary may admit clients at all. It becomes true after the promotion,
+ *     as soon as no failover can lose the data that clients would see (S9)
  * @param lease the expiry time of the lease that a majority granted
  * @param admittedUntil the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report

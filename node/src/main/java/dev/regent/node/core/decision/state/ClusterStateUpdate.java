@@ -10,9 +10,11 @@ import java.util.Set;
 
 /**
  * A revision of the cluster state that the witnesses are writing to disk. This member's own witness
- * writes it first (S2), and then the other witnesses do. The revision is in force once a majority
- * of the voters that it lists has written it. S1 in docs/design/elections.md explains why that
- * majority is enough even when the voters change. Only one revision is proposed at a time.
+ * writes it first (S2), and then the other witnesses do. Only one revision is proposed at a time.
+ *
+ * <p>The revision is "in force" once a majority of the voters has written it. The voters that count
+ * are those listed in the new revision. S1 in docs/design/elections.md explains why that majority
+ * is enough even when the voters change.
  */
 public record ClusterStateUpdate(
     ClusterState clusterState,
@@ -26,7 +28,8 @@ public record ClusterStateUpdate(
 
   /**
    * Proposes a revision by sending it to this member's own witness. If the local data directory has
-   * the cluster's system identifier, the revision names that directory as the primary's copy (S4).
+   * the cluster's system identifier, this method sets the revision's {@code primaryCopy} to that
+   * directory (S4).
    */
   public static ClusterStateUpdate begin(ClusterState next, DecisionContext context) {
     ClusterState clusterState =
@@ -68,10 +71,12 @@ public record ClusterStateUpdate(
   }
 
   /**
-   * Sends the revision again, once per lease, to every witness that has not confirmed it. A witness
-   * that refused because it had no record may have rebuilt its record by now. The request to this
-   * member's own witness is repeated automatically, so it is sent again here only if a later
-   * request has replaced it.
+   * Sends the revision again, once per lease, to every witness that has not confirmed it. The
+   * repetition helps if a witness refused because it had lost its record, and has since rebuilt
+   * that record.
+   *
+   * <p>While this member's own witness has not answered, {@code Effect.Ask} already repeats the
+   * request. This method then sends the request again only if a later {@code Ask} has replaced it.
    */
   public ClusterStateUpdate again(DecisionContext context) {
     boolean due = askedAt.isOlderThan(context.rules().lease(), context.now());

@@ -57,7 +57,10 @@ public final class DecisionContext {
     return this;
   }
 
-  /** Admits read-only clients, and records that some may be connected (S9). */
+  /**
+   * Admits read-only clients, and notes in the facts that such clients may be connected from now on
+   * (S9).
+   */
   public DecisionContext admitReaders() {
     facts = facts.admittingReaders();
     return emit(new Effect.AdmitReaders(true));
@@ -72,7 +75,10 @@ public final class DecisionContext {
     emit(new Effect.SetSyncStandbys(list));
   }
 
-  /** Requests the promotion of PostgreSQL, and from now on assumes that it may have happened. */
+  /**
+   * Requests the promotion of PostgreSQL. The facts note the promotion at once, because it may
+   * succeed even if its result is never reported.
+   */
   public DecisionContext promote(ClusterState elected) {
     int timeline = TimelineNumbers.next(elected, facts.data().position().timeline());
     facts = facts.promoting(new BegunPromotion(elected.epoch(), timeline));

@@ -47,7 +47,10 @@ public sealed interface Effect {
   /** Starts the checks for a major upgrade, and tells the operator whether they have started. */
   record CheckUpgrade(long replyId, int version, boolean rehearse) implements ToAddOn {}
 
-  /** Suspends the configured replay delay for some minutes. */
+  /**
+   * Makes a delayed standby ignore its configured replay delay for some minutes, so that it replays
+   * all pending WAL.
+   */
   record CatchUp() implements ToActuator {}
 
   /**
@@ -120,17 +123,19 @@ public sealed interface Effect {
   record FetchWal(List<MemberId> members) implements ToWal {}
 
   /**
-   * Saves the local WAL that is not part of this history of promotions, if that WAL contains a
-   * commit.
+   * Saves the local WAL that has diverged from the cluster's timeline history, if that WAL contains
+   * a commit.
    *
-   * @param reason why the commits may have been acknowledged, as a clause for a message to the
-   *     operator
+   * @param history the cluster's promotions, which show where each timeline began
+   * @param reason why that WAL may contain acknowledged commits; the text is inserted into a
+   *     message to the operator
    */
   record SaveWal(List<PromotionRecord> history, String reason) implements ToWal {}
 
   /**
-   * Stores the confirmed position in the data directory. Every member that could be elected next
-   * has the WAL up to this position.
+   * Stores this position in a file in the data directory. Every member that could be elected next
+   * has the WAL up to this position. A later promotion at an earlier LSN therefore reveals that WAL
+   * was lost (S16).
    */
   record RecordConfirmed(Position position) implements ToWal {}
 
@@ -203,7 +208,9 @@ public sealed interface Effect {
   /** Replaces the data directory by the restored one. */
   record UseRestored() implements ToRejoin {}
 
-  /** Restores the data directory that was kept from before the upgrade. */
+  /**
+   * Switches back to the data directory that was kept from before an upgrade or a restore.
+   */
   record UseFormer() implements ToRejoin {}
 
   /**
@@ -213,7 +220,9 @@ public sealed interface Effect {
    */
   record CheckForWrites(long replyId) implements ToRejoin {}
 
-  /** Deletes the data directory of the version before the upgrade. */
+  /**
+   * Deletes the data directory that was kept from before an upgrade or a restore.
+   */
   record DropFormer() implements ToRejoin {}
 
   /**

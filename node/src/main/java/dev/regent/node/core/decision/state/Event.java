@@ -166,11 +166,15 @@ public sealed interface Event {
    */
   record Stopped(Optional<Position> end) implements FromDatabase {}
 
-  /** {@code initdb}, a rewind or a clone has created a new data directory. */
+  /**
+   * A new data directory is in place: after {@code initdb}, a rewind or a clone, or after a switch
+   * to an upgraded, restored or former directory.
+   */
   record DirectoryMade(Directory directory) implements FromDatabase {}
 
   /**
-   * {@code pg_upgrade} has created this directory, which has not replaced the data directory yet.
+   * The directory that {@code pg_upgrade} or a restore has created is ready. It has not replaced
+   * the data directory yet.
    */
   record Upgraded(Directory directory) implements FromDatabase {}
 

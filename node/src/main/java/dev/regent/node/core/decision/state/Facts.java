@@ -58,7 +58,7 @@ public record Facts(
   }
 
   /**
-   * The last known end of the WAL of an epoch's primary.
+   * The end of the primary's WAL, as this standby last saw it during the given epoch.
    *
    * @param completeAt when this standby was last seen to have all of the primary's WAL; empty if
    *     that never happened

@@ -32,7 +32,10 @@ public enum Pace {
 
   private static final Duration SHORTEST_LEASE = Duration.ofMillis(900);
 
-  /** How long a new primary watches for the first write after it has admitted clients. */
+  /**
+   * How long a new primary polls frequently after it has admitted clients, so that it notices their
+   * first write promptly.
+   */
   public static final Duration FIRST_WRITE_PERIOD = Duration.ofSeconds(2);
 
   /**

@@ -78,9 +78,15 @@ public sealed interface Phase {
     STARTING,
     /** PostgreSQL is in recovery, and has replayed its local WAL. */
     RUNNING,
-    /** PostgreSQL does not answer, and is being stopped. */
+    /**
+     * PostgreSQL is being stopped for a restart: because it does not answer, because it does not
+     * stream, or at an operator's request.
+     */
     STOPPING,
-    /** PostgreSQL exited or did not start. It is started again after a delay. */
+    /**
+     * PostgreSQL exited, was stopped for a restart, or did not start. It is started again after a
+     * delay.
+     */
     FAILED,
     /** PostgreSQL exited during a pause, and is not restarted. */
     LEFT_STOPPED
@@ -228,8 +234,8 @@ public sealed interface Phase {
   /**
    * The member was elected, and detaches the in-sync set from the old primary (S5).
    *
-   * @param notified the answers, with their WAL positions, of the in-sync standbys that have
-   *     detached, including this member
+   * @param detachedStandbys the answers of the in-sync standbys that have detached, including this
+   *     member. Each answer contains the standby's WAL position
    */
   @RecordBuilder
   record Elected(
@@ -274,7 +280,10 @@ public sealed interface Phase {
   enum PromotionStep {
     /** The witnesses are recording the election. */
     RECORDING_ELECTION,
-    /** {@code initdb} is creating the database of a new cluster. */
+    /**
+     * {@code initdb} is creating the database of a new cluster, or the data directory is being
+     * replaced with an upgraded or restored one.
+     */
     INITIALIZING,
     /** The witnesses are recording the system identifier of the new database. */
     RECORDING_SYSTEM,
@@ -403,7 +412,10 @@ public sealed interface Phase {
      * since the upgrade.
      */
     CHECKING_ROLLBACK,
-    /** PostgreSQL is being killed for a forced rollback. */
+    /**
+     * PostgreSQL is being stopped for a rollback that does not check for writes: a forced rollback
+     * of an upgrade, or the undo of a restore.
+     */
     ROLLING_BACK
   }
 
@@ -448,7 +460,10 @@ public sealed interface Phase {
           .build();
     }
 
-    /** Describes a rollback after every process of PostgreSQL has exited. */
+    /**
+     * Returns this rollback after every process of PostgreSQL has exited. The step {@code ELECTING}
+     * marks that state, although this member requests no votes in a rollback.
+     */
     public Upgrading ended() {
       return withStep(UpgradeStep.ELECTING);
     }
@@ -567,11 +582,16 @@ public sealed interface Phase {
 
   /** Why PostgreSQL is being killed. */
   enum DemotionReason {
-    /** Another primary was elected (S12). */
+    /**
+     * Another primary was elected (S12), or this member has already resigned.
+     */
     REPLACED,
     /** PostgreSQL crashed, or its probes failed (S3). */
     CRASHED,
-    /** The promotion failed, or PostgreSQL failed to start after this member was elected. */
+    /**
+     * The promotion or a rollback failed, or PostgreSQL must return to recovery for another reason,
+     * such as a promotion without an election.
+     */
     FAILED
   }
 

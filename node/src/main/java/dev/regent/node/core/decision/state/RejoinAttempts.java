@@ -155,8 +155,10 @@ public record RejoinAttempts(
   }
 
   /**
-   * Whether PostgreSQL repeatedly fails to start because of its data directory. Other causes do not
-   * count, because a clone would not fix a wrong setting, a port in use or a lack of memory.
+   * Whether PostgreSQL repeatedly fails to start because of its data directory, so that a new clone
+   * may help. Other causes do not count, because a clone would not fix a wrong setting, a port in
+   * use or a lack of memory. The result is also false if this member has already tried a clone of
+   * the primary itself.
    */
   public boolean isBroken() {
     return failedStarts >= FAILED_STARTS_BEFORE_CLONE && isCopyAtFault() && !ofPrimary;

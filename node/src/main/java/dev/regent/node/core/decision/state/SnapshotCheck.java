@@ -21,8 +21,9 @@ import java.util.Optional;
  *     primary
  * @param reached the furthest position that the local WAL is known to have reached. In recovery it
  *     is always the end of a complete record
- * @param confirmed the position that this member stored when it was last the primary. Every member
- *     that could have succeeded it had the WAL up to that position
+ * @param confirmed the position that {@code Effect.RecordConfirmed} stored when this member was
+ *     last the primary. Every member that could have been elected next had the WAL up to that
+ *     position
  * @param reports the answers that the other data members sent before the check passed
  * @param busy whether WAL is being fetched or saved
  * @param retryAt the earliest time at which WAL is fetched or saved again
@@ -97,8 +98,9 @@ public record SnapshotCheck(
         answer instanceof Answer.Known known
             ? new Report(since, now, known.starting(), known.walEnd().or(() -> end))
             : before
-                // Other answers, such as a vote that arrives late, carry no WAL position. Keep an
-                // older report that has a position, so that this member need not wait for it again.
+                // Other answers, such as a vote that arrives late, carry no WAL position. Keep the
+                // member's previous report if it is recent or has a position. Replacing that report
+                // would make this member wait for the position again.
                 .filter(it -> it.isRecent(now) || it.end().isPresent())
                 .orElse(new Report(now, now, true, end)));
     return SnapshotCheckBuilder.from(this).reports(all).build();

@@ -40,7 +40,8 @@ public record Standbys(
 
   /**
    * With synchronous commits, a standby may join the in-sync set if it lags by at most this factor
-   * times {@code Rules.Commits.maximumLag}. It catches up once commits wait for it.
+   * times {@code Rules.Commits.maximumLag}. A larger lag is acceptable here, because the standby
+   * catches up as soon as commits wait for it.
    */
   private static final long JOIN_FACTOR = 16;
 
@@ -90,8 +91,8 @@ public record Standbys(
     }
 
     /**
-     * Marks the standby as disconnected. The timeout starts now, because the previous poll may be
-     * old.
+     * Marks the standby as disconnected. The timeout {@code goneAfter} starts now rather than at
+     * the previous poll, because the standby may have been streaming for a while after that poll.
      */
     public StandbyProgress gone(Moment now) {
       return StandbyProgressBuilder.from(this)
@@ -148,7 +149,8 @@ public record Standbys(
       copyOf(session.applicationName(), rules)
           .ifPresent(
               copy -> {
-                // A remote standby may be delayed, so only the WAL that it has received counts.
+                // A standby in another site may delay its replay, so its progress is measured by
+                // the WAL that it has flushed.
                 ReplicationView.Standby seen =
                     rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
                 StandbyProgress before =

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param syncStandbys the list that was last known to be in force
  * @param pending the list that is being set. Until PostgreSQL confirms the change, either the old
  *     or the new list may be in force
- * @param effectiveAfter an LSN that was read after the list had come into force
+ * @param effectiveAfter an LSN after which all commits are known to wait for {@code syncStandbys};
+ *     empty until this primary has set the list
  * @param again when to retry a change that failed. The failed change may still have taken effect
  */
 @RecordBuilder

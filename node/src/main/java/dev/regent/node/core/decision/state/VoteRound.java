@@ -92,10 +92,10 @@ public record VoteRound(
   }
 
   /**
-   * Starts or continues the primary's re-election if one is needed (S12). Once a witness has
-   * promised a higher epoch, the primary cannot continue in its own epoch, even if no other primary
-   * was elected. The primary then requests votes for a still higher epoch. It skips the pre-vote
-   * and leaves PostgreSQL running as it is.
+   * Starts or continues the primary's re-election if one is needed (S12). A witness that has
+   * promised a higher epoch refuses this primary's heartbeats and revisions, even if no other
+   * primary was elected. The primary therefore requests votes for a still higher epoch. It skips
+   * the pre-vote, and PostgreSQL keeps running.
    *
    * @param before the votes collected so far; empty if no re-election has begun
    * @param own the newest cluster state that this primary wrote
@@ -207,8 +207,9 @@ public record VoteRound(
   }
 
   /**
-   * Whether this member's own witness would refuse again. Its vote is required, so asking the
-   * others would be useless.
+   * Whether this member's own witness would refuse the pre-vote again, because the lease that it
+   * granted to the primary is still running. A candidate needs the vote of its own witness, so
+   * asking the other witnesses would be useless.
    */
   private boolean isHeld(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
@@ -251,9 +252,10 @@ public record VoteRound(
   }
 
   /**
-   * Whether a candidate abandons this round. If witnesses are merely silent, the candidate waits
-   * beyond the normal timeout. It does not wait longer after a refusal, a promise to a rival
-   * candidate, or a heartbeat from the primary.
+   * Whether a candidate abandons this round. If witnesses are merely silent, the candidate waits up
+   * to {@code BUSY_TIMEOUT}, even beyond the normal timeout. The normal timeout applies if a
+   * witness has refused, if a witness has promised a higher epoch, or if a heartbeat of the primary
+   * has arrived.
    */
   public boolean isAbandoned(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
@@ -281,9 +283,10 @@ public record VoteRound(
 
   /**
    * Whether these witnesses are a majority of the voters (S1). The voters are taken from the newest
-   * cluster state among the votes, even if that state is not known to be in force. The result is
-   * false if that state belongs to an older generation than the requested epoch, because a forced
-   * promotion has replaced those voters.
+   * cluster state among the votes, even if it is unknown whether a majority has stored that state.
+   *
+   * <p>The result is false if that state belongs to an older generation than the requested epoch. A
+   * forced promotion has then started a new generation, and has replaced the voters of that state.
    */
   private boolean hasMajority(Collection<MemberId> witnesses, DecisionContext context) {
     Optional<ClusterState> bound = newestClusterState();
@@ -294,8 +297,8 @@ public record VoteRound(
   }
 
   /**
-   * The newest cluster state among the votes. It may be in force, so the election must respect it
-   * (S4).
+   * Returns the newest cluster state among the votes. A majority may have stored that state, so the
+   * election must respect it (S4).
    */
   public Optional<ClusterState> newestClusterState() {
     return granted.values().stream()

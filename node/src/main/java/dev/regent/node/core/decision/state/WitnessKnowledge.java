@@ -70,8 +70,8 @@ public record WitnessKnowledge(
   }
 
   /**
-   * Whether the reported cluster state belongs to another database that has the same cluster name
-   * (S13). Such a cluster state is ignored.
+   * Whether the reported cluster state comes from another cluster that has the same name but a
+   * different system identifier (S13). Such a cluster state is ignored.
    */
   public boolean isForeign(Optional<ClusterState> told) {
     return clusterState.isPresent() && told.filter(clusterState.get()::isForeignTo).isPresent();
@@ -97,8 +97,9 @@ public record WitnessKnowledge(
   }
 
   /**
-   * Like {@code hears}, but for the last half of a lease period. If the heartbeat is older, this
-   * member may soon suspect that the primary has failed.
+   * Whether this member's witness has acknowledged a heartbeat of this cluster state's primary
+   * within the last half of a lease period. If the last heartbeat is older, this member may soon
+   * suspect that the primary has failed.
    */
   public boolean hearsInTime(ClusterState of, Moment now) {
     return hears(of, now.plus(Durations.fraction(lease, 1, 2)));
