@@ -28,15 +28,17 @@ public final class Main {
             .execute(arguments));
   }
 
-  /** Returns the optional features. No other class names them. */
+  /**
+   * Returns the optional features (add-ons). This is the only class that lists them.
+   */
   public static List<AddOn> addOns() {
     return List.of(
         new UpgradeAddOn(), new BackupAddOn(), new PoolerAddOn(), new FleetAddOn(Main::addOns));
   }
 
   /**
-   * Starts a node. The other commands do not initialize logging, because that would take longer
-   * than most of them run.
+   * Runs a node and returns its exit status. The other commands do not initialize logging, because
+   * initializing it would take longer than most of those commands need to finish.
    */
   private static int runNode(NodeSettings settings, WrittenSettings written) {
     try {

@@ -31,7 +31,10 @@ public final class Main {
             });
   }
 
-  /** The playground's own exceptions have complete messages. Any other one is unexpected. */
+  /**
+   * Returns the error message for a failure. The playground's own exceptions already have a
+   * complete message. Any other exception is reported as unexpected.
+   */
   private static String reason(Exception failure) {
     return failure instanceof MachineException || failure instanceof ClusterException
         ? String.valueOf(failure.getMessage())

@@ -24,8 +24,8 @@ import picocli.CommandLine;
  * which saves starting a JVM. The commands behave as they do in their own process and get no extra
  * privileges.
  *
- * <p>Each line of the response starts with {@code out} or {@code err}. The last line is {@code
- * exit} and the exit status.
+ * <p>Each line of the response starts with {@code out} for standard output or {@code err} for
+ * standard error. The last line gives the exit status, as in {@code exit 0}.
  */
 public final class ShortCommands implements CommandRoutes.Commands {
   private static final Set<String> READING =

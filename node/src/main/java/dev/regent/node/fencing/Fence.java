@@ -8,8 +8,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Blocks client access to PostgreSQL unless there is a lease (S10). Access is blocked initially.
  *
- * <p>No method blocks. Each result is complete when the change is in force. Callers must wait for
- * it before the next call.
+ * <p>No method blocks. A method that changes the fence returns a {@code CompletionStage}, which
+ * completes when the change has taken effect. The caller must wait for that stage before it makes
+ * the next call.
  */
 public interface Fence {
 

@@ -207,7 +207,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     };
   }
 
-  /** Admits the other members. This bypasses the command queue, because it may wait for DNS. */
+  /**
+   * Passes the list of other members to the fence. This call bypasses the command queue, because a
+   * slow DNS lookup would otherwise delay the queued commands.
+   */
   private void admitPeers() {
     if (admitting || peers.isEmpty()) {
       return;

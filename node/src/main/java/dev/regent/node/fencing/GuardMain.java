@@ -24,8 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The main program of the guard process. When the lease ends, the guard suspends all PostgreSQL
  * processes of a data directory, and kills them unless the lease is renewed at once. The guard also
- * kills them when its standard input closes, which means that the node has died. This class uses
- * only the JDK, so that it starts fast and has few ways to fail.
+ * kills those processes when its own standard input closes, which means that the node has died.
+ * This class uses only the JDK, so that it starts fast and has few ways to fail.
  */
 public final class GuardMain {
   /** The system property with the member's name, for the guard's log. */
@@ -109,7 +109,7 @@ public final class GuardMain {
         send(heard.answer());
       }
     } finally {
-      kill(); // No client may be served without a guard, however this loop ends.
+      kill(); // However this loop ends, PostgreSQL must not serve clients without a guard.
     }
   }
 
@@ -139,8 +139,8 @@ public final class GuardMain {
     try {
       suspension = Optional.of(Processes.suspend(data, signals));
       return true;
-    } catch (Throwable e) { // Killing needs fewer resources than suspending.
-      signals.close(); // A delayed signal could suspend the next server.
+    } catch (Throwable e) { // Fall back to killing, which needs fewer resources.
+      signals.close(); // Otherwise a delayed signal could suspend the next PostgreSQL.
       printError(e);
       return false;
     }

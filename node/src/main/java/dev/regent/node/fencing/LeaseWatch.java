@@ -30,8 +30,8 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
   }
 
   /**
-   * Whether PostgreSQL has to be suspended now or, if it is already suspended, killed. Check this
-   * before handling a request.
+   * Whether it is time to act: to suspend PostgreSQL or, if PostgreSQL is already suspended, to
+   * kill it. Call this method before handling a request.
    */
   boolean isDue(long now) {
     return end.filter(moment -> now - moment >= 0).isPresent();

@@ -177,8 +177,9 @@ final class Nft {
   }
 
   /**
-   * Kills the process, so that delayed output is not mistaken for the answer to the next call.
-   * Waits until it has exited, because only then can the next process take over the table.
+   * Kills the process, so that its delayed output is not mistaken for the answer to the next call.
+   * This method waits until the process has exited, because only then can the next process take
+   * over the nftables table.
    */
   private void end() throws InterruptedException {
     Running current = running;

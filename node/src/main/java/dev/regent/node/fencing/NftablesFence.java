@@ -25,8 +25,9 @@ public final class NftablesFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFence.class);
 
   /**
-   * How much longer an nft call may take than the previous call. If a call exceeds this allowance,
-   * the timeout that the call has set must be corrected.
+   * How much longer an nft call may take than the previous call did. If a call exceeds this
+   * allowance, the set element that it added would outlive the lease, so {@code setUntil} corrects
+   * the element's timeout.
    */
   private static final Duration SLACK = Duration.ofMillis(50);
 
@@ -205,7 +206,9 @@ public final class NftablesFence implements Fence {
       if (setUntil(untilNanos, rules::extend, rules::extend)) {
         return true;
       }
-      onCut.run(); // Reported even if clients are admitted again at once.
+      // The extension failed, so access was interrupted. Report that, even if the code below
+      // reopens access at once.
+      onCut.run();
     }
     blocked = false;
     // Client access is blocked at this point, and opening it takes two batches. The first adds an

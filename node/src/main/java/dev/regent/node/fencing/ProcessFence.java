@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * guard suspends PostgreSQL and kills it shortly afterwards.
  *
  * <p>Client access is open while there is a lease, or while read-only clients are admitted. The
- * guard always knows when the lease ends, and is told to stop watching only after access has been
- * blocked.
+ * node tells the guard the end of each lease before it admits clients. It tells the guard to stop
+ * watching only after it has blocked them.
  */
 public final class ProcessFence implements Fence {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessFence.class);
@@ -108,8 +108,8 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Does nothing, because only a firewall can block outgoing connections. Clearing {@code
-   * primary_conninfo} is sufficient to detach.
+   * Does nothing, because only a firewall can block outgoing connections. To detach a standby from
+   * the old primary, it is sufficient to clear {@code primary_conninfo}.
    */
   @Override
   public CompletionStage<Void> block(Optional<String> oldPrimaryAddress) {
@@ -189,8 +189,9 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Admits read-only clients again, because a restart of PostgreSQL blocks them. PostgreSQL may not
-   * be ready yet.
+   * Admits read-only clients again, because PostgreSQL starts with clients blocked after every
+   * restart. If PostgreSQL is not ready yet, the attempt fails and the next {@link #verify} retries
+   * it.
    */
   private void readmit() {
     try {
@@ -246,8 +247,9 @@ public final class ProcessFence implements Fence {
   }
 
   /**
-   * Whether the guard has suspended PostgreSQL. The guard is not asked before the time at which it
-   * would act, because a hung guard would delay this call.
+   * Whether the guard has suspended PostgreSQL. This method asks the guard only once the time for
+   * the suspension has come. Before that time the answer is known to be no, and asking a hung guard
+   * would only cause a delay.
    */
   private boolean isSuspended() throws InterruptedException {
     boolean due = leased.filter(until -> time.nanos() - guardActsAt(until) >= 0).isPresent();

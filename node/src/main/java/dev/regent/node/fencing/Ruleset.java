@@ -13,9 +13,11 @@ import java.util.regex.Pattern;
  *
  * <p>Applications may run on the members' machines too, so the source address does not identify a
  * member. Members are recognized by reserved source ports (below 1024), which ordinary applications
- * cannot use. To get such a port, PostgreSQL connects to the port {@link #entrance}. The local
- * kernel then changes the destination port to the other server's real port, and the source port to
- * a reserved port.
+ * cannot use.
+ *
+ * <p>NAT rules give a member's connections such a source port. The member's PostgreSQL connects to
+ * a substitute destination port, {@link #entrance}. The local kernel then changes the destination
+ * port to the other server's real port, and the source port to a reserved port.
  */
 final class Ruleset {
   private static final String OWNED =

@@ -8,8 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Runs the calls of a fence one at a time, on background threads. Unlike calls to PostgreSQL, these
- * calls have no deadline. Interrupting a call could leave incomplete rules, and starting the next
- * call early could reopen access that was just blocked.
+ * calls have no deadline, because there is no safe way to give up on one. Interrupting a call could
+ * leave incomplete rules. Letting it run alongside the next call could reopen access that was just
+ * blocked.
  */
 final class SerialCalls {
   private final ReentrantLock lock = new ReentrantLock();

@@ -67,7 +67,8 @@ public final class VirtualAddress {
   }
 
   /**
-   * Must be called at each renewal of client access, and when access is blocked. Does not block.
+   * Assigns or renews the virtual IP if {@code open} is true, and removes it otherwise. Call this
+   * method at each renewal of client access, and when access is blocked. It does not block.
    */
   public void follow(boolean open) {
     wanted = open;

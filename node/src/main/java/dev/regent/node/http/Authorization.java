@@ -85,7 +85,8 @@ public final class Authorization {
         .certificate()
         .map(CertificateName::of)
         .filter(trusted)
-        // A browser also presents the certificate for requests that other web sites make.
+        // Ignore the certificate in a cross-site request. A browser presents it even if another web
+        // site has caused the request.
         .filter(shown -> !CrossSiteProtection.isForeign(request))
         .map(shown -> "certificate of " + shown)
         .or(() -> hasToken(request) ? Optional.of("operator's token") : Optional.empty());

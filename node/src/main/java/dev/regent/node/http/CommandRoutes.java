@@ -33,7 +33,8 @@ public final class CommandRoutes {
   /** Runs commands in this process. */
   public interface Commands {
     /**
-     * Returns the command's output; empty if it needs its own process or the node is too busy.
+     * Runs a command and returns its output. The result is empty if the command needs its own
+     * process, or if the node is too busy.
      *
      * @param order whether the command may change the cluster
      * @param words the arguments after {@code regent}

@@ -59,8 +59,9 @@ public final class CrossSiteProtection {
   }
 
   /**
-   * Hides the responses from other web sites. Otherwise a site could find the primary by testing
-   * which member's health check loads, or could read every response through DNS rebinding.
+   * Hides the responses from other web sites. Otherwise a web site could identify the primary, by
+   * testing which member's health check loads without an error. Through DNS rebinding, a web site
+   * could even read every response.
    */
   public Route hidden(Route routes) {
     return respondWithHeaders(
@@ -106,9 +107,10 @@ public final class CrossSiteProtection {
   }
 
   /**
-   * Detects DNS rebinding, in which a browser reaches this member under an Internet name that
-   * belongs to no member. Requests over TLS are not checked, because the browser has already
-   * verified the name.
+   * Detects DNS rebinding, in which another web site points its own domain name at this member's
+   * address. The browser then sends a {@code Host} header that belongs to no member. Requests over
+   * TLS are not checked, because the browser has already verified the host name against the
+   * certificate.
    */
   boolean isDnsRebinding(HttpRequest request) {
     boolean browser = header(request, "Accept-Language").isPresent();

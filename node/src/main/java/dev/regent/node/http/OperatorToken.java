@@ -46,8 +46,9 @@ public record OperatorToken(String word) {
    */
   public static OperatorToken read(Path file) throws IOException {
     Path real = file.toRealPath();
-    // Reject a symbolic link to another user's file. Otherwise the node's user could create such a
-    // link, and a command run by root would read that file and send its contents as the token.
+    // Reject a symbolic link whose target has a different owner. Otherwise the node's user could
+    // replace the token file with a link to a file that only root can read. A command run by root
+    // would then send that file's contents as the token.
     if (!Files.getOwner(real).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))) {
       throw new IOException(file + " is a link to another user's file");
     }

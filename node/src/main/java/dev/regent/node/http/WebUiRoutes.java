@@ -71,7 +71,8 @@ public final class WebUiRoutes {
 
   /** Adds headers that restrict the web UI to its own scripts and to connections to members. */
   private Route secured(Route inner) {
-    // The list includes this member, because the browser may have reached it under another name.
+    // List this member too. 'self' covers only the name in the browser's URL, which may differ from
+    // this member's address in the member list.
     String all =
         members.memberList().members().stream()
             .map(management::page)

@@ -269,10 +269,12 @@ final class ConfiguredMembers {
   }
 
   /**
-   * Corrects a published address that was built from a Compose port variable. The file
-   * application.conf puts {@code localhost:} before the variable, but Compose also accepts {@code
-   * ADDRESS:PORT} as its value. This method turns the resulting {@code localhost:ADDRESS:PORT} into
-   * {@code ADDRESS:PORT}, or into {@code localhost:PORT} for a loopback or wildcard address.
+   * Corrects a published address that was built from a Docker Compose port variable.
+   *
+   * <p>The file application.conf expects the variable to hold only a port, and puts {@code
+   * localhost:} before it. Compose also accepts {@code ADDRESS:PORT} as the value, which results in
+   * {@code localhost:ADDRESS:PORT}. This method changes that result to {@code ADDRESS:PORT}, or to
+   * {@code localhost:PORT} if the address is a loopback or wildcard address.
    */
   private static String reachable(String address) {
     return address
@@ -281,8 +283,9 @@ final class ConfiguredMembers {
   }
 
   /**
-   * Whether any of these flags is true. nofailover and nosync are synonyms, because commits wait
-   * for exactly those standbys that may be promoted.
+   * Whether any of these flags is true. The flags {@code nofailover} and {@code nosync} are
+   * synonyms in Regent, because the synchronous standbys are exactly the standbys that may be
+   * promoted.
    */
   private static boolean isSetIn(Section section, String... words) {
     boolean set = false;

@@ -16,8 +16,8 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
   static final Duration LONGEST_STANDBY_DELAY = Duration.ofDays(24);
 
   /**
-   * The default of {@code max-standby-delay}. With a longer delay, commits no longer wait for
-   * replay on the standbys.
+   * The default of {@code max-standby-delay}. If the operator sets a longer delay, Regent replaces
+   * {@code remote_apply} with {@code on}, so that commits do not wait for replay on the standbys.
    */
   private static final Duration SHORT_STANDBY_DELAY = Duration.ofSeconds(1);
 
@@ -28,9 +28,11 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
   private static final int MAX_KEEPALIVE_PROBES = 127;
 
   /**
-   * Returns the {@code synchronous_commit} level to use instead of the configured one. If replay
-   * may wait for long queries, commits must not wait for replay. Otherwise commits would stall
-   * until the standby left the in-sync set, and then no standby could take over.
+   * Returns the {@code synchronous_commit} level to use: {@code on} instead of {@code remote_apply}
+   * if {@code max-standby-delay} allows long queries, and otherwise the configured level.
+   *
+   * <p>With {@code remote_apply}, a long query that holds up replay would stall commits until its
+   * standby left the in-sync set. That standby could then no longer take over.
    */
   String synchronousCommit(String configured) {
     return allowsLongQueries() && configured.equals("remote_apply") ? "on" : configured;
@@ -48,8 +50,8 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
       all.put("hot_standby_feedback", "on");
     }
     if (lease.toSeconds() > KEEPALIVE_PROBES) {
-      // An interruption that is too short to end the lease must not end the clients' sessions
-      // either.
+      // Allow one keepalive probe per second of the lease. A network interruption that is too short
+      // to end the lease then does not end the clients' sessions either.
       all.put(
           "tcp_keepalives_count", Long.toString(Math.min(lease.toSeconds(), MAX_KEEPALIVE_PROBES)));
     }

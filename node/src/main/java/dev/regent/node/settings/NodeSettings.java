@@ -38,8 +38,8 @@ public record NodeSettings(
   /**
    * How commits are replicated.
    *
-   * @param confirmations how many standbys must confirm each commit; if fewer standbys are in sync,
-   *     all of those must confirm it
+   * @param confirmations how many standbys must confirm each commit. If the in-sync set is smaller
+   *     than this number, every in-sync standby must confirm the commit
    * @param maximumLag how many bytes a standby may lag
    * @param strict whether clients are blocked while no standby can confirm their commits
    */
@@ -79,7 +79,7 @@ public record NodeSettings(
     public enum Kind {
       /** The kernel's firewall. */
       NFTABLES,
-      /** A watchdog process that stops PostgreSQL. */
+      /** The guard, a second process that suspends and then kills PostgreSQL. */
       PROCESS
     }
   }

@@ -7,8 +7,9 @@ import java.util.List;
  * The problems found while reading a configuration.
  *
  * @param errors problems that keep a node from starting
- * @param warnings lines that probably do not mean what their author intended. A reload rejects
- *     them. A node still starts with them, because earlier releases did.
+ * @param warnings lines that probably do not mean what their author intended. {@code regent reload}
+ *     rejects such lines. A node still starts with them, because earlier releases of Regent
+ *     accepted them.
  */
 record Problems(List<String> errors, List<String> warnings) {
   Problems() {

@@ -20,8 +20,8 @@ import java.util.Optional;
 
 /**
  * Reads the settings from a configuration and collects all problems. An invalid value is replaced
- * by a placeholder so that reading can continue, so the settings are meaningful only if there are
- * no errors.
+ * by a placeholder so that reading can continue. The resulting settings are therefore meaningful
+ * only if there are no errors.
  */
 final class SettingsDraft {
   private static final List<String> SYNCHRONOUS_COMMITS =
@@ -64,8 +64,9 @@ final class SettingsDraft {
   private final NodeSettings settings;
 
   /**
-   * Whether a backup repository is configured. A running node then derives {@code restore_command}
-   * from the repository, but command-line commands do not, so the setting may be missing here.
+   * Whether a backup repository is configured. If so, a missing {@code restore_command} is not an
+   * error. A running node derives that setting from the repository, but the command-line tools read
+   * the configuration without deriving it.
    */
   private final boolean derivesRestoreCommand;
 

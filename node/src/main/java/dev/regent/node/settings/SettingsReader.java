@@ -50,12 +50,12 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads the configuration file from disk. It skips the libraries' defaults, because loading them
-   * would slow down every command.
+   * Reads the configuration file from disk. This method skips the libraries' defaults, because
+   * loading them would slow down every command.
    *
-   * <p>This does not change the configuration that {@link #load} has cached. Gossip restarts with
-   * the cached configuration, so an error that was added to the file later cannot prevent gossip
-   * from restarting.
+   * <p>This method does not change the configuration that {@link #load} has cached. Gossip uses the
+   * cached configuration when it restarts. Gossip can therefore restart even if the file has become
+   * invalid since the node started.
    *
    * @throws SettingsException if the file cannot be read
    */
@@ -171,10 +171,12 @@ public final class SettingsReader {
   }
 
   /**
-   * Disables TLS if the configuration does not mention TLS and the certificate directory is missing
-   * although its parent exists. That is the case with an older Compose file, which mounts no
-   * certificates into the container, and such a deployment must keep working. In all other cases,
-   * missing certificates remain an error.
+   * Disables TLS for a deployment with an older Compose file, which mounts no certificates into the
+   * container and must keep working.
+   *
+   * <p>Such a deployment is recognized by two conditions. The configuration sets neither {@code
+   * tls.enabled} nor {@code tls.folder}, and the certificate directory is missing although its
+   * parent exists. In all other cases, missing certificates remain an error.
    */
   static Config plainWithoutCertificates(Config config) {
     if (!config.hasPath(TLS) || !config.hasPath(CERTIFICATES)) {
@@ -237,8 +239,8 @@ public final class SettingsReader {
 
   /**
    * Returns a warning and a correction for each line that probably does not mean what its author
-   * intended. Such lines are not errors at startup, because a node must still start after Regent
-   * has been upgraded.
+   * intended. Such lines are not errors at startup. Earlier releases accepted them, and a node must
+   * still start after Regent has been upgraded.
    */
   public static List<String> warnings(Config config) {
     Problems problems = new Problems();

@@ -120,8 +120,9 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
             key ->
                 SAME_ON_ALL.stream().noneMatch(key::startsWith)
                     && !(data && SAME_ON_DATA.stream().anyMatch(key::startsWith)));
-    // Commands that Regent derives refer to a directory next to the data directory. That path may
-    // differ between members, so it is replaced by a placeholder.
+    // The commands that Regent generates, such as restore_command, contain the path of a directory
+    // next to the data directory. That path may differ between members, so replace it with a
+    // placeholder before the members' settings are compared.
     String besideData = value("postgres.data-directory") + ".";
     shared.replaceAll(
         (key, text) -> key.endsWith("_command") ? text.replace(besideData, "DATA.") : text);

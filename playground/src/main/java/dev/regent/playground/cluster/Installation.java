@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A copy of the build output from which the cluster's processes run. They do not run from the
- * source tree, because a later build would replace their classes, and because their user may have
- * no access to the source tree.
+ * A copy of the build output, from which the cluster's processes run. The processes do not run from
+ * the source tree, because a later build would replace their classes. Their user may also have no
+ * access to the source tree.
  *
  * @param folder the location of the copy
  */

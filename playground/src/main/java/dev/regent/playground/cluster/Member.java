@@ -230,8 +230,9 @@ public final class Member {
   }
 
   /**
-   * Returns the postmaster, which is a child of the node. A postmaster that was killed while the
-   * node was suspended is not found, because it is a zombie process and has no arguments.
+   * Returns the postmaster, which is a child of the node. This method recognizes it by its
+   * command-line arguments. A postmaster that was killed while the node was suspended is therefore
+   * not found: it remains as a zombie process, which has no arguments.
    */
   private Optional<ProcessHandle> postmaster() {
     String data = home().resolve("data").toString();

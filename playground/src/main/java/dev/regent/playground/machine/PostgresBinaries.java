@@ -47,8 +47,9 @@ public record PostgresBinaries(Path folder, String version, String origin) {
   }
 
   /**
-   * Returns the newest installation of that major version on this machine. Falls back to the
-   * embedded one, conda-forge or Maven Central.
+   * Returns the newest installation of that major version on this machine. If there is none, this
+   * method uses the embedded PostgreSQL for the newest supported major version. It downloads an
+   * older major version from conda-forge or, failing that, from Maven Central.
    *
    * @param unpacked maps the name of a build to the folder into which it is unpacked
    */

@@ -58,8 +58,8 @@ public final class Signals {
   }
 
   /**
-   * Whether the process is still running. A zombie without other threads counts as exited, because
-   * in a container it may not be reaped for a long time.
+   * Whether the process is still running. A zombie process with no other threads counts as exited,
+   * because in a container a zombie may not be reaped for a long time.
    */
   private static boolean runs(ProcessHandle process) {
     if (!process.isAlive()) {

@@ -19,8 +19,8 @@ public final class Cancellation {
   private static final Duration RETRY_DELAY = Duration.ofMillis(600);
 
   /**
-   * The allowance for clock skew. It is short, so that an earlier cancellation is not mistaken for
-   * this one.
+   * The allowance for clock skew between this host and the members. It is short, so that the
+   * cancellation of an earlier command is not attributed to this command.
    */
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(2);
 

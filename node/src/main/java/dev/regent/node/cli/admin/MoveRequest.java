@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 /**
  * Asks a cluster to store its arbiter's new address in the cluster state.
  *
- * <p>With TLS, the request is sent to a member other than the arbiter. The arbiter could not report
- * the result: as soon as the change is stored, the members stop answering the arbiter at its old
- * address.
+ * <p>With TLS, the request is sent to a member other than the arbiter, because the arbiter could
+ * not report the result. As soon as the new address is stored, the members stop answering the
+ * arbiter at its old address.
  */
 public final class MoveRequest {
   private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);

@@ -56,10 +56,12 @@ import picocli.CommandLine.Parameters;
     })
 public final class PromoteCommand extends ResultCommand {
   /**
-   * The instant from which generations are counted. A generation is the high part of an epoch, and
-   * each forced promotion starts a new one. The command requests the number of minutes since this
-   * instant as the generation. A later forced promotion therefore gets a higher generation, no
-   * matter which member receives the command.
+   * The instant from which generations are counted. A generation is the high part of an epoch
+   * number, and each forced promotion starts a new generation.
+   *
+   * <p>This command numbers the new generation by the minutes that have passed since this instant.
+   * A later forced promotion therefore gets a higher generation, no matter which member receives
+   * the command.
    */
   private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -159,7 +161,8 @@ public final class PromoteCommand extends ResultCommand {
 
   /**
    * Returns the members that the operator confirms as powered off, by {@code --off} or at a prompt.
-   * Regent cannot detect whether an unreachable member is powered off.
+   * Returns empty if the operator does not confirm. The operator has to be asked because Regent
+   * cannot detect whether an unreachable member is powered off.
    */
   private Optional<Set<String>> confirmed(Set<String> silent, String loss) {
     if (off != null) {

@@ -24,11 +24,13 @@ public final class RepeatedRequest {
   }
 
   /**
-   * Repeats the command until the node's status meets the condition, and then sends it once more.
+   * Repeats the command until the node's status meets the condition, and then sends the command
+   * once more.
    *
-   * <p>The status may show a change before a majority has stored it. The primary accepts no command
-   * while it is still writing a revision of the cluster state. If the primary accepts the last
-   * request, a majority has therefore stored the change.
+   * <p>The extra request confirms that a majority has stored the change. The status is not proof of
+   * that, because it may show a change earlier. The primary, however, accepts no command while it
+   * is still writing a revision of the cluster state. If it accepts the extra request, the write
+   * has finished.
    *
    * @return the error, or empty on success
    */

@@ -17,12 +17,19 @@ import java.util.function.Consumer;
  * Restarts PostgreSQL on several members: the standbys first, then the primary by a switchover.
  *
  * <p>Lowering a limit such as {@code max_connections} takes more steps, because a hot standby
- * cannot use a lower value than its primary. The last in-sync standby restarts with the lower value
- * and with hot standby turned off, and then becomes the primary. The other members are then
- * restarted a second time, so that they use the lower value too.
+ * cannot use a lower value than its primary:
+ *
+ * <ol>
+ *   <li>The in-sync standby that is restarted last starts with the lower value, and with hot
+ *       standby turned off.
+ *   <li>The primary switches over to that standby.
+ *   <li>The other members are restarted a second time, so that they use the lower value too.
+ * </ol>
  */
 final class RollingRestart {
-  /** How long a temporary rejection is retried. */
+  /**
+   * How long a command is sent again while it is rejected for a temporary reason.
+   */
   static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
   private final LocalNodeClient node;
@@ -97,7 +104,9 @@ final class RollingRestart {
           .flatMap(status -> status.member(successor))
           .filter(RollingRestart::isLoweringLimits)
           .isPresent()) {
-        restart(successor, false, Optional.empty()); // It serves queries again.
+        // The switchover failed. Restart the standby with hot standby on, so that it serves queries
+        // again.
+        restart(successor, false, Optional.empty());
       }
       throw e;
     }

@@ -22,8 +22,9 @@ record Site(String name) {
   }
 
   /**
-   * Whether a primary accepts clients and all voters are in the primary's site. A majority need not
-   * have stored the new list of voters yet, because these voters can store it without the old site.
+   * Whether the cluster no longer depends on the old site: a primary accepts clients, and all
+   * voters are in that primary's site. It does not matter whether a majority has stored the new
+   * list of voters yet, because the new voters can finish storing it without the old site.
    */
   static boolean isIndependent(ClusterStatus status) {
     List<String> voters =

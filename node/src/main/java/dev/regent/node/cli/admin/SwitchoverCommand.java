@@ -43,8 +43,8 @@ import picocli.CommandLine.ParameterException;
     })
 public final class SwitchoverCommand extends ResultCommand {
   /**
-   * How long a temporary rejection is retried. Gossip needs a few seconds to find a member that has
-   * just started.
+   * How long the request is sent again while it is rejected for a temporary reason. For example,
+   * gossip needs a few seconds to find a member that has just started.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -145,8 +145,8 @@ public final class SwitchoverCommand extends ResultCommand {
    * Switches over to a standby that first has to replay its backlog of WAL.
    *
    * <p>This method asks the primary for the switchover first, and only then tells the standby to
-   * catch up. That way, the standby keeps its apply delay if the primary rejects the switchover
-   * permanently.
+   * catch up. Catching up ends the standby's apply delay. With this sequence, the standby keeps its
+   * delay if the primary rejects the switchover for a permanent reason.
    */
   private CommandClient.Outcome requestWithCatchUp(
       CommandClient client, PrimaryTerm before, String standby) throws InterruptedException {

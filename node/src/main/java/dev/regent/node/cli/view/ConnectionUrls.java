@@ -61,9 +61,10 @@ record ConnectionUrls(
   }
 
   /**
-   * Returns the libpq URL. Its keepalives detect a dead machine within seconds. By default the URL
-   * sets no {@code tcp_user_timeout}, because Linux also applies that timeout to a healthy server
-   * that stops reading, for example while a COPY waits for a lock.
+   * Returns the libpq URL. Its keepalives detect a dead machine within seconds.
+   *
+   * <p>By default the URL sets no {@code tcp_user_timeout}. Linux applies that timeout even if the
+   * server is healthy and has only stopped reading, so it could abort a COPY that waits for a lock.
    */
   String libpq() {
     return "postgresql://%s@%s/%s?%s"
@@ -78,8 +79,9 @@ record ConnectionUrls(
   }
 
   /**
-   * Returns a libpq URL without keepalive parameters. Some drivers understand libpq's host lists,
-   * but would pass those parameters on to the server as settings.
+   * Returns a libpq URL without keepalive parameters. It is meant for drivers that understand
+   * libpq's host lists but not its keepalive parameters, which they would send to the server as
+   * settings.
    */
   String plain() {
     return "postgresql://%s@%s/%s?%s"

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 /** Requests every member's report, and combines the findings. */
 final class DoctorClient {
   /**
-   * The timeout of a request. It exceeds the five seconds within which a member answers even if a
-   * check hangs.
+   * The timeout of a request. A member answers within five seconds even if a check hangs, so this
+   * timeout is longer than that.
    */
   private static final Duration DEADLINE = Duration.ofSeconds(7);
 

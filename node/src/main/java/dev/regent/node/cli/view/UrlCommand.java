@@ -33,8 +33,8 @@ public final class UrlCommand extends ConfiguredCommand {
   private static final String DEFAULT_NAME = "app";
 
   /**
-   * The largest accepted {@code tcp_user_timeout}. A larger value is pointless, because by default
-   * Linux closes a connection whose data is not acknowledged after about 15 minutes.
+   * The largest accepted {@code tcp_user_timeout}. A larger value is pointless: by default, Linux
+   * already closes a connection once its data has gone unacknowledged for about 15 minutes.
    */
   private static final int MAX_USER_TIMEOUT_SECONDS = 900;
 

@@ -73,7 +73,8 @@ public final class HttpPort {
    * Binds the port until the actor system terminates.
    *
    * @param sockets the actor system that owns the listening socket and its connections. It may be
-   *     the same system that answers the requests
+   *     the actor system that was passed to the constructor, which answers the requests, or a
+   *     different one
    */
   public CompletionStage<Tcp.ServerBinding> bind(
       ClassicActorSystemProvider sockets, String host, int port) {

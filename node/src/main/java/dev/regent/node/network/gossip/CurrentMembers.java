@@ -80,8 +80,9 @@ public final class CurrentMembers {
   }
 
   /**
-   * Returns the members in this member's site, including itself. Each site has its own gossip ring,
-   * so a failed network link between sites does not affect gossip.
+   * Returns the members in this member's site, including this member. Each site has its own gossip
+   * ring (a group of members that monitor each other), so a failed network link between sites does
+   * not affect gossip.
    */
   public MemberList inMySite() {
     String mine = now.member(me.name()).orElse(me).site();

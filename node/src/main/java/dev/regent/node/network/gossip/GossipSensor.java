@@ -20,8 +20,9 @@ import org.apache.pekko.cluster.typed.Subscribe;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /**
- * Reports which members this node's failure detector can reach, and whether the gossip ring has
- * expelled this node. It sends a report at each change and makes no decisions.
+ * Reports which members this node's failure detector can reach, and whether this node has been
+ * expelled from the gossip ring (the Pekko cluster in which the members monitor each other). The
+ * sensor sends a report at each change and makes no decisions.
  */
 final class GossipSensor {
 

@@ -13,8 +13,9 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 
 /**
- * The state of the gossip ring as this node sees it. An incarnation is one run of a member's ring
- * system.
+ * The state of the gossip ring as this node sees it. An incarnation is one run of a member's {@link
+ * RingSystem}, the actor system for gossip. A member gets a new incarnation each time that actor
+ * system restarts.
  *
  * @param self this node's incarnation
  * @param statuses the status of every incarnation in the ring
@@ -81,10 +82,11 @@ record GossipView(
 
   /**
    * Returns the members that this node's failure detector has lost contact with. A member stays in
-   * this set until one of its incarnations is up and reachable again, even if the ring marks it as
-   * down or removes it in the meantime. A member that leaves the ring gracefully is not included.
+   * this set until one of its incarnations is up and reachable again. It stays even if gossip marks
+   * it as down or removes it in the meantime. A member that leaves the ring gracefully is never
+   * added to the set.
    *
-   * @param before the previous result
+   * @param before the previous result of this method
    */
   Set<MemberId> lost(Set<MemberId> before, RingMembers ringMembers) {
     Set<MemberId> lost = new TreeSet<>(before);

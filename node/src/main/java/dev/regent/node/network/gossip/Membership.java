@@ -29,11 +29,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps this node in the gossip ring and reports which members are unreachable.
+ * Keeps this node in the gossip ring and reports which members are unreachable. The ring is the
+ * Pekko cluster in which the members monitor each other.
  *
- * <p>This actor runs in the node's main actor system, the control system. Gossip runs in a second
- * one, the {@link RingSystem}, which this actor replaces whenever the node has to join a ring
- * again. {@link RingPolicy} decides when to do that and which ring to join.
+ * <p>This actor runs in the node's main actor system, called the control system. Gossip runs in a
+ * second actor system, the {@link RingSystem}. This actor replaces the ring system whenever the
+ * node has to join a ring again. {@link RingPolicy} decides when the node does so, and which ring
+ * it joins.
  */
 public final class Membership extends AbstractMatchingBehavior<Membership.Command> {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
@@ -96,7 +98,8 @@ public final class Membership extends AbstractMatchingBehavior<Membership.Comman
             context.messageAdapter(GossipSensor.Report.class, Reported::new),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
     context.setLoggerName(Membership.class);
-    // If this actor was restarted, the listener still has the previous ring, so reset its state.
+    // After a restart of this actor, the listener still holds the previous ring number and
+    // unreachable members. Reset both.
     listener.ring(0);
     listener.lost(reportedLost);
     awaitStart(

@@ -88,8 +88,9 @@ final class RingCleaner {
 
   /**
    * Returns the incarnations (runs of a member's gossip actor system) that this node should mark as
-   * down if they stay unreachable. The result is empty unless this node is the first reachable
-   * member in the member list and can reach a majority.
+   * down if they stay unreachable. Only one node does the marking: the first reachable member in
+   * the member list, provided that it can reach a majority. On every other node the result is
+   * empty.
    */
   static Set<UniqueAddress> toDown(GossipView view, RingMembers ringMembers) {
     var reached = view.reached(ringMembers);

@@ -17,8 +17,9 @@ public interface RingListener {
   void lost(Set<MemberId> members);
 
   /**
-   * Called with the number of the ring that this node has joined, or with 0 when it has left. The
-   * witness passes the number on to other members.
+   * Called with the number of the gossip ring that this node has joined, or with 0 when the node
+   * has left its ring. This member's witness includes the number in its answers, so that other
+   * members can find the ring.
    */
   void ring(long number);
 

@@ -21,8 +21,8 @@ record RingMembers(CurrentMembers currentMembers) {
   }
 
   /**
-   * Whether the given members are a majority of the whole site, including members that are not in
-   * the ring (S1).
+   * Whether the given members are a majority of all members of this site (S1). The total includes
+   * members that are not in the gossip ring.
    */
   boolean isMajority(Collection<MemberId> some) {
     List<MemberId> members = members();

@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which gossip ring this node should be in. A pure function of state and event.
+ * Decides which gossip ring this node should be in. A ring is a Pekko cluster in which members
+ * monitor each other. The decision is a pure function of state and event.
  *
  * <p>Every ring has a number. A member may form a ring only after a majority of the witnesses has
  * granted it a number, and each number is granted once. A node that learns of a ring with a higher
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 record RingPolicy(RingMembers ringMembers) {
   /**
-   * Each member waits this much longer than its predecessor in the member list before it forms a
-   * ring. That gives it time to notice a ring that another member is forming.
+   * Before it forms a ring, each member waits this much longer than its predecessor in the member
+   * list. The extra time lets the member notice a ring that another member is already forming.
    */
   static final Duration STAGGER = Duration.ofMillis(300);
 
@@ -29,9 +30,10 @@ record RingPolicy(RingMembers ringMembers) {
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * A node leaves its ring if this many consecutive checks find it separated: its ring contains
-   * only a minority, while members outside the ring answer. The checks take longer than gossip
-   * needs to recover from a network outage or to complete a join.
+   * A node leaves its ring if this many consecutive checks find the node separated. A node is
+   * separated if its ring contains only a minority, while members outside the ring answer.
+   * Together, the checks take longer than gossip needs to recover from a network outage or to
+   * complete a join, so neither of those makes the node leave.
    */
   static final int SEPARATED_ROUNDS = 8;
 
@@ -90,10 +92,10 @@ record RingPolicy(RingMembers ringMembers) {
   record Entered() implements Event {}
 
   /**
-   * The node did not join the ring in time.
+   * The node did not reach the status "up" in the ring in time.
    *
-   * @param welcomed whether a ring has accepted this node, so that it can no longer join another
-   *     one
+   * @param welcomed whether a ring has already accepted this node. If so, the current ring system
+   *     cannot join another ring and must be replaced
    */
   record Overdue(boolean welcomed) implements Event {}
 
@@ -195,8 +197,8 @@ record RingPolicy(RingMembers ringMembers) {
   }
 
   /**
-   * Joins the newest ring through its other members. This node is left out of the seed nodes,
-   * because joining itself would form a new ring.
+   * Joins the ring with the highest number, with the other members of that ring as seed nodes. This
+   * node is never a seed node, because a Pekko node that joins itself forms a new ring.
    */
   private Transition join(Heard heard) {
     long ring = highest(heard);

@@ -18,8 +18,8 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /**
- * The actor system for gossip, called the ring system. Pekko lets an actor system join a ring only
- * once, so it must be replaced after it has left its ring.
+ * The actor system for gossip, called the ring system. Pekko lets an actor system join a ring (a
+ * Pekko cluster) only once. A ring system that has left its ring must therefore be replaced.
  */
 final class RingSystem {
   /** How long leaving the ring may take. */

@@ -73,8 +73,8 @@ public final class Peers {
   }
 
   /**
-   * Whether the name is a member or this node. A node that is not a member still sends requests to
-   * itself.
+   * Whether the name belongs to a member or to this node. This node's own name always counts,
+   * because a node that is not a member still sends requests to itself.
    */
   private boolean isKnown(MemberId member) {
     return member.equals(currentMembers.me()) || currentMembers.memberList().contains(member);

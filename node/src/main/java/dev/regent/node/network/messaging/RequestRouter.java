@@ -41,8 +41,9 @@ public final class RequestRouter {
    *
    * @param witness answers heartbeats, vote requests and requests to store a cluster state
    * @param pendingReplies holds requests that the coordinator answers later
-   * @param confirmFromMemory makes this standby write the marker that {@code remote_write} requires
-   *     (S4), then runs the given action
+   * @param confirmFromMemory makes this standby write a marker to disk, then runs the given action.
+   *     With {@code remote_write}, a reboot can lose WAL that the standby has confirmed. The marker
+   *     keeps the standby from being trusted after a reboot (S4)
    * @param status reports this member's status
    * @param heard is called for every accepted request, because a request proves that its sender is
    *     alive

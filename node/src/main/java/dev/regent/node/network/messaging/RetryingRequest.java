@@ -65,8 +65,8 @@ public final class RetryingRequest {
               case Again late when waiting.isEmpty() -> Behaviors.same();
               case Again(Duration after) -> {
                 Set<MemberId> due = new HashSet<>(waiting);
-                // Skip arbiters in the first retry. A shared arbiter is slow when many clusters ask
-                // at once.
+                // Leave arbiters out of the first retry. A shared arbiter answers slowly when many
+                // clusters ask at once, and an early retry would only add to its load.
                 if (after.equals(FIRST_DELAY)) {
                   peers.arbiters().forEach(due::remove);
                 }

@@ -7,7 +7,10 @@ package dev.regent.node.network.pekko;
 final class ByteBudget {
   private static final long NANOS_PER_BYTE = 2000;
 
-  /** Shorter frames are charged as this size, because they cost about as much to process. */
+  /**
+   * A frame that is shorter than this still counts as this many bytes, because processing it takes
+   * about as long.
+   */
   private static final int MIN_FRAME_BYTES = 500;
 
   private static final long BURST_NANOS = 1_000_000_000;

@@ -32,9 +32,9 @@ final class Connections {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * The shortest interval between two handshake requests on a connection. Each interval is this
-   * value plus the age that the connection had at the previous request, so the intervals roughly
-   * double.
+   * The shortest interval between two handshake requests on a connection. The intervals roughly
+   * double: each one is this value plus the time from the opening of the connection to the previous
+   * request.
    */
   private static final Duration MIN_HANDSHAKE_INTERVAL = Duration.ofSeconds(1);
 
@@ -59,9 +59,10 @@ final class Connections {
   /**
    * Creates the connection table. No connection is opened yet.
    *
-   * <p>Each connection repeats its handshake request at growing intervals. A single request is not
-   * enough: the peer ignores it if the peer is still discarding its state for an earlier actor
-   * system that had our address.
+   * <p>Each connection repeats its handshake request at growing intervals. After this actor system
+   * has restarted, the peer may still be discarding its state for the previous actor system at this
+   * address. The peer ignores a request that arrives during that time, so a single request is not
+   * enough.
    *
    * @param header the bytes that start every connection
    * @param handshake creates the handshake request for a remote address, which is sent after the

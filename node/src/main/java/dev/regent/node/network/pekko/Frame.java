@@ -66,8 +66,9 @@ record Frame(
   /**
    * Decodes a frame without its length prefix. Throws if the bytes are malformed.
    *
-   * <p>This transport does not support Artery's compression tables. A sender may still use a table
-   * that it agreed on with an earlier actor system at this address, until the next handshake.
+   * <p>This transport does not support Artery's compression tables, but may still receive a frame
+   * that uses one. The sender may have agreed on a table with an earlier actor system at this
+   * address, and uses that table until the next handshake.
    *
    * @return the frame, or empty if it uses a compression table
    */

@@ -122,9 +122,9 @@ public final class SharedTransport extends RemoteTransport {
         () -> {
           listener.close();
           connections.close();
-          // Java releases the port only at the event loop's next select() call, so wait for that
-          // call. The timer is set here on the event loop, which makes it fire after the call. A
-          // timer set from another thread could fire before it.
+          // Java releases the port only at the event loop's next select() call. A timer that is set
+          // from the event loop's own thread fires after that call, so use one to wait. A timer
+          // that is set from another thread could fire before the port is free.
           var unused =
               NettyLoop.THREAD.schedule(() -> free.complete(Done.done()), 1, TimeUnit.MILLISECONDS);
         });
@@ -173,10 +173,12 @@ public final class SharedTransport extends RemoteTransport {
   }
 
   /**
-   * Queues a frame unless an identical one is already queued. Members repeat requests that are not
-   * answered quickly, and the duplicates would add load to an arbiter that is already busy. Control
-   * messages are always queued, because a terminating actor system sends one on each of its streams
-   * and expects a reply to each.
+   * Queues a frame unless an identical frame is already queued. Members repeat requests that are
+   * not answered quickly, and the duplicates would add load to an arbiter that is already busy.
+   *
+   * <p>Control messages (frames without a recipient) are queued even if they are duplicates. A
+   * terminating actor system sends the same control message on each of its streams, and expects a
+   * reply to every one.
    */
   private void receive(Frame frame) {
     if (frame.recipient().isEmpty() || waiting.add(frame)) {

@@ -23,8 +23,8 @@ public final class UnauthenticatedConnections {
   private static final Logger LOG = LoggerFactory.getLogger(UnauthenticatedConnections.class);
 
   /**
-   * This limit leaves enough connections for all members to connect at the same time. Each
-   * connection uses about 100 kB.
+   * The limit is high enough for all members to connect at the same time. Each connection uses
+   * about 100 kB.
    */
   private static final int MAX_UNAUTHENTICATED = 128;
 

@@ -28,8 +28,8 @@ final class LimitedEngine extends SSLEngine {
       throws SSLException {
     SSLEngineResult result = jdk.unwrap(source, targets, offset, length);
     if (result.getStatus() == Status.BUFFER_UNDERFLOW && source.remaining() >= MAX_RECORD_BYTES) {
-      // Pekko keeps retrying until the inbound side is closed. closeInbound() may itself throw an
-      // SSLException.
+      // Close the inbound side, because Pekko keeps retrying until that side is closed.
+      // closeInbound() may itself throw an SSLException.
       jdk.closeInbound();
       throw new SSLException("a record is longer than TLS 1.3 allows");
     }

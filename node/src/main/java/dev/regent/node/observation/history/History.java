@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's recent changes, in memory and on disk. Adding a change never blocks, and
- * subscribers (called followers here) receive it without waiting for the disk. If the disk hangs
- * for a long time, some changes are missing from the file.
+ * This member's recent changes, in memory and on disk. Adding a change never blocks. Subscribers,
+ * which this class calls followers, receive each change before it is written to disk. If the disk
+ * hangs for a long time, the write queue overflows and some changes are missing from the file.
  */
 public final class History {
   /** The name of the history file in the witness directory. */

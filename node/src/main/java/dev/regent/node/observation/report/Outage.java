@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Explains why this member neither serves clients nor receives a primary's heartbeats. Each reason
- * that lasts longer than a normal failover is reported once.
+ * Explains why this member knows of no working primary: it neither serves clients itself nor
+ * receives a primary's heartbeats. Each reason that lasts longer than a normal failover is reported
+ * once.
  */
 final class Outage {
   private static final long REPORT_AFTER_NANOS = 5_000_000_000L;

@@ -141,9 +141,9 @@ public final class StatusBuilder {
   }
 
   /**
-   * Reports that this member's configured host differs from its host in the cluster state. The
-   * finding is dropped once the member has heard from a primary. The primary sends to the recorded
-   * host, so both names must then refer to this machine.
+   * Reports that this member's configured host differs from its host in the cluster state. There is
+   * no finding once the member has heard from a primary. A primary sends its messages to the host
+   * in the cluster state, so their arrival proves that both hosts refer to this machine.
    */
   private static Optional<Finding> unrecordedAddress(Rules configured, Facts facts) {
     Optional<Member> own = configured.memberList().member(configured.me());
@@ -370,9 +370,9 @@ public final class StatusBuilder {
   }
 
   /**
-   * A primary is ready when it accepts clients, and an arbiter when it votes. A standby is ready
-   * when it streams WAL, has enough disk space, and is either in the in-sync set or in another
-   * site.
+   * Whether the member is ready. A primary is ready when it accepts clients, and an arbiter when it
+   * votes. A standby is ready when it streams WAL, its PostgreSQL responds, and it has enough disk
+   * space. A standby in the primary's site must also be in the in-sync set.
    */
   private static boolean isReady(Rules rules, State state, Moment now) {
     Facts facts = state.facts();

@@ -139,7 +139,7 @@ record Takeover(
   }
 
   /**
-   * Starts tracking the promotion that follows when the primary has upgraded its data directory.
+   * Starts tracking the promotion that follows a major upgrade, or a switch to a restored database.
    */
   static Takeover upgraded(Facts facts, long now) {
     return new Takeover(

@@ -21,7 +21,8 @@ public final class LastAnswers {
 
   /**
    * An upper bound for the duration of a status request. After {@link #invalidate}, answers are not
-   * cached for this long, because they may have been requested before the command was accepted.
+   * cached for this long. An answer that arrives within this time may still show the status from
+   * before the operator's command.
    */
   private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
 
@@ -40,8 +41,9 @@ public final class LastAnswers {
   }
 
   /**
-   * Clears the cache because a command was accepted. Otherwise a client that waits for the command
-   * could see a status from before the command, and conclude that the command was cancelled.
+   * Clears the cache because an operator's command was accepted. Otherwise a client that waits for
+   * the command to take effect could see a status from before the command, and conclude that the
+   * command was cancelled.
    */
   public synchronized void invalidate() {
     last.clear();

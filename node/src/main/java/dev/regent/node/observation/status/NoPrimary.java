@@ -154,10 +154,12 @@ record NoPrimary(ClusterStatus status) {
   }
 
   /**
-   * Reports that too few in-sync standbys are reachable for a failover. Under rule S4, a promotion
-   * needs answers from so many in-sync standbys that at least one of them is certain to have the
-   * last commit. The rule does not apply if the last primary is reachable, because that member has
-   * every commit.
+   * Reports that too few in-sync standbys are reachable for a failover.
+   *
+   * <p>Under rule S4, enough in-sync standbys must answer that one of them is certain to have the
+   * last commit. For example, if each commit waits for one of three standbys, all three must
+   * answer. The rule does not apply if the last primary is reachable, because that member has every
+   * commit.
    */
   private Optional<Finding> withoutCandidate(RecordedState state) {
     if (status.member(state.primary()).filter(MemberRow::reachable).isPresent()

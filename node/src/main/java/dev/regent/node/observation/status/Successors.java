@@ -56,8 +56,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
               "no standby is in sync" + standbys(),
               UnreachableTime.start(status)));
     }
-    // Rule S4: so many in-sync standbys must be ready that at least one of them is certain to have
-    // the last commit.
+    // Rule S4: enough in-sync standbys must be ready that one of them is certain to have the last
+    // commit. For example, if each commit waits for one of three standbys, all three must be ready.
     if (eligible().size() < inSync.size() - status.acks() + 1) {
       return Optional.of(
           found(

@@ -14,7 +14,10 @@ final class UnreachableTime {
    */
   private static final Duration ADVISE_START_AFTER = Duration.ofSeconds(10);
 
-  /** No remedy that may lose data is suggested before this time has passed. */
+  /**
+   * How long a member must be unreachable before the status suggests a forced promotion, which may
+   * lose data.
+   */
   private static final Duration ADVISE_PROMOTION_AFTER = Duration.ofMinutes(1);
 
   private UnreachableTime() {}

@@ -53,8 +53,8 @@ public record Archiving(
     try (InputStream in = Files.newInputStream(dataDirectory.resolve(WalUsage.ARCHIVE_ERROR))) {
       output = new String(in.readNBytes(MAX_OUTPUT_BYTES), UTF_8).strip().replaceAll("\\s+", " ");
     } catch (IOException e) {
-      // No output was saved: archiving uses an adopted database's own command or an
-      // archive_library.
+      // No output was saved. That happens if archiving uses an archive_library, or the
+      // archive_command that an adopted database already had.
       return failure;
     }
     String advice =

@@ -19,8 +19,8 @@ public record DefaultMemory(
     Function<String, CompletionStage<List<List<String>>>> postgres, LongSupplier memoryBytes)
     implements Check {
   /**
-   * The memory from which a machine counts as large. The value is below 4 GB because a 4 GB machine
-   * reports less: the kernel reserves part of the memory.
+   * A machine with at least this much memory counts as large. The value is below 4 GB because the
+   * kernel reserves part of the memory, so a 4 GB machine reports less than 4 GB.
    */
   private static final long LARGE_MEGABYTES = 3500;
 

@@ -25,8 +25,8 @@ public record DiskSpeed(Disk disk, List<Path> folders) implements Check {
   private static final int TRIES = 5;
 
   /**
-   * The latency above which a disk is reported as slow. Only the fastest write is compared with it,
-   * because the other writes may have queued behind other programs.
+   * The latency above which a disk is reported as slow. Only the fastest test write is compared
+   * with this limit, because the other test writes may have waited for the I/O of other programs.
    */
   private static final Duration SLOW = Duration.ofMillis(50);
 

@@ -14,8 +14,9 @@ import java.util.function.Function;
 public record ReplicationLimits(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Selects each of the two limits that clients have nearly used up, so that too little is left for
-   * a member. A member needs one extra slot for a rewind, and three WAL senders for a clone.
+   * Selects {@code max_replication_slots} or {@code max_wal_senders} if too few slots or WAL
+   * senders are free for a member to rejoin. A member needs one extra slot for a rewind, and three
+   * WAL senders for a clone.
    */
   private static final String NEAR_LIMIT_QUERY =
       """

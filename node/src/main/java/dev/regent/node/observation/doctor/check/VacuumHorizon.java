@@ -16,18 +16,19 @@ import java.util.function.Function;
 public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
   /**
-   * Selects the sessions, prepared transactions and slots that hold an old xmin. An xmin is old if
-   * its age exceeds a million transactions, or if it exceeds a thousand transactions and the holder
-   * is more than an hour old.
+   * Selects the sessions, prepared transactions and slots that hold an old xmin. An xmin counts as
+   * old if its age exceeds a million transactions. If the holder is more than an hour old, an age
+   * of over a thousand transactions is enough.
    *
    * <p>The query leaves out:
    *
    * <ul>
-   *   <li>everything on a standby without {@code hot_standby_feedback}, which does not affect the
-   *       primary;
+   *   <li>everything on a standby without {@code hot_standby_feedback}, because such a standby does
+   *       not hold back vacuum on the primary;
    *   <li>synchronized slots, because the primary reports the originals;
    *   <li>vacuum processes, because vacuum ignores their xmin;
-   *   <li>transactions younger than a minute, which only inherit their xmin from an older one.
+   *   <li>transactions younger than a minute, because they only inherit their xmin from an older
+   *       transaction.
    * </ul>
    */
   private static final String HOLDERS =

@@ -11,8 +11,9 @@ import java.util.function.Function;
 
 /**
  * Finds logical replication slots that were lost when the primary changed, and failover slots that
- * are not synchronized to this standby. The primary stores the names of the lost slots and of the
- * failover slots as settings of the role {@code regent}.
+ * are not synchronized to this standby. The queries read the slot names from {@code
+ * regent.lost_slots} and {@code regent.failover_slots}, two settings that the primary stores for
+ * the role {@code regent}.
  */
 public record MissingSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
