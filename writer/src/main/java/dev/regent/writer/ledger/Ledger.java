@@ -3,8 +3,9 @@ package dev.regent.writer.ledger;
 import java.util.BitSet;
 
 /**
- * Records which rows were acknowledged, failed or unknown, and compares them with the rows that
- * exist at the end. Uses one bit per row and kind: ten million rows take five megabytes.
+ * Records for each row whether it was acknowledged, failed or has an unknown outcome, and compares
+ * that with the rows that exist at the end. A row takes four bits, so ten million rows take five
+ * megabytes.
  */
 public final class Ledger {
   private final BitSet sent = new BitSet();
@@ -88,6 +89,9 @@ public final class Ledger {
     }
   }
 
-  /** The number of rows of each kind. Rows still in flight count as unknown once the run ends. */
+  /**
+   * The number of rows with each outcome. {@code underWay} counts the rows that were sent but have
+   * no outcome yet. The final report counts them as unknown.
+   */
   public record Counts(long acknowledged, long failed, long unknown, long underWay) {}
 }

@@ -36,7 +36,8 @@ public final class LoadRun {
   }
 
   /**
-   * The result of a task that this actor has started. Ignored if the actor has moved on meanwhile.
+   * A timer or the result of a task that this actor has started. The message is ignored if the
+   * actor has entered another phase in the meantime.
    */
   private sealed interface Progress extends Command {}
 
@@ -84,7 +85,8 @@ public final class LoadRun {
     this.settings = settings;
     this.parts = parts;
     this.recorder = context.spawn(Recorder.create(parts.statistics(), parts.console()), "recorder");
-    context.watch(recorder); // A run without a recorder proves nothing, so both stop together.
+    // Stop if the recorder stops, because the run could not report a result.
+    context.watch(recorder);
     this.finder = spawnFinder(parts.hosts());
   }
 
@@ -211,7 +213,8 @@ public final class LoadRun {
   private Behavior<Command> ended(boolean hurried) {
     timers.cancelAll();
     recorder.tell(Recorder.Phase.WRITING_ENDED);
-    // Stop the readers last, because a period without reads would look like an outage.
+    // Stop the readers only after the recorder has stopped measuring. Otherwise the time without
+    // reads would count as an outage.
     readers.forEach(reader -> reader.tell(RowReader.Stop.NOW));
     return readRows(hurried ? min(DEADLINE_AFTER_STOP, settings.settle()) : settings.settle());
   }

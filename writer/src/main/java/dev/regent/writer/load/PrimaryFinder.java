@@ -31,8 +31,9 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
   sealed interface Command {}
 
   /**
-   * Asks which host is the primary. The finder sends one reply when it has found the primary, and
-   * never replies with the host in {@code other}.
+   * Asks which host is the primary. The finder replies once, when it has found the primary. {@code
+   * other} is a host that the reply must not name, because the writer's session with that host
+   * hangs.
    */
   record Find(ActorRef<Primary> replyTo, Optional<Address> other) implements Command {}
 
@@ -46,8 +47,9 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
   record Lost(Address host, String reason) implements Command {}
 
   /**
-   * The reply to {@link Find}: this host was the primary a moment ago. One of the requesters also
-   * receives the session that was used for the check, and must close it.
+   * The reply to {@link Find}: this host was the primary a moment ago. If several requests are
+   * waiting, only one of the replies contains the session with which the finder queried the host.
+   * The receiver of that session must close it.
    */
   record Primary(Address address, Optional<Session> session) {}
 

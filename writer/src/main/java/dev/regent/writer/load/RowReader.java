@@ -50,7 +50,7 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
   /**
    * This reader's number, and the actors and servers that it uses.
    *
-   * @param newest id of the newest acknowledged row
+   * @param newest supplies the id of the newest acknowledged row
    */
   record Setup(
       UUID run,
@@ -116,7 +116,7 @@ final class RowReader extends AbstractMatchingBehavior<RowReader.Command> {
     return stopping && !underWay && !searching ? end() : this;
   }
 
-  /** Continues at once, or when the next read is due. */
+  /** Calls {@link #act} when the next read is due, or at once if the reader has no session. */
   private void proceed() {
     long wait = turn.dueNanos() - System.nanoTime();
     if (session.isPresent() && wait > 0) {

@@ -31,7 +31,8 @@ final class RowWriter {
   }
 
   /**
-   * The result of a task that this actor has started. Ignored if the actor has moved on meanwhile.
+   * A timer or the result of a task that this actor has started. The message is ignored if the
+   * actor has entered another phase in the meantime.
    */
   private sealed interface Progress extends Command {}
 
@@ -54,7 +55,8 @@ final class RowWriter {
   private record Link(Address address, Session session) {}
 
   /**
-   * A row that is being written, and the server to use next if this one is no longer the primary.
+   * A row that is being written. {@code alternative} is the new primary, if another host was found
+   * to be the primary while this row was waiting for its outcome.
    */
   private record Flight(Turn turn, Link link, Optional<PrimaryFinder.Primary> alternative) {
     Flight divertedTo(PrimaryFinder.Primary other) {
@@ -142,7 +144,7 @@ final class RowWriter {
             });
   }
 
-  /** Sends the next row, when it is due, if there is one. */
+  /** Sends the next row as soon as it is due. Stops the writer if all its rows have been sent. */
   private Behavior<Command> proceed(Turn turn, Link link) {
     if (setup.share().isDone(turn)) {
       return end(Optional.of(link));

@@ -3,7 +3,8 @@ package dev.regent.writer.report;
 import java.time.Instant;
 
 /**
- * The reads that one host served in one role, primary or standby. Each read reports the role.
+ * The reads that one host served in one role, primary or standby. The role is queried with every
+ * read, so a host that was promoted has two entries.
  *
  * @param rows how many rows these reads counted
  * @param behind the maximum number of rows by which a read lagged behind the acknowledged rows

@@ -22,7 +22,9 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
   /** A row was sent, was rejected, or has an unknown outcome. */
   public record Note(Fact fact) implements Command {}
 
-  /** A row was acknowledged; nanos are {@link System#nanoTime} at that moment. */
+  /**
+   * A row was acknowledged. {@code nanos} is the value of {@link System#nanoTime} at that moment.
+   */
   public record NoteAcknowledged(Fact.Acknowledged fact, long nanos, Duration latency)
       implements Command {}
 
@@ -50,7 +52,10 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
     WRITING_ENDED
   }
 
-  /** Asks for the report; the evidence is empty if no final primary was found. */
+  /**
+   * Asks for the report. {@code evidence} holds the rows that were read at the end, and is empty if
+   * no primary could be read.
+   */
   public record Conclude(Optional<Evidence> evidence, ActorRef<Report> replyTo)
       implements Command {}
 
@@ -98,7 +103,8 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
         statistics.tally().acknowledged(fact, nanos, latency);
       }
       case PrimaryLost(String host, String reason, Instant at) -> {
-        // Pinned writers may already have found the new primary.
+        // With --pinned, each host has its own finder, so another finder may already have reported
+        // the new primary.
         primary = primary.equals(host) ? "none" : primary;
         console.alarm(TextReport.timeOfDay(at) + " lost primary " + host + " (" + reason + ")");
       }

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  * @param clusterStatus asks all members for their status
  * @param events passes an event to the failover policy
  * @param history adds an entry to the log and to the event history
- * @param isShared whether the member is one of many in a shared arbiter
+ * @param isShared whether this member runs in a shared arbiter, together with the arbiters of other
+ *     clusters
  */
 public record MemberContext(
     NodeSettings settings,

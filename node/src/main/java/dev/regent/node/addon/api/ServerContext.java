@@ -11,8 +11,8 @@ import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
 
 /**
- * The parts of a data member's PostgreSQL that an add-on may use. Except for {@code postgres},
- * their methods block.
+ * The parts of a data member's PostgreSQL that an add-on may use. The methods of {@code postgres}
+ * do not block, but the methods of all other parts do.
  *
  * @param questions the shared session for short queries on behalf of an operator
  * @param maintenanceSession the shared session for maintenance jobs

@@ -25,14 +25,17 @@ public interface ServerExtension {
     return Optional.empty();
   }
 
-  /** Whether it is certain that no client has written since this add-on replaced the data. */
+  /**
+   * Whether it is certain that no client has written to the database since this add-on's {@link
+   * Replacement} became the data directory.
+   */
   default boolean isUnwritten() throws Exception {
     return false;
   }
 
   /**
-   * Prepares the data directory that was kept from before a replacement, so that the server can use
-   * it again. Called while the server is stopped.
+   * Prepares a rollback to the old data directory, which was kept when a {@link Replacement} took
+   * its place. Called while the server is stopped.
    */
   default void prepareFormer() throws Exception {}
 
@@ -42,17 +45,23 @@ public interface ServerExtension {
   default void cancel() throws Exception {}
 
   /**
-   * Creates a new data directory in {@code SideFolder.upgrade}. The member then moves that
-   * directory into place.
+   * Builds a new data directory in {@code SideFolder.upgrade}, for example in a major upgrade. The
+   * member then replaces the current data directory with the new one.
    */
   interface Replacement {
     /** Does the part of the work that is possible while the server is running. */
     void prepare(int version) throws Exception;
 
-    /** Runs immediately before the shutdown. A failure cancels the replacement. */
+    /**
+     * Runs immediately before the server is shut down. If this method throws, the replacement is
+     * cancelled.
+     */
     default void drain() throws Exception {}
 
-    /** Completes the directory after the server has stopped, and describes it. */
+    /**
+     * Finishes the new data directory after the server has stopped, and returns a description of
+     * that directory.
+     */
     DataDirectory.Present complete(int version) throws Exception;
   }
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.Callable;
 
 /**
  * A pooler's part of {@code regent doctor}. Members cannot connect to a pooler that listens on
- * {@code localhost}, so the check uses the pooler's polls. The primary requests the check in its
- * response to a poll, and the pooler sends the result with a later poll. {@link KnownPoolers} is
- * the primary's part.
+ * {@code localhost}, so the check uses the HTTP requests with which the pooler polls the members.
+ * The primary asks for the check in its response to a poll, and the pooler sends the result with a
+ * later poll. {@link KnownPoolers} is the primary's part.
  */
 final class DoctorReplies {
   private static final int MAX_PROBLEM_LENGTH = 180;
@@ -28,7 +28,8 @@ final class DoctorReplies {
   /**
    * Creates the replies of the pooler on this port.
    *
-   * @param check returns why a client cannot get through; may block
+   * @param check tests the logins, and returns why clients cannot connect through the pooler, or
+   *     empty if they can. It may block
    */
   DoctorReplies(int port, PgBouncerVersion version, Callable<Optional<String>> check) {
     this.identity =

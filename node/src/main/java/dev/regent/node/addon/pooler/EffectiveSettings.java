@@ -28,9 +28,10 @@ record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
   private static final String AUTHORITY = "server_tls_ca_file";
 
   /**
-   * The parameters that clients may always set. PgBouncer restores the first five for each client.
-   * Drivers set the last two when they connect, and query results do not change if those two are
-   * lost.
+   * The parameters that clients may always set. PgBouncer itself restores the first five whenever a
+   * client gets a server connection. The last two, {@code client_min_messages} and {@code
+   * extra_float_digits}, are lost after the transaction. They are allowed because drivers set them
+   * when they connect, and because losing them does not change query results.
    */
   private static final List<String> ALWAYS_ALLOWED =
       List.of(

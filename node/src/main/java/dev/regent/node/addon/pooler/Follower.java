@@ -110,7 +110,10 @@ public final class Follower {
     bouncer.stop();
   }
 
-  /** Returns why a client cannot get through. Runs in another thread. */
+  /**
+   * Tests the logins for {@code regent doctor}, and returns why clients cannot connect through the
+   * pooler. Runs in another thread.
+   */
   private Optional<String> checkLogins() throws IOException {
     Optional<Endpoint> server = primary;
     return server.isEmpty()

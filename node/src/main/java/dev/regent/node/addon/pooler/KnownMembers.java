@@ -11,8 +11,8 @@ import java.util.Map;
  *
  * @param named the members that the operator has listed. The operator may use a different address
  *     for a member than the member itself reports
- * @param own maps the address at which a member was reached to the address that the member reports
- *     for itself
+ * @param own maps the address at which the pooler reaches a member to the address that the member
+ *     reports as its own
  * @param current all data members, as last reported by the primary; empty before the first report
  */
 record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endpoint> current) {
@@ -45,8 +45,8 @@ record KnownMembers(List<Endpoint> named, Map<Endpoint, Endpoint> own, List<Endp
   }
 
   /**
-   * Returns each member once. If the operator has listed a member, the operator's address for that
-   * member is used.
+   * Returns the members to poll, each of them once. A member that both the operator and the primary
+   * list is polled at the address from the operator's list.
    */
   List<Endpoint> watched() {
     if (current.isEmpty()) {

@@ -46,7 +46,8 @@ record LoginCheck(
       return Optional.of("PgBouncer does not answer: " + e.getMessage());
     }
     return passwords.keySet().stream()
-        // A client cannot log in with a SCRAM verifier.
+        // Skip password files that contain a SCRAM verifier, because a login needs the password
+        // itself.
         .filter(role -> !passwordOf(role).startsWith("SCRAM-SHA-256$"))
         .limit(MAX_ROLES)
         .map(
@@ -63,7 +64,10 @@ record LoginCheck(
     return passwords.getOrDefault(role, "");
   }
 
-  /** The databases that the role has used, followed by those that it can probably use. */
+  /**
+   * Returns the databases to try: first those for which PgBouncer has a pool of this role, then the
+   * database with the role's name, and then {@code postgres}.
+   */
   private static List<String> databasesOf(String role, List<Map<String, String>> pools) {
     return Stream.concat(
             pools.stream()

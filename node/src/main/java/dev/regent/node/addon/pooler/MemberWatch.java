@@ -91,12 +91,15 @@ final class MemberWatch implements AutoCloseable {
         doctor::request);
   }
 
-  /** Finds the primary without delaying switchovers. */
+  /**
+   * Creates a watch that finds the primary. It does not register as a pooler, so a switchover does
+   * not wait for it.
+   */
   static MemberWatch forPrimary() {
     return new MemberWatch(paused -> "pooler", POLL_INTERVAL, id -> {});
   }
 
-  /** Finds the standbys that accept read-only clients. */
+  /** Creates a watch that finds the standbys that accept read-only clients. */
   static MemberWatch forStandbys() {
     return new MemberWatch(paused -> "replica", STANDBY_POLL_INTERVAL, id -> {});
   }

@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The content of the operator's {@code pgbouncer.ini} files. They cannot simply be included,
- * because PgBouncer resets every setting to its default at each {@code [pgbouncer]} heading.
+ * The content of the operator's {@code pgbouncer.ini} files. The generated configuration cannot use
+ * {@code %include} for these files, because PgBouncer resets every setting to its default at each
+ * {@code [pgbouncer]} heading.
  *
  * @param main the lines that belong to {@code [pgbouncer]}, without that heading
  * @param otherSections all other sections, with their headings

@@ -31,7 +31,10 @@ final class PgBouncer {
   private @Nullable Process process;
   private @Nullable Console console;
 
-  /** The server that was last set through the current console session; null if none was. */
+  /**
+   * The server that PgBouncer was last pointed at; null if that has not happened since the console
+   * session was opened.
+   */
   private @Nullable Endpoint server;
 
   /** Whether PgBouncer was last told to pause; null if its state is unknown. */
@@ -44,8 +47,8 @@ final class PgBouncer {
   private @Nullable Console pauseSession;
 
   /**
-   * Is notified when a pause takes full effect, with no transaction left open, and when the pause
-   * ends. Must not block.
+   * A listener that is called with true when PgBouncer has paused and no transaction is open any
+   * more, and with false when the pause ends. It must not block.
    */
   @FunctionalInterface
   interface PauseListener {
@@ -64,7 +67,10 @@ final class PgBouncer {
     this.filter = new StatementFilter(settings);
   }
 
-  /** Applies the route. After a failure, the next call reconnects and applies all of it again. */
+  /**
+   * Points PgBouncer at the route's server, and pauses or resumes it as the route requires. After a
+   * failure, the next call opens a new console session and repeats all steps.
+   */
   void follow(Route route, boolean upgrading) throws IOException, InterruptedException {
     try {
       Console open = console(route);
@@ -90,7 +96,8 @@ final class PgBouncer {
       }
       boolean waitsForUpgrade = upgrading && route.paused();
       if (waitsForUpgrade && !hasReconnectedForUpgrade) {
-        forgetServerVersion(open); // New clients must now wait for the new version.
+        // Clients that connect during the upgrade must not be told the old version.
+        forgetServerVersion(open);
       }
       hasReconnectedForUpgrade = waitsForUpgrade;
     } catch (IOException e) {
@@ -232,8 +239,8 @@ final class PgBouncer {
   }
 
   /**
-   * Lets clients continue. PAUSE was sent in another session, so PgBouncer may read it after this
-   * RESUME. RESUME is therefore repeated until it has ended that pause.
+   * Ends the pause. PAUSE was sent in another console session, so PgBouncer may process this RESUME
+   * first and reject it. RESUME is therefore repeated until PgBouncer accepts it.
    */
   private void resume(Console open) throws IOException, InterruptedException {
     if (isPausing()) {

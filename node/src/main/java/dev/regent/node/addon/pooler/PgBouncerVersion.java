@@ -36,8 +36,9 @@ record PgBouncerVersion(int major, int minor) {
   }
 
   /**
-   * Whether prepared statements work through this version. Version 1.21 also tracks them, but loses
-   * track of them at {@code DISCARD ALL}.
+   * Whether prepared statements work through this version in transaction mode. Version 1.21
+   * introduced support for them, but loses track of them at {@code DISCARD ALL}, which the pooler
+   * runs after every transaction.
    */
   boolean tracksPreparedStatements() {
     return major > 1 || minor >= 22;

@@ -9,7 +9,10 @@ import java.util.List;
 
 /** A member's part of the pooler: tells poolers where to send clients, and when to pause. */
 record PoolerExtension(MemberContext member, KnownPoolers known) implements MemberExtension {
-  /** This is shorter than the five seconds for which the doctor waits for a check. */
+  /**
+   * How long to wait for the poolers' results. This must be shorter than the five seconds that
+   * {@code regent doctor} allows for a check.
+   */
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(4);
 
   PoolerExtension(MemberContext member) {

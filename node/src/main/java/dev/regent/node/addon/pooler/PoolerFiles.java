@@ -69,8 +69,9 @@ final class PoolerFiles {
   }
 
   /**
-   * Writes the filter's settings, and returns a connection string for its socket. That string
-   * changes with the settings, so that a reload makes PgBouncer replace its server connections.
+   * Writes the filter's settings, and returns a connection string for the filter's socket. The path
+   * in the string contains a hash of the settings. When the settings change, PgBouncer therefore
+   * sees a different host at the next reload, and replaces its server connections.
    */
   private String throughFilter(Endpoint server) throws IOException {
     String text = effective.filterSettings(server, version).render();
@@ -142,7 +143,8 @@ final class PoolerFiles {
   }
 
   /**
-   * Writes the configuration and the passwords if they or the certificates have changed.
+   * Writes PgBouncer's configuration and password file if their content or the certificates have
+   * changed.
    *
    * @return whether PgBouncer must reload, which it never does automatically
    */

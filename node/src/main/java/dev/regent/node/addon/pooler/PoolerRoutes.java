@@ -40,7 +40,10 @@ public final class PoolerRoutes {
   /** The header with which {@code regent doctor} asks a pooler to test its logins. */
   static final String CHECK = "Regent-Check";
 
-  /** A pooler's unchanged report is forwarded at most once in this interval. */
+  /**
+   * If a pooler's state (paused or not) has not changed, it is passed to {@link Reports} at most
+   * once in this interval.
+   */
   private static final long REPEAT_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final int MAX_POOLERS = 100;

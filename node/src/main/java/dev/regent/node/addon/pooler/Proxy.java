@@ -99,7 +99,8 @@ public final class Proxy implements AutoCloseable {
   /**
    * Updates the primary, and closes the sessions to a previous primary. Sessions are closed only
    * when another member has become primary, never because a health check failed. The old primary is
-   * fenced by then, but if its machine is down, it cannot close the connections itself.
+   * fenced by then. The proxy closes the sessions itself, because the old primary cannot do so if
+   * its machine is down.
    */
   private void follow(Set<Endpoint> admitting) {
     Optional<Endpoint> next =
@@ -125,7 +126,8 @@ public final class Proxy implements AutoCloseable {
         listener.bind(address, BACKLOG);
         Thread.startVirtualThread(() -> accept(listener, readOnly));
       } catch (IOException e) {
-        // localhost also resolves to ::1 on machines that have IPv6 disabled.
+        // Ignore a failure on an additional IPv6 address, because localhost resolves to ::1 even on
+        // machines that have IPv6 disabled.
         if (addresses.size() == 1 || !(address.getAddress() instanceof Inet6Address)) {
           throw new IOException(
               "cannot listen on %s port %d: %s".formatted(settings.listen(), port, e.getMessage()),

@@ -80,7 +80,8 @@ final class ProxySession implements AutoCloseable {
         ("SFATAL\0VFATAL\0C57P03\0M" + message + "\0\0").getBytes(StandardCharsets.UTF_8);
     ByteBuffer error = ByteBuffer.allocate(1 + Integer.BYTES + fields.length);
     error.put((byte) 'E').putInt(Integer.BYTES + fields.length).put(fields);
-    // Closing a socket with unread data would reset the connection, and the error would be lost.
+    // Read the client's message first. Closing a socket with unread data would reset the
+    // connection, and the client would not receive the error.
     client.setSoTimeout((int) TIMEOUT.toMillis());
     if (client.getInputStream().read(new byte[BUFFER_SIZE]) > 0) {
       client.getOutputStream().write(error.array());

@@ -14,7 +14,10 @@ import java.util.Set;
 final class StaleSessions {
   private StaleSessions() {}
 
-  /** Call this right after a reload has changed the server, while PgBouncer is not paused. */
+  /**
+   * Disconnects the clients whose server connection leads to the old primary. Call this right after
+   * a reload has changed the server, while PgBouncer is not paused.
+   */
   static void disconnect(Console console, Duration timeout) throws IOException {
     Set<String> linkedClients = new HashSet<>();
     for (Map<String, String> server : console.show("SERVERS", timeout)) {

@@ -30,7 +30,10 @@ final class StatementFilter {
     this.settings = settings;
   }
 
-  /** Returns when the filter accepts connections. Its settings file must exist. */
+  /**
+   * Starts the filter unless it is running, and waits until it accepts connections. The filter's
+   * settings file must exist.
+   */
   void ensureRunning() throws IOException, InterruptedException {
     if (isStopped || isListening()) {
       return;
@@ -75,7 +78,10 @@ final class StatementFilter {
         UnixDomainSocketAddress.of(settings.filter().resolve(FilterSettings.SOCKET)));
   }
 
-  /** Unlike Regent's other processes, the filter uses the C2 compiler, which makes TLS fast. */
+  /**
+   * Starts the filter's JVM. Unlike Regent's other processes, it keeps the optimizing C2 compiler
+   * enabled, because TLS is slow without that compiler.
+   */
   private Process start() throws IOException {
     List<String> command =
         List.of(

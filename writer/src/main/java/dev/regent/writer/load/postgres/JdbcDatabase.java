@@ -23,10 +23,11 @@ public final class JdbcDatabase implements Database {
   private static final Duration READER_DEADLINE = Duration.ofSeconds(4);
 
   /**
-   * The connection options of readers. The driver must not cache the hosts' roles, so that it uses
-   * a returning standby at once. Readers are distributed over the standbys. The socket timeout is
-   * only one second until the session is open, because a host that accepts connections but does not
-   * answer would delay the driver's search.
+   * The connection options of readers. The driver must not cache the hosts' roles, so that it can
+   * use a restarted standby at once. Readers are distributed over the standbys. While the driver
+   * searches for a host, the socket timeout is only one second, because a host that accepts
+   * connections but does not answer would delay the search. {@code open} then sets the normal
+   * timeout.
    */
   private static final Map<String, String> READER =
       Map.of(

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A session with one server. It runs one call at a time. Calls do not block the caller, and each
- * call has a deadline.
+ * call is limited by a deadline or by the socket timeout.
  */
 public interface Session {
   /** The server's address. */

@@ -11,8 +11,7 @@ import org.postgresql.Driver;
 /**
  * The cluster's addresses and how to log in.
  *
- * @param passwordFile the file with the password, read again for every session; empty if there is
- *     none
+ * @param passwordFile the file with the password, which is read again for every session
  * @param options further pgjdbc connection properties, such as {@code sslmode}
  */
 public record Target(

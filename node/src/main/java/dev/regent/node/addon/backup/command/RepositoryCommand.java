@@ -51,7 +51,10 @@ abstract class RepositoryCommand extends ResultCommand {
     err.flush();
   }
 
-  /** Plans a restore. If the time is newer than the archive, the primary archives its WAL first. */
+  /**
+   * Plans a restore. If the archive does not reach the target time yet, this method first makes the
+   * primary archive its newest WAL.
+   */
   RestorePlan plan(Repository repository, Instant time) throws IOException, InterruptedException {
     Instant now = Instant.now();
     if (time.isAfter(now)) {

@@ -42,8 +42,8 @@ public final class BackupExtension implements MemberExtension {
   private final BackupReport report;
 
   /**
-   * The configuration from which {@link #settings} was read. Each reload produces a new object,
-   * which is how a reload is detected.
+   * The configuration from which {@link #settings} was read. Each {@code regent reload} produces a
+   * new object, so comparing the references detects a reload.
    */
   private WrittenSettings written;
 
@@ -113,7 +113,7 @@ public final class BackupExtension implements MemberExtension {
     return jobs;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each reload must reread the files with the secrets.
+  @SuppressWarnings("ReferenceEquality") // Even an unchanged reload must reread the secrets.
   private void applySettings() throws IOException, InterruptedException {
     WrittenSettings now = member.inForce().now();
     if (now != written) {

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Presents the last view of the repository in the status and the metrics. Nothing here blocks. */
+/**
+ * Adds the repository's state, as {@link RepositoryWatch} last read it, to the member's status and
+ * metrics. No method blocks.
+ */
 final class BackupReport {
   private final RepositoryWatch watch;
   private final Problems problems;
@@ -44,7 +47,7 @@ final class BackupReport {
 
   private static List<Finding> findings(Catalog catalog) {
     if (catalog.backups().isEmpty()) {
-      return List.of(); // BACKUP_OVERDUE reports this.
+      return List.of(); // The finding BACKUP_OVERDUE reports that there is no backup.
     }
     List<Finding> findings = new ArrayList<>();
     Backup newest = catalog.backups().getLast();

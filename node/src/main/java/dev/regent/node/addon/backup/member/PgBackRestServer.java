@@ -36,7 +36,10 @@ final class PgBackRestServer implements AutoCloseable {
   private final Backoff backoff = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
   private @Nullable ChildProcess process;
 
-  /** Everything that the running server has read. A change requires a restart. */
+  /**
+   * The program, the configuration and the certificates' modification times with which the server
+   * was started. The server is restarted when any of them changes.
+   */
   private List<Object> inputs = List.of();
 
   private volatile int port;

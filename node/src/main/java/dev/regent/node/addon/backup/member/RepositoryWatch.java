@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a data member's view of the repository current. On the primary, it also creates the stanza,
- * and upgrades it when the cluster has changed to another database system.
+ * Reads the backup repository regularly on a data member, and caches the result. On the primary, it
+ * also runs {@code stanza-create}, and runs {@code stanza-upgrade} when the cluster has changed to
+ * another database system.
  */
 final class RepositoryWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RepositoryWatch.class);
@@ -43,7 +44,10 @@ final class RepositoryWatch {
 
   private final Problems problems;
 
-  /** Reads the repository again soon after a change, and then less often. */
+  /**
+   * Schedules the reads of the repository. The interval is short after a change on this member,
+   * such as a promotion, and then grows to {@link #BACKUPS_INTERVAL}.
+   */
   private final Backoff polling = new Backoff(Duration.ofSeconds(2), BACKUPS_INTERVAL);
 
   private List<Object> situation = List.of();
@@ -52,9 +56,9 @@ final class RepositoryWatch {
   private volatile Optional<View> view = Optional.empty();
 
   /**
-   * The repository as last read.
+   * The repository's content at the time of the last read.
    *
-   * @param isOwn whether the stanza accepts this member's database system
+   * @param isOwn whether the stanza's current database system is the one that this member runs
    */
   record View(Catalog catalog, boolean isOwn) {}
 
@@ -72,7 +76,10 @@ final class RepositoryWatch {
     view = Optional.empty();
   }
 
-  /** Reads the repository if the member's situation has changed or the view is old. */
+  /**
+   * Reads the repository if the polling interval has passed, or if the member's role, readiness,
+   * data directory or timeline has changed.
+   */
   synchronized void poll(Repository repository, MemberStatus status) throws InterruptedException {
     List<Object> now =
         List.of(repository, status.role(), status.ready(), status.copy(), status.timeline());
@@ -148,7 +155,7 @@ final class RepositoryWatch {
       return true;
     } catch (IOException e) {
       if (PgBackRest.isLocked(e)) {
-        polling.reset(); // An archive_command holds the lock only for a moment.
+        polling.reset(); // Retry soon, because archive_command holds the lock only for a moment.
       } else {
         problems.report(Activity.STANZA, unavailable(Failures.describe(e)));
       }
@@ -158,8 +165,9 @@ final class RepositoryWatch {
 
   /**
    * Whether this member's database system replaced the stanza's current system through an upgrade,
-   * a restore, or the rollback of either. No other system may take over the stanza, because its
-   * backups would eventually expire the backups of the cluster that owns the stanza.
+   * a restore, or the rollback of either. No other system may take over the stanza. New backups of
+   * an unrelated system would eventually make pgBackRest expire the backups of the cluster that
+   * owns the stanza.
    */
   private boolean isSuccessor(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {
@@ -171,9 +179,10 @@ final class RepositoryWatch {
       // this cluster, another cluster has taken over the stanza since then.
       return isRelated;
     }
-    // A system that is new to the stanza must come from a restore or a major upgrade. Being related
-    // is not enough: an empty cluster that was restored and then returned to its empty database is
-    // related too.
+    // A system that is new to the stanza must come from a restore, which leaves the mark file, or
+    // from a major upgrade. isRelated alone is not enough. If a new, empty cluster restores a
+    // backup from this stanza and then undoes the restore, isRelated is true, but the empty
+    // database must not take over the stanza.
     return Files.exists(mark)
         || (isRelated && own.major() > stanza.current().orElseThrow().major());
   }

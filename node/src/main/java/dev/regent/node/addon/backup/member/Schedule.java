@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what is due, and on which member. The decision depends only on the repository and the
- * cluster's status, so all members agree and a failover loses no state.
+ * Decides whether a backup or a restore test is due, and which member runs it. The decision depends
+ * only on the repository and the cluster's status. All members therefore reach the same decision,
+ * and the schedule has no state that a failover could lose.
  */
 record Schedule(BackupSettings.Schedule settings) {
 
@@ -87,8 +88,9 @@ record Schedule(BackupSettings.Schedule settings) {
   }
 
   /**
-   * Returns the member that does the scheduled work: a current standby in the primary's site, or
-   * else the primary. Returns empty while no primary accepts clients.
+   * Returns the member that does the scheduled work. That is a ready standby that is in the
+   * primary's site, on the primary's timeline and not delayed. If there is no such standby, it is
+   * the primary. Returns empty while no primary accepts clients.
    */
   static Optional<String> worker(ClusterStatus status) {
     return status

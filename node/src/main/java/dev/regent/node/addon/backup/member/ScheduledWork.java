@@ -36,8 +36,8 @@ final class ScheduledWork {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledWork.class);
 
   /**
-   * How long the primary waits for the standby to take a due backup. The primary then takes the
-   * backup itself, because the standby may be unable to.
+   * How long the primary waits for the chosen standby to take a due backup. After this time, the
+   * primary takes the backup itself, because backups may be failing on that standby.
    */
   private static final Duration STANDBY_GRACE = Duration.ofMinutes(5);
 
@@ -50,7 +50,11 @@ final class ScheduledWork {
   /** Limits how often the cluster's status is requested while another member does the work. */
   private final Backoff waiting = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(20));
 
-  /** Prevents an endless series of backups if a new backup does not close a gap. */
+  /**
+   * Spaces out the extra full backups that are taken when the newest backup cannot be replayed to
+   * the end of the archive. If a new backup did not fix that, backups would otherwise run
+   * continuously.
+   */
   private final Backoff newBases = new Backoff(Duration.ofMinutes(15), Duration.ofDays(1));
 
   /** The OIDs of the tablespaces in the newest backup, by the backup's label. */
@@ -144,8 +148,8 @@ final class ScheduledWork {
     if (catalog.isEmpty()) {
       return;
     }
-    // Count the attempt as failed in advance. The backoff is reset as soon as the test's result is
-    // in the repository.
+    // Start the backoff before the test, so that a test whose result cannot be stored is not
+    // repeated at once. run() resets the backoff as soon as the result is in the repository.
     verifications.failed();
     try {
       LOG.info("starting a restore test of the newest backup");

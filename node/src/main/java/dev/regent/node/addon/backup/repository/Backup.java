@@ -42,7 +42,10 @@ public record Backup(
     return type.equals("full");
   }
 
-  /** Returns the earliest time that is certainly after every commit in the backup. */
+  /**
+   * Returns the earliest time to which this backup can be restored. It is one second after {@code
+   * stop}, because {@code stop} is truncated and the backup may contain commits from that second.
+   */
   public Instant restorableFrom() {
     return stop.plusSeconds(1);
   }

@@ -22,7 +22,7 @@ public final class Catalog {
   private final Stanza stanza;
   private final Map<DatabaseSystem, SystemWal> systems = new HashMap<>();
 
-  /** The timelines of all systems, in the order of their promotions. */
+  /** One period for each timeline of each database system, sorted by the time of the promotion. */
   private final List<Period> periods = new ArrayList<>();
 
   /** Ordered by period, and within a period by backup. */
@@ -118,8 +118,9 @@ public final class Catalog {
   }
 
   /**
-   * Whether the newest backup can be replayed to the end of the archive. That is not the case if a
-   * later segment is missing, or after an upgrade or a restore to an earlier time.
+   * Whether the newest backup can be replayed to the end of the archive. That is impossible if a
+   * WAL segment after the backup is missing, or if the cluster has been upgraded or restored since
+   * the backup.
    */
   public boolean newestBackupReachesEnd() {
     return !windows.isEmpty()

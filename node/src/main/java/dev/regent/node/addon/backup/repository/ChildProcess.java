@@ -14,7 +14,11 @@ import java.util.function.Consumer;
 
 /** A running program that is stopped when it is closed, and also when this process dies. */
 public final class ChildProcess implements AutoCloseable {
-  /** Sends the signal {@code $0} to the program as soon as the script's standard input closes. */
+  /**
+   * A shell script that runs the program, and sends it the signal named in {@code $0} as soon as
+   * the script's standard input closes. The input also closes when this JVM dies, so the program
+   * does not outlive the JVM.
+   */
   private static final String UNTIL_INPUT_ENDS =
       "exec 3<&0; \"$@\" </dev/null 3<&- & child=$!;"
           + " { read -r end <&3; kill -$0 $child; } >/dev/null 2>&1 & watcher=$!;"
@@ -80,7 +84,8 @@ public final class ChildProcess implements AutoCloseable {
               try (stream) {
                 output.read(stream);
               } catch (IOException e) {
-                // Closing the pipe makes the program fail, which its exit status reports.
+                // The pipe is closed now. The program's next write fails, and its exit status
+                // reports that failure.
               }
             });
   }

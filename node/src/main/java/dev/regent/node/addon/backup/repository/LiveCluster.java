@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs the pgBackRest commands that need the cluster's primary. On a standby, pgBackRest reaches
- * the primary through the primary's pgBackRest server. A backup takes a lock there, so only one
- * runs in the cluster at a time.
+ * the primary through the primary's pgBackRest server. Every backup takes a lock on the primary, so
+ * only one backup runs in the cluster at a time.
  */
 public final class LiveCluster {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -33,7 +33,10 @@ public final class LiveCluster {
     this.primary = primary;
   }
 
-  /** Asks the local node for the primary. Fails if pgBackRest cannot reach one from here. */
+  /**
+   * Finds the primary by asking the local node. Fails if there is no primary, or if the primary is
+   * another member that runs no pgBackRest server.
+   */
   public static LiveCluster of(Repository repository) throws BackupException {
     MemberHttp http = MemberHttp.of(repository.settings().node());
     if (http.status(DEADLINE).ask(http.own()).join()
@@ -77,8 +80,8 @@ public final class LiveCluster {
   }
 
   /**
-   * Writes a restore point, switches to a new WAL segment and waits until the old one is archived.
-   * Every time before this call can then be restored.
+   * Writes a restore point, switches to a new WAL segment and waits until the previous segment is
+   * archived. The archive then covers all times up to this call.
    */
   public void archiveNow() throws IOException, InterruptedException {
     repository.pgBackRest().run(withPrimary("check", "--archive-timeout=60"));

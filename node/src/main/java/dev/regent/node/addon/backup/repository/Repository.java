@@ -56,9 +56,11 @@ public final class Repository {
   }
 
   /**
-   * Opens the repository for a command. The command gets its own configuration file, so that an
-   * edited setting does not redirect archiving before {@code regent reload}. Without {@code
-   * regent.backup.repository}, a hand-written pgBackRest configuration is used.
+   * Opens the repository for a command such as {@code regent backup}. The command writes its own
+   * pgBackRest configuration file, not the file that {@code archive_command} uses. An edited
+   * setting therefore cannot affect archiving before {@code regent reload}. If {@code
+   * regent.backup.repository} is not set, the operator's own pgBackRest configuration is used, as
+   * named in {@code restore_command}.
    */
   public static Repository of(BackupSettings settings) throws IOException {
     return settings.repository().isPresent()

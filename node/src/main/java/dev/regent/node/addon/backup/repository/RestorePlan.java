@@ -8,8 +8,9 @@ import java.util.Optional;
  * How to restore the database as of a given time.
  *
  * @param timeline the timeline that was current at that time
- * @param history the timelines that recovery follows. It may end with a later timeline, whose first
- *     segment contains the last records of {@code timeline}
+ * @param history the timelines that recovery follows. The history may end with a timeline later
+ *     than {@code timeline}, because the last records of {@code timeline} may be archived only in
+ *     the first segment of that later timeline
  * @param lastRecord the record after which recovery stops. It is present only if the archive has no
  *     commit after the target time. PostgreSQL recognizes a time target only when it reads a later
  *     commit, so recovery then needs an LSN as its target

@@ -24,7 +24,10 @@ public final class Scratch implements AutoCloseable {
   private static final String PREFIX = "tmp-";
   private static final String LOCK = "lock";
 
-  /** The directories of this process. Opening their lock files again would release the locks. */
+  /**
+   * The scratch directories that this process owns. Their lock files must not be opened again,
+   * because closing any descriptor of a file releases the process's lock on that file.
+   */
   private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
 
   public final Path path;
@@ -35,7 +38,8 @@ public final class Scratch implements AutoCloseable {
     String name = UUID.randomUUID().toString().substring(0, 8);
     path = folder.resolve(PREFIX + name);
     OWN.add(path);
-    // The directory gets its final name only once it is locked.
+    // Lock the directory under a temporary name. Under its final name, another process could
+    // mistake the unlocked directory for an abandoned one and delete it.
     Path unlocked = folder.resolve("new-" + name);
     OwnerOnly.makeFolder(unlocked);
     lock = FileChannel.open(unlocked.resolve(LOCK), CREATE, WRITE);
@@ -79,7 +83,8 @@ public final class Scratch implements AutoCloseable {
     try (lock) {
       delete(path);
     } catch (NoSuchFileException | DirectoryNotEmptyException e) {
-      // Another process found the lock file missing, and deletes the rest.
+      // Another process found no lock file in the half-deleted directory, considered the directory
+      // abandoned, and is deleting the rest.
     } finally {
       OWN.remove(path);
       if (interrupted) {

@@ -77,7 +77,8 @@ final class SegmentReader {
 
   private SegmentSummary read(Lsn before) throws IOException {
     Optional<Lsn> lastRecord = Optional.empty();
-    // The first page says how much remains of the previous segment's last record.
+    // Skip the rest of the previous segment's last record. The header of the first page says how
+    // many bytes of that record remain.
     boolean more = nextPage() && consume(Integer.toUnsignedLong(page.getInt(16)));
     String head = kept();
     String tail = "";

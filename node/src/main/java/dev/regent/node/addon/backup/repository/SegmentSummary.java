@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param lastCommit the latest time of a commit
  * @param lastTime the latest time of a commit, a promotion or a restore point
  * @param lastRecord the position of the last record that ends in this segment
- * @param head if a record continues from the previous segment, the first bytes of its part in this
- *     segment, in hexadecimal
- * @param tail if a record continues in the next segment, its first bytes, in hexadecimal
+ * @param head the first bytes in this segment of a record that began in the previous segment, in
+ *     hexadecimal; empty if there is no such record
+ * @param tail the first bytes of a record that continues in the next segment, in hexadecimal; empty
+ *     if there is no such record
  */
 record SegmentSummary(
     Map<Integer, Instant> promotions,

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 /**
  * What {@code pgbackrest info} reports about the cluster's part of the repository.
  *
- * @param systems the stanza's database systems by pgBackRest's number for them; empty if the stanza
- *     does not exist. A system appears twice if the cluster returned to it after an upgrade
+ * @param systems the stanza's database systems, keyed by pgBackRest's database ID; empty if the
+ *     stanza does not exist. A system appears twice if the cluster returned to it by rolling back
+ *     an upgrade
  * @param backups the backups, oldest first
  * @param segmentSize the size of a WAL segment in bytes
  */
@@ -114,8 +115,8 @@ public record Stanza(
   }
 
   /**
-   * Derives the WAL segment size: the size at which the backup's start position falls into the
-   * segment with this name.
+   * Derives the WAL segment size from the backup's start LSN and the name of its first segment.
+   * Each possible size is tried until the LSN lies within the named segment.
    */
   private static int segmentSize(String name, Backup backup) {
     long position = backup.startLsn().value();

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
 final class SystemWal {
   /**
-   * A forced promotion skips at least this many timeline numbers. An election skips only a few, so
-   * the size of the gap tells the two apart.
+   * The smallest jump in timeline numbers that counts as a forced promotion. A forced promotion
+   * skips at least this many numbers, whereas an election skips only a few.
    */
   private static final int FORCED_GAP = 50;
 
@@ -77,8 +77,9 @@ final class SystemWal {
   }
 
   /**
-   * Returns the periods. If the WAL with a timeline's promotion record has expired, the period
-   * starts with the oldest backup on that timeline.
+   * Returns one period for each timeline. A period starts at the time of its promotion. If the WAL
+   * with the promotion record has expired, the period starts with the oldest backup on that
+   * timeline.
    */
   List<Period> periods(List<Backup> backups) {
     Map<Integer, Instant> starts = new TreeMap<>(promotions);
@@ -124,8 +125,10 @@ final class SystemWal {
   }
 
   /**
-   * Returns the position up to which a backup can be replayed into a period without a missing
-   * segment. Returns empty if the backup is on another branch, or lacks WAL to become consistent.
+   * Returns the LSN up to which a backup can be replayed along the period's timeline history. That
+   * is the end of the period, or the start of the first missing segment. Returns empty if the
+   * backup is not part of that history, or if WAL is missing that the backup needs to become
+   * consistent.
    */
   Optional<Lsn> reach(Backup backup, Period period) {
     TimelineHistory path = period.path();
@@ -152,8 +155,9 @@ final class SystemWal {
   }
 
   /**
-   * Searches the segments backwards, from {@code before} to the end of the backup. Returns the
-   * value from the newest segment for which {@code kind} returns one.
+   * Finds the last value of one kind in the WAL, such as the last timestamp. Reads the segments
+   * backwards, from the LSN {@code before} to the backup's stop LSN, and returns the first value
+   * that {@code kind} extracts from a segment's summary.
    */
   <T> Optional<T> last(
       Function<SegmentSummary, Optional<T>> kind, TimelineHistory path, Backup backup, Lsn before)
@@ -168,7 +172,10 @@ final class SystemWal {
     return Optional.empty();
   }
 
-  /** Like {@link #last}, for the time of a commit. Its record may span two segments. */
+  /**
+   * Returns the time of the last commit before the given LSN. Unlike a plain call of {@link #last},
+   * this method also finds a commit record that spans two segments.
+   */
   Optional<Instant> lastCommit(TimelineHistory path, Backup backup, Lsn before)
       throws IOException, InterruptedException {
     List<SegmentSummary> later = new ArrayList<>();

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
 
   /**
-   * Parses a history file. If a recovery stops before it reaches its target timeline, PostgreSQL
-   * still lists the timelines that it did not reach. Those are left out.
+   * Parses a history file. The result omits timelines that the server never reached. PostgreSQL
+   * lists such timelines in the file if a recovery stopped before it reached its target timeline.
    */
   public static TimelineHistory parse(int timeline, String text) {
     NavigableMap<Integer, Lsn> starts = new TreeMap<>();
@@ -43,7 +43,10 @@ public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
     return starts.lastEntry().getValue();
   }
 
-  /** Returns the position at which this history leaves an earlier timeline. */
+  /**
+   * Returns the LSN at which the next timeline in this history branches off from the given
+   * ancestor. Returns empty if the given timeline is not an ancestor.
+   */
   public Optional<Lsn> end(int ancestor) {
     return starts.containsKey(ancestor)
         ? Optional.ofNullable(starts.higherEntry(ancestor)).map(Map.Entry::getValue)

@@ -11,7 +11,10 @@ import java.util.TreeSet;
  * because an archive may have millions.
  */
 final class WalFiles {
-  /** For each timeline, maps the first segment of each range to the segment after the range. */
+  /**
+   * The ranges of each timeline. A range maps its first segment number to its last segment number
+   * plus one.
+   */
   private final NavigableMap<Integer, NavigableMap<Long, Long>> ranges = new TreeMap<>();
 
   private final NavigableSet<Integer> histories = new TreeSet<>();
@@ -48,7 +51,9 @@ final class WalFiles {
     return range == null ? number : Math.max(number, range.getValue());
   }
 
-  /** Returns the segment after this timeline's last one; 0 if it has none. */
+  /**
+   * Returns the number of this timeline's last segment plus one; 0 if the timeline has no segments.
+   */
   long end(int timeline) {
     NavigableMap<Long, Long> own = ranges.get(timeline);
     return own == null ? 0 : own.lastEntry().getValue();

@@ -16,7 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Dumps tables or a database as of an earlier time, from a temporary copy.
+ * Dumps tables or a database as of an earlier time. The dump is taken from a backup that is
+ * restored into a temporary directory.
  *
  * @param tables patterns for {@code pg_dump --table}; empty for the whole database
  */

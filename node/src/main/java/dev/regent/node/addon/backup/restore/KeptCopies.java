@@ -24,7 +24,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Manages restored copies that keep running, read-only, beside the cluster. */
+/**
+ * Manages the restored databases that {@code regent restore --keep} leaves running, read-only,
+ * beside the cluster. In this class, a copy is such a database. It is unrelated to the diverged
+ * data that a member keeps.
+ */
 public final class KeptCopies {
   private static final String PREFIX = "kept-";
   private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
@@ -60,7 +64,10 @@ public final class KeptCopies {
     }
   }
 
-  /** Restores the plan and starts a server on the result. An existing copy is only started. */
+  /**
+   * Restores a backup according to the plan, and starts a server on the result. If a complete copy
+   * for the same time exists, the restore is skipped.
+   */
   public Connection keep(Repository repository, RestorePlan plan, Consumer<String> progress)
       throws Exception {
     Path home = directory(plan.time());
@@ -94,7 +101,8 @@ public final class KeptCopies {
 
   private static void start(Path binaries, Path data, Path log)
       throws IOException, InterruptedException {
-    Files.deleteIfExists(data.resolve("postmaster.pid")); // Its process id may be in use again.
+    // Another process may have been given the process ID in this file.
+    Files.deleteIfExists(data.resolve("postmaster.pid"));
     Map<String, String> standby =
         Map.of(
             "hot_standby", "on",

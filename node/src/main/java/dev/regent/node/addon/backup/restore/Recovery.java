@@ -53,7 +53,8 @@ final class Recovery {
   /**
    * Replaces pgBackRest's recovery settings, and provides the history files.
    *
-   * @param timeline the number of the new timeline; 0 for the next one
+   * @param timeline the number of the timeline that begins when recovery ends; 0 for the next free
+   *     number
    */
   void prepare(int timeline) throws IOException {
     // Write the recovery target to postgresql.auto.conf, which PostgreSQL reads last. On the
@@ -113,9 +114,10 @@ final class Recovery {
   Map<String, String> settings(PgBackRest pgBackRest) {
     Map<String, String> settings = new HashMap<>();
     settings.put("restore_command", restoreCommand(pgBackRest));
-    // A hot standby would pause if the WAL raises a limit such as max_connections.
+    // A hot standby would pause the replay if the WAL shows that the primary raised a setting such
+    // as max_connections.
     settings.put("hot_standby", "off");
-    settings.put("timezone", "UTC"); // The log has the time of the last commit in this zone.
+    settings.put("timezone", "UTC"); // read() expects the logged time of the last commit in UTC.
     settings.put("recovery_target_timeline", Integer.toString(plan.history().timeline()));
     settings.put("recovery_target_inclusive", "on");
     settings.put("recovery_target_action", "promote");

@@ -25,14 +25,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Restores a backup into a side directory and replays WAL to the planned time. It reaches that time
- * or fails, and it never writes to the repository.
+ * Restores a backup into a directory other than the member's data directory, and replays WAL to the
+ * planned time. The restore fails if it cannot reach that time. It never writes to the repository.
  */
 public final class Restore {
-  /** The disk space that is left to the member's own server. */
+  /** The disk space in bytes that a restore must leave free for the member's own server. */
   private static final long RESERVE = 256L << 20;
 
-  /** The most WAL that the copy keeps at a time: twice its {@code max_wal_size}. */
+  /**
+   * The most WAL that the restored server keeps on disk at a time: twice its {@code max_wal_size}.
+   */
   private static final long MAX_WAL = 2L << 30;
 
   private static final String PREPARED = "max_prepared_transactions";
@@ -47,9 +49,10 @@ public final class Restore {
    * @param directory the data directory, which must be absent or empty
    * @param tablespaces the parent of all tablespaces, which must be absent or empty. It is created
    *     only if the backup has tablespaces
-   * @param timeline the number of the new timeline; 0 for any
-   * @param mapped other directories for single tablespaces, by OID. The caller deletes them after a
-   *     failure
+   * @param timeline the number of the timeline that begins when recovery ends; 0 for the next free
+   *     number
+   * @param mapped the directories of individual tablespaces, by OID, which are used instead of
+   *     {@code tablespaces}. The caller must delete these directories after a failure
    */
   public record Destination(
       Path directory, Path tablespaces, int timeline, Map<String, Path> mapped) {

@@ -26,7 +26,10 @@ record SideClient(Path binaries, Path sockets, String user) {
   private static final String OPTIONS =
       "-c statement_timeout=0 -c idle_session_timeout=0 -c default_transaction_read_only=off";
 
-  /** Finds a role that can log in. A backup from before an adoption lacks Regent's own role. */
+  /**
+   * Returns a client with the first of these roles that exists. Several roles are tried, because a
+   * backup from before Regent adopted the database lacks Regent's own role.
+   */
   static SideClient connect(Path binaries, Path sockets, List<String> users)
       throws IOException, InterruptedException {
     for (String user : users.subList(0, users.size() - 1)) {

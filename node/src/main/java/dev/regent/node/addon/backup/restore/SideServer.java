@@ -133,7 +133,7 @@ final class SideServer implements AutoCloseable {
     }
   }
 
-  /** Returns a client for this server's programs. */
+  /** Returns an object that runs client programs, such as {@code psql}, against this server. */
   SideClient client() throws IOException, InterruptedException {
     return SideClient.connect(binaries, sockets(directory), HostAuthentication.SUPERVISORS);
   }

@@ -32,7 +32,8 @@ public final class Verifier {
   /**
    * A finished test.
    *
-   * @param verification the outcome. Its duration is that of the restore, without the check
+   * @param verification the outcome. Its duration covers only the restore, not the check of the
+   *     tables and indexes
    */
   public record Result(RestorePlan plan, Backup.Verification verification) {}
 
@@ -71,7 +72,10 @@ public final class Verifier {
     return new Result(plan, verification);
   }
 
-  /** Reads every table, and with amcheck every B-tree index. That also verifies page checksums. */
+  /**
+   * Reads every table and, if amcheck is installed, every B-tree index. Reading them also verifies
+   * their page checksums.
+   */
   private void check(Path binaries, Path directory) throws IOException, InterruptedException {
     try (SideServer server = new SideServer(binaries, directory, Map.of(), line -> {})) {
       server.awaitReady(() -> {});

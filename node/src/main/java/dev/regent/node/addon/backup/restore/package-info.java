@@ -1,6 +1,7 @@
 /**
- * Restores a backup into a side directory and replays WAL to a given time. Nothing in this package
- * changes the repository or the cluster.
+ * Restores a backup into a separate directory and replays WAL to a given time. Nothing in this
+ * package changes the cluster. The only write to the repository stores the result of a restore
+ * test.
  */
 @NullMarked
 package dev.regent.node.addon.backup.restore;

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Restores a running cluster to an earlier time. It prepares the database beside the live data,
- * asks the operator, and then has the primary switch to it. Each step can be repeated.
+ * Restores a running cluster to an earlier time. This class restores the database beside this
+ * member's live data and asks the operator for confirmation. It then makes this member the primary,
+ * and switches to the restored database. Each step can be repeated after an interruption.
  */
 public final class ClusterRestore {
   /**
@@ -56,7 +57,10 @@ public final class ClusterRestore {
     this.cluster = new ClusterWatch(settings, dialog);
   }
 
-  /** Restores the cluster, and returns when it is redundant and has a backup again. */
+  /**
+   * Restores the cluster, and then waits for a synchronous standby and for the first backup of the
+   * restored database.
+   */
   public Result run(Instant time) throws IOException, InterruptedException {
     ClusterStatus first = cluster.requireStatus();
     try (Workspace workspace = new Workspace(settings)) {
@@ -167,8 +171,8 @@ public final class ClusterRestore {
                   + " reason, and run the same command again")
               .formatted(cluster.me()));
     }
-    // Wait for a synchronous standby, because no other standby counts as a second copy of the data
-    // from before the restore.
+    // Wait for a synchronous standby before the switch. An undo needs a second copy of the data
+    // from before the restore, and only a synchronous standby counts as such a copy.
     var unused = cluster.awaitStandby();
   }
 

@@ -21,7 +21,10 @@ final class ClusterWatch {
   /** How long a change of primary may take. */
   static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(2);
 
-  /** How long the local node may be silent, which allows for a restart. */
+  /**
+   * How long the local node may fail to answer before the command fails. This is long enough for
+   * the node to restart.
+   */
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   private final NodeSettings settings;

@@ -98,8 +98,8 @@ final class FirstBackup {
   }
 
   /**
-   * Waits until the backup's first restorable time, which is at most a second away. Every time
-   * after this command has returned can then be restored.
+   * Waits until the backup's first restorable time, which is at most a second away. The backup then
+   * covers every time after the end of this command.
    */
   private static void awaitRestorable(Backup backup) throws InterruptedException {
     Duration left = Duration.between(Instant.now(), backup.restorableFrom());

@@ -61,8 +61,9 @@ public final class NewClusterRestore {
                   + " backup, run this command on %s before you start any member")
               .formatted(settings.founder().name()));
     }
-    // A witness record normally shows that this member belongs to a cluster. During an incomplete
-    // restore it does not, because a node that refuses to start still writes an empty record.
+    // A witness record normally shows that this member belongs to a cluster. While a restore is
+    // incomplete, the record proves nothing: a node that was started in the meantime refuses to
+    // run, but still writes an empty record.
     boolean hasRecord =
         Files.exists(settings.witnessDirectory().resolve("record.json"))
             && new RestoreFolder(data()).founding() == Founding.NONE;

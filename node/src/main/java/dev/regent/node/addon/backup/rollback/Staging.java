@@ -46,7 +46,10 @@ public final class Staging {
   /** The first major version that has the directory {@code pg_wal/summaries}. */
   private static final int WITH_SUMMARIES = 17;
 
-  /** Regent's files that describe the member from which the backup was taken. */
+  /**
+   * Regent's marker files in a backup. They describe the member from which the backup was taken, so
+   * they are deleted from the restored database.
+   */
   private static final List<String> SOURCE_FILES =
       List.of(PromotionMark.NAME, AdoptionMark.NAME, "regent.unwritten", "regent.started");
 
@@ -166,7 +169,8 @@ public final class Staging {
     // This call loads shared_preload_libraries, so a missing library is detected before clients are
     // blocked.
     var unused = new OfflineSettings(programs, work).sharedMemory();
-    // The first start also replaces the limits and wal_level that pg_resetwal put into pg_control.
+    // Starting the server has a necessary side effect. It writes the configured wal_level and
+    // limits, such as max_connections, to pg_control, where pg_resetwal has reset them.
     SingleUser server = new SingleUser(programs);
     new RolesAndDatabases(new Secrets(postgres.secrets(), postgres.dataDirectory()), server)
         .setPasswords(work, roles);
@@ -190,7 +194,10 @@ public final class Staging {
         prepared);
   }
 
-  /** Discards the WAL and the timeline history, which a clean shutdown has made unnecessary. */
+  /**
+   * Sets the new system identifier, and discards the WAL and the timeline history. The database was
+   * shut down cleanly, so it needs neither of them to start.
+   */
   private static void renewIdentity(
       RestoreFolder folder, StagedRestore recovered, Commands programs, Copy copy)
       throws IOException, InterruptedException {

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks that enough members still have their data from before a restore to elect one of them (S4).
- * An undo without that data would leave the cluster without a primary.
+ * Checks that enough members still have their data from before a restore, so that one of these
+ * members can be elected after an undo (S4). Otherwise the undo would leave the cluster without a
+ * primary.
  */
 public final class UndoCheck {
   /**
@@ -30,7 +31,7 @@ public final class UndoCheck {
   /** Asks the members, and returns why the undo must not start; empty if it may. Blocks briefly. */
   public static Optional<String> objection(NodeSettings settings, ClusterStatus status) {
     if (!ClusterWatch.hasUnfinishedRestore(status)) {
-      return Optional.empty(); // The primary rejects the undo.
+      return Optional.empty(); // The primary itself rejects an undo if there is no restore.
     }
     List<String> holders = status.clusterState().orElseThrow().formerData();
     List<CompletableFuture<Optional<String>>> answers =

@@ -37,8 +37,8 @@ final class Workspace implements AutoCloseable {
   }
 
   /**
-   * Returns the description of the last restore on this member, if its WAL replay has finished but
-   * the restore as a whole is not yet complete.
+   * Returns the description of this member's restore in progress. The description exists from the
+   * end of WAL replay until the restore is complete or cancelled.
    */
   Optional<StagedRestore> staged() throws IOException {
     return Files.exists(description)

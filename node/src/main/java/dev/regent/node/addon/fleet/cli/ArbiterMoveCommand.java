@@ -185,7 +185,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
       Optional<String> trouble = departures.move(cluster);
       if (trouble.isPresent()) {
         fail(cluster, trouble.get());
-        return false; // The other clusters could not reach the destination either.
+        return false; // The other clusters would probably fail to reach the destination too.
       }
       moved.add(cluster);
       say(

@@ -17,7 +17,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
   private static final String PLAIN = "\u001b[0m";
 
   /**
-   * Asks the arbiter at this address, {@code host:port}.
+   * Fetches the status from the shared arbiter at this address ({@code host:port}), and prints it.
    *
    * @return the exit status
    */

@@ -116,8 +116,8 @@ public record Bundle(Map<String, byte[]> files) {
           "a cluster named %s already exists: choose another name with --name".formatted(called));
     }
     Optional<String> moving = Optional.ofNullable(folder.moving().get(called));
-    // The cluster's arbiter may already run at the destination of the move, and two arbiters must
-    // never vote as the same member.
+    // A cluster of this name is being moved away, and its arbiter may already run at the
+    // destination. Two arbiters must never vote as the same member.
     if (moving.isPresent()) {
       throw new SettingsException(
           ("%s is being moved to %2$s: complete that move first with regent arbiter"

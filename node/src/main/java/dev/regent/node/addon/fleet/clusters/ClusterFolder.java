@@ -119,7 +119,10 @@ public record ClusterFolder(Path path) {
     return path.resolve(cluster + MOVING);
   }
 
-  /** The name that a cluster's configuration file gets when its arbiter is stopped for a move. */
+  /**
+   * The path to which a cluster's configuration file is renamed during a move. The rename stops the
+   * cluster's arbiter on this host.
+   */
   Path departed(String cluster) {
     return path.resolve(cluster + SUFFIX + MOVING);
   }

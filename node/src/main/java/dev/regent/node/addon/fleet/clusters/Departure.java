@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * The destination of a cluster that is moving. It is stored in a file until the move completes.
  *
  * @param id the ID of the {@link Move}
- * @param to the identity of the destination
+ * @param to the destination's unique ID, as returned by {@link Destination#about}
  * @param where the destination as the operator typed it
  */
 record Departure(String id, String to, String where) {

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
  */
 public final class MoveReceiver implements Destination {
   /**
-   * Holds one subdirectory per unfinished move. A subdirectory gets its final name once all files
-   * of the move have arrived.
+   * The directory with one subdirectory per unfinished move. A subdirectory is named {@code ID.new}
+   * while files are being written, and is renamed to the move's ID when it is complete.
    */
   private static final String MOVES = ".moves";
 

@@ -30,7 +30,8 @@ public final class MoveSender {
   private static final String MEMBERS = "regent.members";
 
   /**
-   * How long an arbiter may take to stop. It has to leave gossip first, and its disk may be slow.
+   * How long an arbiter may take to stop. It has to leave the gossip ring first, and its disk may
+   * be slow.
    */
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
@@ -152,8 +153,9 @@ public final class MoveSender {
         part.withValue(MEMBERS, ConfigValueFactory.fromIterable(members))
             .withValue("regent.member", ConfigValueFactory.fromAnyRef(me.name().name()));
     for (String listening : List.of("regent.listen", "regent.management.host")) {
-      // Do not fall back to the default listen address if the cluster has a specific one, because
-      // several clusters may use the same ports on different addresses.
+      // Several clusters may use the same ports on different addresses, so a specific listen
+      // address must not be replaced with the default. Keep the address if the host does not
+      // change. If the address is the arbiter's old host, replace it with the new host.
       String address = file.config().getString(listening);
       if (host.isEmpty() || address.equals(me.host())) {
         part = part.withValue(listening, ConfigValueFactory.fromAnyRef(host.orElse(address)));

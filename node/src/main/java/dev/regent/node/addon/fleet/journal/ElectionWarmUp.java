@@ -47,8 +47,8 @@ public final class ElectionWarmUp {
   private static final long LEASE = 1_000_000_000;
 
   /**
-   * The simulated cluster is reset after this many elections, because real clusters have low
-   * epochs.
+   * The simulated cluster is reset after this many elections, so that its epochs stay as low as
+   * those of real clusters.
    */
   private static final int ELECTIONS_PER_CLUSTER = 20;
 
@@ -63,14 +63,16 @@ public final class ElectionWarmUp {
   /**
    * Creates the simulation.
    *
-   * @param scratch a directory on a memory file system, for thousands of record writes
+   * @param scratch a directory on a memory file system such as {@code /dev/shm}, because the
+   *     simulation writes the witness record thousands of times
    */
   public ElectionWarmUp(Path scratch) {
     this.scratch = scratch;
   }
 
   /**
-   * Simulates elections until their total reaches the given number. Blocks. Not thread-safe.
+   * Simulates elections until the total number since startup reaches {@code elections}. Blocks. Not
+   * thread-safe.
    *
    * @param system provides the serializers; no message is sent to it
    */

@@ -43,8 +43,9 @@ public final class Journal {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
   /**
-   * How many of the newest journals are always kept. A record in a directory that {@code sweep}
-   * does not check may still refer to one of them.
+   * How many of the newest journals are never deleted. {@code sweep} does not know every witness
+   * directory, such as the custom directory of a removed cluster. A record in such a directory may
+   * still refer to an old journal.
    */
   static final int KEPT_JOURNALS = 100;
 
@@ -117,14 +118,18 @@ public final class Journal {
     return folder;
   }
 
-  /** Returns a new, unique bookmark. */
+  /**
+   * Returns a new, unique bookmark: a reference from a record's own file to an entry in this
+   * journal.
+   */
   Bookmark bookmark() {
     return new Bookmark(name, UUID.randomUUID());
   }
 
   /**
-   * Stores a record. The result completes when it is on disk. After a failure the disk has either
-   * this record or the previous one, and the bookmark must not be used again.
+   * Stores a record in the bookmark's entry. The returned future completes when the record is on
+   * disk. If the future fails, the entry on disk holds either this record or the previous one, and
+   * the caller must not use the bookmark again.
    *
    * @param record one line of JSON
    */
@@ -137,8 +142,8 @@ public final class Journal {
   }
 
   /**
-   * Writes the journal file again if it has been deleted, because every record needs it after a
-   * crash.
+   * Writes the journal file again if it has been deleted. Every record file refers to the journal,
+   * so no record could be read after a crash without the journal.
    */
   public void restore() {
     if (Files.notExists(folder.file(name))) {

@@ -37,7 +37,8 @@ record JournalFolder(Disk disk, Path path) {
   Optional<byte[]> find(Bookmark bookmark) throws IOException {
     Path file = file(bookmark.journal());
     byte[] whole = disk.read(file);
-    // A killed process may have renamed the file without forcing the folder to disk.
+    // Sync the directory, because a killed process may have renamed the journal into place without
+    // syncing it. The entry that is returned must survive a power failure.
     disk.force(path);
     String text =
         Checksum.remove(whole)

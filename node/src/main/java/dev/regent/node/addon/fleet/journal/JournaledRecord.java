@@ -40,7 +40,10 @@ public final class JournaledRecord implements DurableRecord {
   /** The newest record that this instance has written successfully. */
   private Optional<WitnessRecord> kept = Optional.empty();
 
-  /** The bookmark in the last file that this instance has written successfully. */
+  /**
+   * The bookmark (the reference to a journal entry) that this instance last wrote to the record's
+   * file successfully.
+   */
   private Optional<Bookmark> bookmark = Optional.empty();
 
   /**
@@ -108,7 +111,10 @@ public final class JournaledRecord implements DurableRecord {
     return journal.folder().readNewest(file);
   }
 
-  /** Points the record's file to the current journal. */
+  /**
+   * Rewrites the record's file with a bookmark in this process's journal, so that later changes can
+   * go to the journal.
+   */
   @Override
   public void resume(WitnessRecord found) {
     var unused = next(() -> toFile(found));

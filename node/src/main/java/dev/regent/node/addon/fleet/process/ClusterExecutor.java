@@ -69,8 +69,8 @@ public final class ClusterExecutor implements Executor {
     }
 
     /**
-     * Ends the turn. A turn also ends when a task is about to block, because that task may be
-     * waiting for a later task in this executor.
+     * Ends the turn. This method is also called when a task is about to block. That task may be
+     * waiting for a later task of this executor, which can run only in a new turn.
      */
     private void end() {
       if (!over) {

@@ -92,7 +92,7 @@ final class ClusterSupervisor {
     return Optional.ofNullable(node).map(Node::status);
   }
 
-  /** Returns the arbiter's control system, or empty if the arbiter is not running. */
+  /** Returns the arbiter's main actor system, or empty if the arbiter is not running. */
   synchronized Optional<ActorSystem<?>> control() {
     return Optional.ofNullable(node).map(Node::control);
   }

@@ -51,7 +51,8 @@ final class FleetOverview {
   /**
    * Creates the overview.
    *
-   * @param refused returns the reason why each rejected file is not in use, by cluster name
+   * @param refused returns the configuration files that the arbiter has rejected, as a map from the
+   *     cluster name to the reason
    */
   FleetOverview(
       ClusterFolder folder,

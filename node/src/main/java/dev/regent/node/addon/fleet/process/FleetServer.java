@@ -59,7 +59,7 @@ public final class FleetServer implements AutoCloseable {
   /**
    * Opens the port.
    *
-   * @param status may block for a second or two
+   * @param status supplies the status of all clusters, and may block for a second or two
    */
   public static FleetServer open(
       InetSocketAddress address, Supplier<FleetStatus> status, ResourceMonitor load)

@@ -81,8 +81,9 @@ public final class ResourceMonitor {
   }
 
   /**
-   * Checks whether the process's memory and open file limits allow another cluster in addition to
-   * this many. Returns the reason if they do not, and empty if they do.
+   * Checks whether the process's limits on memory and open files allow one more cluster, given the
+   * number of clusters that already run. Returns a description of the exceeded limit, or empty if
+   * the cluster fits.
    */
   public static Optional<String> excessOf(int clusters) {
     Capacity most = Resource.atMost(limits());

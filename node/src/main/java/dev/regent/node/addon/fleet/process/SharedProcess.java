@@ -25,8 +25,9 @@ import scala.concurrent.ExecutionContext;
 /**
  * The services for one cluster's member in a shared arbiter.
  *
- * @param observerThread the cluster's executor, which also runs its actors. Waking a separate
- *     thread for each cluster would cost more than the observers' work
+ * @param observerThread runs the observers that update the history, the hooks and the metrics. It
+ *     is the executor that also runs the cluster's actors, because waking a separate thread for
+ *     each cluster would cost more than the observers' work
  */
 record SharedProcess(
     ClusterFile cluster, DurableRecord record, List<AddOn> addOns, Executor observerThread)
@@ -40,7 +41,10 @@ record SharedProcess(
     return cluster::load;
   }
 
-  /** The cluster's configuration cannot override library settings. */
+  /**
+   * Returns the configuration for libraries such as Pekko. Only the block {@code regent} is taken
+   * from the cluster's file, so that a cluster cannot override library settings.
+   */
   @Override
   public Config libraries() {
     return cluster.config().withOnlyPath("regent").withFallback(ConfigFactory.defaultReference());
@@ -66,8 +70,8 @@ record SharedProcess(
   }
 
   /**
-   * Returns false. The history, the hooks and the metrics learn of a change later, because other
-   * clusters may still need the CPU for their elections.
+   * Returns false. The history, the hooks and the metrics then learn of a state change after 2 s
+   * instead of 100 ms, which leaves the CPU to the elections of other clusters.
    */
   @Override
   public boolean observesPromptly() {

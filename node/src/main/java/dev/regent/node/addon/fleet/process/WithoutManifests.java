@@ -7,9 +7,9 @@ import java.util.Enumeration;
 import java.util.jar.JarFile;
 
 /**
- * A class loader that hides all JAR manifests. Each actor system spends most of its startup time
- * reading them to check that Pekko's modules have the same version, which the build already
- * guarantees.
+ * A class loader that hides all JAR manifests, so that actor systems start faster. Each actor
+ * system would otherwise spend most of its startup time reading the manifests to check that Pekko's
+ * modules have the same version. The build already guarantees that.
  */
 public final class WithoutManifests extends ClassLoader {
   private WithoutManifests(ClassLoader parent) {

@@ -32,7 +32,10 @@ public final class FilterMain {
   private static final int BACKLOG = 1024;
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
-  /** PgBouncer gives a replication connection a whole session, so it needs no filter. */
+  /**
+   * Matches the startup packet of a replication connection. Such a connection is not filtered,
+   * because PgBouncer gives it a server connection of its own for the whole session.
+   */
   private static final Pattern REPLICATION =
       Pattern.compile("(?s).{4}([^\0]+\0[^\0]*\0)*replication\0(?!(0|off|false|no)\0).*");
 
@@ -67,7 +70,10 @@ public final class FilterMain {
     }
   }
 
-  /** A JVM's first TLS handshake can take longer than PgBouncer waits for a login. */
+  /**
+   * Opens and closes one server connection, because a JVM's first TLS handshake can take longer
+   * than PgBouncer waits for a login.
+   */
   private void warmUp() {
     try (ServerConnection server = ServerConnection.open(FilterSettings.read(folder))) {
       server.stream().close();

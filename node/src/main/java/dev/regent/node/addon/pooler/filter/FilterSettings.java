@@ -26,10 +26,16 @@ public record FilterSettings(
   /** The name of the settings file in the filter's directory. */
   public static final String FILE = "settings";
 
-  /** The name of the filter's socket in its directory, as PgBouncer derives it from a port. */
+  /**
+   * The name of the filter's socket. PgBouncer is configured with port 5432, from which it derives
+   * this name.
+   */
   public static final String SOCKET = ".s.PGSQL.5432";
 
-  /** PgBouncer's TCP keepalive settings, in seconds. Zero means the system's default. */
+  /**
+   * PgBouncer's TCP keepalive settings. The times are in seconds, and zero means the system's
+   * default.
+   */
   public record Keepalive(int idle, int interval, int count) {}
 
   public FilterSettings {

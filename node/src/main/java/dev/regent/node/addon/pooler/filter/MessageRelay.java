@@ -26,7 +26,10 @@ import java.util.regex.Pattern;
 final class MessageRelay {
   private static final int BUFFER_SIZE = 16 * 1024;
 
-  /** A longer statement is forwarded while it is being read, so it cannot be replaced. */
+  /**
+   * The maximum length in bytes of a statement that can be replaced. A longer statement is
+   * forwarded in chunks while it is still being checked.
+   */
   static final int MAX_REPLACEABLE = 256 * 1024;
 
   private static final String MARKER = "regent pooler rejected: ";
@@ -159,8 +162,9 @@ final class MessageRelay {
   }
 
   /**
-   * A Query or Parse message, read in chunks. A chunk is forwarded only when the next one is
-   * needed, so PostgreSQL never has the whole message before it has been checked.
+   * A Query or Parse message, read in chunks. Each chunk is held back until the check needs the
+   * next chunk. The last chunk is sent only after the check has passed, so PostgreSQL cannot
+   * execute an unchecked message.
    */
   private final class Statement implements SqlTokens.Source {
     private final int type;

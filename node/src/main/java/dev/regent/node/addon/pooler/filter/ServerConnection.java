@@ -127,7 +127,10 @@ record ServerConnection(Socket tcp, Socket stream) implements Closeable {
     }
   }
 
-  /** Closes only the TCP socket, because closing TLS would wait for a server that is dead. */
+  /**
+   * Closes only the TCP socket. Closing the TLS socket would block if the server no longer
+   * responds.
+   */
   @Override
   public void close() throws IOException {
     tcp.close();

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the statements that change session state which transaction pooling would lose without any
- * error. Statements that create cursors, prepared statements or temporary tables are allowed,
- * because PostgreSQL reports an error if a client uses such an object after it is gone.
+ * Finds statements whose effect would be lost silently in transaction pooling: {@code SET}, {@code
+ * LISTEN} and session-level advisory locks. Statements that create cursors, prepared statements or
+ * temporary tables are allowed, because PostgreSQL reports an error if a client uses such an object
+ * after it is gone.
  */
 final class SessionStatements {
   private static final Set<String> LOCKS =
@@ -26,13 +27,19 @@ final class SessionStatements {
   private static final Set<String> TRANSACTION_FORMS =
       Set.of("local", "transaction", "constraints");
 
-  /** Drivers and connection pools restate these defaults when they connect. */
+  /**
+   * These forms of {@code SET SESSION CHARACTERISTICS} are allowed. They only repeat PostgreSQL's
+   * defaults, and drivers and connection pools send them when they connect.
+   */
   private static final Set<String> DEFAULT_CHARACTERISTICS =
       Set.of("as transaction isolation level read committed", "as transaction read write");
 
   private static final int MAX_TEXT_LENGTH = 100;
 
-  /** Limits the memory that a statement can use. PostgreSQL rejects far deeper nesting anyway. */
+  /**
+   * Limits the memory that checking a statement can use. PostgreSQL rejects far deeper nesting
+   * anyway.
+   */
   private static final int MAX_NESTED_CALLS = 100;
 
   private final SqlTokens tokens;

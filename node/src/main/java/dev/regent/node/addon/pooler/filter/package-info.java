@@ -1,6 +1,7 @@
 /**
- * The statement filter: a process between PgBouncer and PostgreSQL that turns statements which need
- * a whole session into errors. It uses only the JDK, because it outlives package upgrades.
+ * The statement filter: a process between PgBouncer and PostgreSQL that rejects statements which
+ * need a whole session. It uses only JDK classes, because it keeps running while a package upgrade
+ * replaces Regent's libraries.
  */
 @NullMarked
 package dev.regent.node.addon.pooler.filter;

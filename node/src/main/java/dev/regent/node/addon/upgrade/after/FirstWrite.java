@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * Detects whether a client has written since an upgrade, by reading all WAL since then. Writes by
  * vacuum, {@code ANALYZE} and the node itself do not count. A file in the data directory records
  * the LSN up to which the WAL contains no client write. The file is deleted when a client write is
- * found, or when WAL is missing and one cannot be ruled out.
+ * found. It is also deleted if WAL is missing, because a client write can then no longer be ruled
+ * out.
  */
 public final class FirstWrite {
   private static final String FILE = "regent.unwritten";
@@ -52,7 +53,10 @@ public final class FirstWrite {
     return hasNotHappened(Lsn.ZERO);
   }
 
-  /** Flushes the running server's WAL and checks all of it, including open transactions. */
+  /**
+   * Flushes the running server's WAL, and returns whether it contains no client write. Writes of
+   * transactions that are still open count too.
+   */
   public boolean hasNotHappenedAfterFlush() throws SQLException, IOException, InterruptedException {
     Lsn reached = Lsn.parse(postgres.ask(REACHED, Session.Reader::text));
     postgres.use(WalWrite::flush);

@@ -100,7 +100,8 @@ public final class RemainingWork {
       return findings;
     }
     List<String> lines = Files.readAllLines(file);
-    // A relation whose file is newer than the upgrade was created or rebuilt since.
+    // Select only relations whose file existed at the time of the upgrade. A higher relfilenode
+    // means that the relation has been created or rebuilt since then.
     String isOld = " and relfilenode <= " + Long.parseLong(lines.get(2));
     AllDatabases databases = new AllDatabases(server.sessions());
     if (!collecting) {

@@ -23,7 +23,8 @@ import java.util.List;
 public final class RolledBackSubscriptions {
   /**
    * The marker file of a data directory whose subscriptions must be disabled. The file contains the
-   * directory's copy id, so it has no effect in a clone, which has another id.
+   * ID of that data directory (its copy id). A standby that is cloned from the directory gets
+   * another ID, so it ignores the file.
    */
   private static final String PENDING = "regent.rolled-back";
 
@@ -40,7 +41,10 @@ public final class RolledBackSubscriptions {
     this.session = server.maintenanceSession();
   }
 
-  /** Marks the data from before the upgrade, before it becomes the data directory again. */
+  /**
+   * Writes the marker file into the data directory from before the upgrade. Call this before a
+   * rollback moves that directory back into place.
+   */
   public void mark(Path former) throws IOException {
     if (Files.isDirectory(former)) {
       Durable.write(former.resolve(PENDING), copyId(former));

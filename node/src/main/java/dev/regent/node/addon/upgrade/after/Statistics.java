@@ -39,7 +39,10 @@ final class Statistics {
     locked.put(database, analyze(session, database, tables(session, "true"), "100ms"));
   }
 
-  /** Waits for the tables that {@link #collectFull} has skipped. */
+  /**
+   * Analyzes the tables that {@link #collectFull} has skipped, and waits up to a minute for each
+   * table's lock.
+   */
   void collectLocked(Session session, String database) throws SQLException {
     for (String table :
         analyze(session, database, locked.getOrDefault(database, List.of()), "1min")) {
@@ -47,7 +50,10 @@ final class Statistics {
     }
   }
 
-  /** Small tables come first. Partitioned tables come last, because they sample all partitions. */
+  /**
+   * Lists the tables that meet the condition, smallest first. Partitioned tables come last, because
+   * analyzing one samples all its partitions.
+   */
   private static List<String> tables(Session session, String condition) throws SQLException {
     String query =
         """
@@ -58,7 +64,7 @@ final class Statistics {
     return session.ask(query, Session.Reader::texts).stream().map(List::getFirst).toList();
   }
 
-  /** Returns the tables that could not be locked in time. */
+  /** Analyzes the tables, and returns those that could not be locked in time. */
   private static List<String> analyze(
       Session session, String database, List<String> tables, String lockTimeout)
       throws SQLException {

@@ -17,10 +17,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks before a rollback that the members still have their data from before the upgrade, and
- * finds the logical replication that the rollback would stop. The cluster state only says which
- * members should have that data, so each of them is asked. A rollback without the data would leave
- * the cluster without a primary.
+ * Checks before a rollback that the members still have their data from before the upgrade. Without
+ * that data, a rollback would leave the cluster without a primary. Each member is asked, because
+ * the cluster state only says which members should have the data. The check also finds the logical
+ * replication slots and subscriptions that the rollback would stop.
  */
 public final class RollbackCheck {
   /**
@@ -48,7 +48,7 @@ public final class RollbackCheck {
             .map(ClusterStatus.RecordedState::formerData)
             .orElse(List.of());
     if (holders.isEmpty()) {
-      return check; // The primary rejects the rollback.
+      return check; // The primary itself rejects a rollback if there is no upgrade to roll back.
     }
     holders.stream()
         .filter(member -> status.member(member).isEmpty())

@@ -31,8 +31,8 @@ public record RollbackReport(
   }
 
   /**
-   * Adds the checks that are too slow to run regularly, and the logical replication of the running
-   * server. Blocks briefly.
+   * Returns this report with two additions: whether the old version would start, which is too slow
+   * to check regularly, and the running server's logical slots and subscriptions. Blocks briefly.
    */
   public RollbackReport completed(ServerContext server, FormerCopy files) {
     try {
@@ -59,7 +59,8 @@ public record RollbackReport(
   }
 
   /**
-   * Compares the member's pre-upgrade data with the member's latest cluster state. Blocks briefly.
+   * Checks that the member's data from before the upgrade is the data directory that the cluster
+   * state lists for a rollback. Blocks briefly.
    */
   public static RollbackReport of(MemberId me, Optional<ClusterState> state, FormerCopy files) {
     Optional<DatabaseSystem> former = state.flatMap(ClusterState::formerSystem);

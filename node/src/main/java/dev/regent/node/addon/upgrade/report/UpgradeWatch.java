@@ -28,7 +28,10 @@ public final class UpgradeWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeWatch.class);
 
-  /** The remaining work is listed less often, because that opens a session in every database. */
+  /**
+   * How often the remaining work is listed. This is longer than {@link #PERIOD}, because a listing
+   * opens a session in every database.
+   */
   private static final Duration LISTING_PERIOD = Duration.ofSeconds(15);
 
   private final FormerCopy formerCopy;

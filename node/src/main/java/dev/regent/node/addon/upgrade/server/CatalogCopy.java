@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 /**
  * Takes a base backup of the running server that contains only the system catalogs and sequences,
  * which are all that {@code pg_upgrade} reads. Every other relation becomes a sparse file of the
- * same size, so the copy needs little time and disk space. Recovery works nevertheless, because the
- * WAL has a full image of each page that it changes.
+ * same size, so the copy needs little time and disk space. WAL replay still works on the sparse
+ * files, because during a backup the first change of each page is logged as a full-page image.
  */
 final class CatalogCopy {
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
@@ -143,7 +143,10 @@ final class CatalogCopy {
     }
   }
 
-  /** Copies only this version's directory, because other copies may share the tablespace. */
+  /**
+   * Copies a tablespace. Only the subdirectory of the current major version is copied, because data
+   * directories of other versions may use the same tablespace location.
+   */
   private void copyTablespace(Path link, Path target) throws IOException {
     Path location = copy.resolveSibling("tablespace" + link.toFile().getName());
     OwnerOnly.makeFolder(location);
@@ -181,7 +184,8 @@ final class CatalogCopy {
   }
 
   private void copyWal(Lsn start, Lsn end) throws IOException, InterruptedException {
-    // Recovery writes about as much to the sparse files as it reads from the WAL.
+    // Require space for twice the WAL: once for the WAL files, and about as much again for the
+    // pages that recovery writes into the sparse files.
     requireSpace(2 * end.bytesAfter(start));
     int size = ControlFile.of(copy).segmentSize();
     for (Path file : entries(data.resolve("pg_wal"))) {

@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
  * version cannot decode the old version's WAL, so an unconfirmed change would be skipped.
  */
 record Consumers(Path data) {
-  /** This exceeds the 10 seconds after which {@code pg_recvlogical} confirms by default. */
+  /**
+   * How long to wait for the consumers. This is longer than the 10 seconds between the
+   * confirmations that {@code pg_recvlogical} sends by default.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);

@@ -58,8 +58,9 @@ final class EmptyCluster {
   }
 
   /**
-   * Returns the settings that restoring the schema needs. Some extensions, such as pg_cron, can be
-   * created only with their own settings, and each subscription needs a replication origin.
+   * Returns the settings that {@code pg_upgrade} needs to restore the schema. The operator's
+   * extension settings are included, because some extensions, such as pg_cron, cannot be created
+   * without them. The limits leave enough replication origins, because each subscription needs one.
    */
   private static String settings(int major, RunningServer server) {
     int limit = server.logicalSlots() + server.subscriptions() + SPARE_SLOTS;

@@ -43,8 +43,8 @@ public final class FormerCopy {
    * Returns why this member could not become primary after a rollback; empty if it could. Reads
    * files and may run {@code postgres --version}.
    *
-   * @param recorded this member's copy in the in-sync set from before the upgrade, according to the
-   *     cluster state
+   * @param recorded the ID of the data directory that this member had before the upgrade, as listed
+   *     in the cluster state's in-sync set of that time
    */
   public Optional<String> obstacle(String systemId, Copy recorded)
       throws IOException, InterruptedException {
@@ -76,8 +76,8 @@ public final class FormerCopy {
     }
     List<String> slots = LogicalSlots.in(copy);
     if (copy.equals(data) && !slots.isEmpty()) {
-      // The slots would survive, because a rollback drops them only when it moves the old data back
-      // from the .former directory.
+      // A rollback drops logical slots only when it moves the old data back from the .former
+      // directory. Here the old data is still in the data directory, so its slots would survive.
       return Optional.of(
           "the old data still has logical replication slots, whose consumers would skip commits:"
               + " wait until this member has cloned the primary, or stop it and delete %s from %s"

@@ -49,9 +49,10 @@ record LogicalSlot(
   }
 
   /**
-   * Whether the consumer has confirmed every change before this position. Many consumers confirm
-   * only the changes that they receive, so their confirmed position can lag although no change is
-   * pending. This method therefore searches the WAL after the confirmed position for changes.
+   * Whether the consumer has confirmed every change before the given LSN. Comparing LSNs is not
+   * enough: many consumers confirm only the changes that they receive, so their confirmed LSN can
+   * lag although no change is pending. This method therefore searches the WAL after the confirmed
+   * LSN for changes in the slot's database.
    */
   boolean hasConfirmed(Lsn position, WalTail wal) throws IOException {
     return !position.isAfter(confirmed)

@@ -86,8 +86,9 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
   }
 
   /**
-   * Blocks writers, and waits until the consumers have confirmed the last change. Does nothing on a
-   * server that has no logical slots and allows no prepared transactions.
+   * Blocks writers, and waits until the logical replication consumers have confirmed the last
+   * change. Fails if a prepared transaction exists. Does nothing on a server that has no logical
+   * slots and allows no prepared transactions.
    */
   @Override
   public synchronized void drain() throws Exception {
@@ -172,7 +173,10 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
         Map.of());
   }
 
-  /** Called when the server is stopped or killed. May be called from any thread. */
+  /**
+   * Kills a running {@code pg_upgrade}, and keeps writers blocked. Called from any thread when the
+   * server is stopped or killed.
+   */
   void cancel() throws Exception {
     writers.keep();
     PgUpgrade current = running;

@@ -38,7 +38,10 @@ record NewPrograms(int major, Commands commands, Path data) {
 
   private static final Path NOWHERE = Path.of("/");
 
-  /** Only this part of PostgreSQL's error is used, because the rest may quote a secret value. */
+  /**
+   * The text by which PostgreSQL's error for an unknown parameter is recognized. The error itself
+   * is never shown, because it may quote a secret value.
+   */
   private static final String UNKNOWN = "unrecognized configuration parameter";
 
   /** PostgreSQL records no collation version for {@code template0}. */

@@ -18,7 +18,10 @@ import java.util.Map;
  * Once enabled, it would confirm every change to the publisher but apply none.
  */
 final class OwnSubscriptions {
-  /** A table can be migrated before its initial copy (state i) and after it (state r). */
+  /**
+   * Selects the subscriptions that are in the middle of copying a table. A table's state can be
+   * migrated only before its initial copy (state {@code i}) or after it (state {@code r}).
+   */
   private static final String COPYING =
       """
       select distinct format('%I in the database %I', subname, current_database())
@@ -33,8 +36,9 @@ final class OwnSubscriptions {
   private static final String STILL_COPYING = "copying";
 
   /**
-   * Generates the statements for the new version. {@code pg_upgrade} preserves the OIDs of
-   * databases and tables, but not those of subscriptions.
+   * Generates the statements that restore the subscriptions' state in the new version. They
+   * identify a subscription by its database and name, because {@code pg_upgrade} preserves the OIDs
+   * of databases and tables, but not those of subscriptions.
    */
   private static final String STATEMENTS =
       """

@@ -17,7 +17,10 @@ final class PgUpgrade {
   /** Only a backstop: the upgrade policy cancels the upgrade much earlier if it takes too long. */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
-  /** The first version from which {@code pg_upgrade} migrates slots and subscription states. */
+  /**
+   * The first old version whose logical slots and subscription states {@code pg_upgrade} migrates
+   * itself.
+   */
   private static final int REPLICATION_MIGRATED_SINCE = 17;
 
   /** The first version with login triggers and {@code transaction_timeout}. */
@@ -88,7 +91,8 @@ final class PgUpgrade {
     for (Map.Entry<String, List<String>> database : subscriptions.entrySet()) {
       next.run(database.getKey(), database.getValue());
     }
-    // The new WAL begins after the end of the old WAL, so a consumer can keep its position.
+    // Create the slots that pg_upgrade has not migrated. The new WAL begins after the end of the
+    // old WAL, so a consumer that resumes from its old LSN skips nothing.
     for (LogicalSlot slot : migratesReplication ? List.<LogicalSlot>of() : slots) {
       next.run(slot.database(), List.of(slot.createStatement()));
     }
@@ -123,8 +127,8 @@ final class PgUpgrade {
 
   /**
    * Kills the new version's server. {@code pg_upgrade} starts its servers with {@code pg_ctl}, so
-   * they are not its descendants and keep running when it is killed. The code that manages the old
-   * data directory kills the old version's server.
+   * they keep running when {@code pg_upgrade} is killed. The old version's server is not killed
+   * here, because the code that manages the old data directory does that.
    */
   private void killNewServer() throws Exception {
     Processes.end(next.directory());

@@ -22,7 +22,10 @@ final class PgUpgradeOutput {
   private static final Pattern REPORT = Pattern.compile("(?m)^\\s*(/\\S.*\\.txt)\\s*$");
   private static final Pattern LOG = Pattern.compile("\"(/[^\"]*\\.log)\"");
 
-  /** Matches errors and the names of their objects, but no statements, which may have passwords. */
+  /**
+   * Matches the log lines with an error or with the name of the affected object. Lines with SQL
+   * statements are not matched, because they may contain passwords.
+   */
   private static final Pattern ERROR =
       Pattern.compile("from TOC entry|\\b(error|ERROR|FATAL|PANIC): ");
 
@@ -64,7 +67,10 @@ final class PgUpgradeOutput {
         .toList();
   }
 
-  /** Reads single bytes, because each database may have a different encoding. */
+  /**
+   * Returns the wanted lines of a file. The file is read as ISO 8859-1, which accepts any bytes,
+   * because each database may have a different encoding.
+   */
   private static List<String> lines(Path file, Predicate<String> wanted) {
     try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
       return lines

@@ -75,7 +75,8 @@ record RunningServer(
         !row.get(7).equals("off"),
         Integer.parseInt(row.get(8)),
         row.get(9),
-        // The lock table's capacity is this setting times the number of possible connections.
+        // The lock table holds max_locks_per_transaction locks for each possible connection. Make
+        // it large enough for twice the number of tables.
         Math.max(Integer.parseInt(row.get(10)), 2 * tables / Integer.parseInt(row.get(11))));
   }
 }

@@ -204,8 +204,8 @@ public final class UpgradeCheck {
   }
 
   /**
-   * Checks the free disk space. A standby needs enough for a second copy, because it keeps the old
-   * one for a rollback.
+   * Checks the free disk space. A standby needs space for a second copy of the database, because it
+   * clones the upgraded primary and keeps its old data for a rollback.
    */
   private List<Finding> diskSpace(RunningServer server, Path data, int major) throws Exception {
     long needed = server.standby() ? Long.parseLong(ask(session -> session.text(SIZE))) : 0;
@@ -223,7 +223,10 @@ public final class UpgradeCheck {
                 "free disk space or enlarge the volume"));
   }
 
-  /** Returns the operator's settings, from {@code application.conf} and from adopted files. */
+  /**
+   * Returns the operator's PostgreSQL settings, from {@code application.conf} and from the
+   * configuration files that Regent does not generate.
+   */
   private Map<String, String> requested(PostgresSettings now) throws SQLException {
     Map<String, String> requested = new HashMap<>();
     ask(session -> session.ask(FROM_FILES, Session.Reader::texts))

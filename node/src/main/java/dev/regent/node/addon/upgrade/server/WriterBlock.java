@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops all writes on the primary while replication connections continue. The fence cannot do that,
- * because it also disconnects logical replication consumers. The block does not survive a restart,
- * which regenerates the configuration files.
+ * Stops all writes on the primary while replication connections continue. The fence, which blocks
+ * clients when there is no lease, cannot be used for this, because it also disconnects logical
+ * replication consumers. A restart ends the block, because it regenerates the configuration files.
  */
 final class WriterBlock {
   private static final Logger LOG = LoggerFactory.getLogger(WriterBlock.class);
@@ -27,12 +27,16 @@ final class WriterBlock {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(30);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /** A terminated worker may be restarted once, so one poll without a writer is not enough. */
+  /**
+   * How many consecutive polls must find no writer. One poll is not enough, because PostgreSQL may
+   * restart a terminated worker once.
+   */
   private static final int QUIET_POLLS = 3;
 
   /**
-   * These settings stop the writers that do not log in: scheduled jobs, automatic {@code ANALYZE},
-   * and subscriptions, whose workers PostgreSQL restarts only after the retry interval.
+   * These settings stop the writers that do not log in. Read-only transactions stop scheduled jobs,
+   * and {@code autovacuum = off} stops automatic {@code ANALYZE}. The long retry interval keeps
+   * PostgreSQL from restarting terminated subscription workers.
    */
   private static final String SETTINGS =
       """
@@ -41,7 +45,10 @@ final class WriterBlock {
       wal_retrieve_retry_interval = 20d
       """;
 
-  /** Idle background workers are spared, because some would not be restarted. */
+  /**
+   * Terminates the backends that can write, and counts them. Idle background workers are left
+   * running, because PostgreSQL would not restart some of them.
+   */
   private static final String TERMINATE_WRITERS =
       """
       select count(pg_terminate_backend(pid)) from pg_stat_activity

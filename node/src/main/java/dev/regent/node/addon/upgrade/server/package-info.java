@@ -1,4 +1,4 @@
-/** Checks, performs and completes a major upgrade of the local data directory. */
+/** Checks and performs a major upgrade of the local data directory, and prepares its rollback. */
 @NullMarked
 package dev.regent.node.addon.upgrade.server;
 
