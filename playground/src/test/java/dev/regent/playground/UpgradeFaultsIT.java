@@ -45,7 +45,7 @@ final class UpgradeFaultsIT {
     STOPPING(true, "blocking client connections: stopping PostgreSQL"),
     UPGRADING(true, "upgrading it to version"),
     ELECTING(true, "PostgreSQL is upgraded"),
-    STARTING(true, "which runs it from"),
+    STARTING(true, "using the programs in"),
     PROMOTED(true, "PostgreSQL promoted"),
     SERVING(true, "accepting client connections"),
     CLONING(false, "cloning the data of"),

@@ -38,9 +38,9 @@ public final class PeriodicMaintenance {
    */
   public PeriodicMaintenance(
       Function<List<Upstream>, CompletionStage<Void>> peers,
-      Supplier<CompletionStage<Void>> slots) {
+      Supplier<CompletionStage<Void>> maintenance) {
     this.peers = peers;
-    this.maintenance = slots;
+    this.maintenance = maintenance;
   }
 
   /** Creates an actor that runs the maintenance jobs once a period. */

@@ -92,7 +92,7 @@ public final class ArchiveCommand {
    *     rest of the wrapper
    */
   static Optional<String> of(Map<String, String> own) {
-    return idempotent(own, UnaryOperator.identity());
+    return idempotent(own, "( %s )"::formatted);
   }
 
   private static Optional<String> idempotent(Map<String, String> own, UnaryOperator<String> inner) {

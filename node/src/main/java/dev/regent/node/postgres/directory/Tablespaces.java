@@ -143,7 +143,8 @@ public final class Tablespaces {
     Map<String, Path> ours = linkedTablespaces(copy);
     for (String space : sourceTablespaces(source).keySet()) {
       if (!ours.containsKey(space)) {
-        throw new PostgresException("this copy has no tablespace " + space);
+        throw new PostgresException(
+            "the source has tablespace %s, which this data directory lacks".formatted(space));
       }
       refuse(unknownContents(source, space));
     }

@@ -19,8 +19,8 @@ public final class AdoptionMark {
 
   private static final String TEXT =
       """
-      # Regent adopts this database at its next start, and takes this file away before clients write.
-      # Until then `regent adopt --undo` makes the directory what it was.
+      # Regent adopts this database at its next start, and removes this file before clients write.
+      # Until then `regent adopt --undo` restores the directory's original state.
       """;
 
   private final Path file;

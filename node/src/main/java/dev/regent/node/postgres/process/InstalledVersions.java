@@ -92,7 +92,7 @@ public final class InstalledVersions {
     Path folder = last == 0 ? configured : folder(last).orElse(configured);
     if (!folder.equals(announced)) {
       announced = folder;
-      LOG.info("{} is a database of PostgreSQL {}, which runs it from {}", data, last, folder);
+      LOG.info("{} is a PostgreSQL {} database: using the programs in {}", data, last, folder);
     }
     return folder;
   }

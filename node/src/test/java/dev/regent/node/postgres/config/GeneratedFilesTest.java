@@ -329,7 +329,9 @@ class GeneratedFilesTest {
   @Test
   void longArchiveCommandGetsOnlyTheWrapperThatFitsOnVersion15() {
     assertThat(archiving(15, 200)).contains("regent_fetch", "regent.archive-error");
-    assertThat(archiving(15, 450)).contains("regent_fetch").doesNotContain("regent.archive-error");
+    assertThat(archiving(15, 450))
+        .contains("regent_fetch", "x %p ) || ")
+        .doesNotContain("regent.archive-error");
     assertThat(archiving(15, 700)).contains("regent.archive-error").doesNotContain("regent_fetch");
     assertThat(archiving(15, 950)).doesNotContain("regent_fetch", "regent.archive-error");
     assertThat(archiving(16, 950)).contains("regent_fetch", "regent.archive-error");

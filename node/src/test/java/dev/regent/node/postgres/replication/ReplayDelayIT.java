@@ -13,7 +13,6 @@ import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.NeedsPostgres;
-import dev.regent.testing.Slow;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a standby in another site that replays WAL with a delay of one hour. */
 @NeedsPostgres
-@Slow
 class ReplayDelayIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

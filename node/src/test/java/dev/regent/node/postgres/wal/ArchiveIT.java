@@ -38,7 +38,7 @@ class ArchiveIT {
 
   @TempDir Path folder;
 
-  /** Uses the simple archive_command from PostgreSQL's manual, which refuses existing files. */
+  /** The archive_command refuses existing files. It renames its copy, so a kill leaves no part. */
   private TestMember member(String name) throws Exception {
     return TestMember.member(
         name,
@@ -51,9 +51,10 @@ class ArchiveIT {
             "archive_mode",
             "on",
             "archive_command",
-            "test -e %1$s/open && test ! -e %1$s/%%f && cp %%p %1$s/%%f".formatted(folder),
+            "d=%s; f=%%f; test -e $d/open && test ! -e $d/$f && cp %%p $d/.$f && mv $d/.$f $d/$f"
+                .formatted(folder),
             "restore_command",
-            "while test -e %1$s/held; do touch %1$s/asked; sleep 0.1; done; cp %1$s/%%f %%p"
+            "d=%s; while test -e $d/held; do touch $d/asked; sleep 0.1; done; cp $d/%%f %%p"
                 .formatted(folder)));
   }
 
