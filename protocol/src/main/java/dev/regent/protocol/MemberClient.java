@@ -111,7 +111,7 @@ public final class MemberClient<T> {
 
   private static String describe(IOException failure) {
     return switch (failure) {
-      case ConnectException refused -> "connection refused, its node does not run";
+      case ConnectException refused -> "connection refused: Regent is not running there";
       case SocketTimeoutException late -> "no answer in time";
       default -> String.valueOf(failure.getMessage());
     };

@@ -235,7 +235,7 @@ public final class PromoteCommand extends ResultCommand {
     if (json) {
       print(Json.line(new Promoted(name, serves, loss)));
     }
-    loss.ifPresent(it -> say("%s has replayed all WAL within reach: %s".formatted(name, it)));
+    loss.ifPresent(it -> say("%s has replayed all available WAL: %s".formatted(name, it)));
     say(
         serves
             ? "%s is now primary and accepts clients".formatted(name)

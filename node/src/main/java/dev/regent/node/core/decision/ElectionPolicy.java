@@ -110,7 +110,7 @@ final class ElectionPolicy {
             .orElseThrow(() -> new IllegalStateException("a candidate without a cluster state"));
     if (!StandbyPolicy.mayBeCandidate(base, bound, context)) {
       context.log(
-          "elected for epoch %s, but not promoted: this copy is not in sync in cluster state %s",
+          "elected for epoch %s, but not promoted: this standby is not in sync in cluster state %s",
           voteRound.epoch(), bound.version());
       return backOff(base, context.rules().lease(), context);
     }

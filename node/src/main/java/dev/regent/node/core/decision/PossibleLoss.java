@@ -72,7 +72,7 @@ public final class PossibleLoss {
             .orElse(
                 "its WAL ends at %s; any later commits are lost"
                     .formatted(facts.data().position()));
-    context.warn("this member has replayed all WAL within reach: %s", loss);
+    context.warn("this member has replayed all available WAL: %s", loss);
     forced.ifPresent(it -> context.recordForcedPromotion(it.withLoss(loss)));
   }
 

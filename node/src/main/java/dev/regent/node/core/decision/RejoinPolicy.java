@@ -281,7 +281,7 @@ final class RejoinPolicy {
           when phase.step() == RejoinStep.REWINDING && operation == Operation.REWIND -> {
         Facts facts = context.facts();
         if (facts.copy().isPresent() && !facts.data().rejoinAttempts().areRewindsUsedUp()) {
-          context.warn("the copy could not be rewound yet, trying again: %s", reason);
+          context.warn("pg_rewind failed, trying again: %s", reason);
           yield retryLater(context);
         }
         context.warn("rewind failed, cloning instead: %s", reason);

@@ -46,7 +46,7 @@ class DoctorCommandTest {
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.out())
         .contains(
-            "a: does not answer the doctor: connection refused, its node does not run [MEMBER_UNREACHABLE]\n")
+            "a: does not answer the doctor: connection refused: Regent is not running there [MEMBER_UNREACHABLE]\n")
         .contains("p, s: archiving fails [ARCHIVING_FAILED]\n    -> see archive_command\n")
         .endsWith("Found 2 problems. Run regent explain CODE for details.\n");
   }

@@ -74,6 +74,6 @@ class RestartTest {
         .containsExactly(
             new Effect.Reply(
                 7,
-                new Answer.Declined("pg-master is the primary: a switchover restarts it", false)));
+                new Answer.Declined("pg-master is the primary: run regent switchover to restart it", false)));
   }
 }
