@@ -117,7 +117,7 @@ public final class Follower {
   private Optional<String> checkLogins() throws IOException {
     Optional<Endpoint> server = primary;
     return server.isEmpty()
-        ? Optional.of("it is still starting")
+        ? Optional.of("the pooler is still starting")
         : new LoginCheck(settings, files.effective(), files.readPasswords(), server.get()).run();
   }
 

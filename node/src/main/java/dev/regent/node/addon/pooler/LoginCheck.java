@@ -37,7 +37,7 @@ record LoginCheck(
   /** Returns the first problem, or empty if every role that can be tested gets through. */
   Optional<String> run() {
     if (passwords.isEmpty()) {
-      return Optional.of("it has no password files");
+      return Optional.of("the pooler has no password files");
     }
     List<Map<String, String>> pools;
     try (Console console = Console.open(settings.socket(), TIMEOUT)) {

@@ -74,8 +74,11 @@ public final class ReinitCommand extends ResultCommand {
     OperatorCommand command = new OperatorCommand.Reinitialize(Usage.member(spec, name), force);
     NodeSettings settings = settingsIgnoringErrors();
     LocalNodeClient node = new LocalNodeClient(settings);
-    Optional<String> before =
-        node.status().flatMap(told -> told.member(name)).map(row -> row.copy().orElse(""));
+    Optional<ClusterStatus> status = node.status();
+    if (status.isEmpty()) {
+      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+    }
+    Optional<String> before = status.get().member(name).map(row -> row.copy().orElse(""));
     if (before.isEmpty()) {
       return notDone("%s is not a member: regent status lists the members".formatted(name));
     }

@@ -196,7 +196,8 @@ final class CommandPolicy {
   /** Restarts a standby, unless it may be needed for a failover. */
   private static Phase restart(Phase phase, long replyId, DecisionContext context) {
     if (phase instanceof Phase.Writable) {
-      String reason = "%s is the primary: run regent switchover to restart it".formatted(context.me());
+      String reason =
+          "%s is the primary: run regent switchover to restart it".formatted(context.me());
       return context.decline(replyId, reason, false).to(phase);
     }
     if (context.facts().paused()) {

@@ -74,6 +74,7 @@ class RestartTest {
         .containsExactly(
             new Effect.Reply(
                 7,
-                new Answer.Declined("pg-master is the primary: run regent switchover to restart it", false)));
+                new Answer.Declined(
+                    "pg-master is the primary: run regent switchover to restart it", false)));
   }
 }

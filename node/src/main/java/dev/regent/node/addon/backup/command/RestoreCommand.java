@@ -188,7 +188,8 @@ public final class RestoreCommand extends RepositoryCommand {
       print(Json.line(new Removed(chosen.stream().map(Path::toString).toList())));
     }
     return chosen.isEmpty()
-        ? notDone("this member has no such copy: run the command where you used --keep")
+        ? notDone(
+            "this member has no matching database from --keep: run the command where you used --keep")
         : ExitStatus.OK;
   }
 

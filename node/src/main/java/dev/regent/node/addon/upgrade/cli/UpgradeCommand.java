@@ -251,7 +251,9 @@ public final class UpgradeCommand extends ResultCommand {
               return ExitStatus.OK;
             })
         .orElseGet(
-            () -> notDone("accepted, but no primary serves clients: run regent status to see why"));
+            () ->
+                notDone(
+                    "the command was accepted, but no primary serves clients: run regent status to see why"));
   }
 
   /** Returns the members that keep the data from before the upgrade. */

@@ -66,7 +66,7 @@ public record RollbackReport(
     Optional<DatabaseSystem> former = state.flatMap(ClusterState::formerSystem);
     Optional<Copy> recorded = former.flatMap(system -> system.inSync().copyOf(me));
     if (recorded.isEmpty()) {
-      return impossible("its cluster state does not list a copy from before an upgrade");
+      return impossible("the cluster state lists no data from before the upgrade for this member");
     }
     try {
       return new RollbackReport(

@@ -21,7 +21,8 @@ final class UpgradeWarnings {
               ProblemCode.UPGRADE_NEEDS_BACKUP,
               "backups and archived WAL from before the upgrade can restore only PostgreSQL %d"
                   .formatted(from),
-              "after the upgrade, archive to a new location (with pgBackRest, run"
+              "with regent.backup.repository, Regent takes a new full backup. With your own"
+                  + " archive_command, archive to a new location after the upgrade (with pgBackRest, run"
                   + " stanza-upgrade), and take a full backup"));
     }
     if (RemainingWork.changesSearch(from, to)) {
