@@ -28,9 +28,7 @@ public final class Main {
             .execute(arguments));
   }
 
-  /**
-   * Returns the optional features (add-ons). This is the only class that lists them.
-   */
+  /** Returns the optional features (add-ons). This is the only class that lists them. */
   public static List<AddOn> addOns() {
     return List.of(
         new UpgradeAddOn(), new BackupAddOn(), new PoolerAddOn(), new FleetAddOn(Main::addOns));

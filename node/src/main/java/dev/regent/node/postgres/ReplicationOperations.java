@@ -215,8 +215,8 @@ final class ReplicationOperations {
   }
 
   /**
-   * Reads the state of replication. If there is a new logical subscription, its
-   * {@code synchronous_commit} is checked at once. The subscription must not confirm changes to its
+   * Reads the state of replication. If there is a new logical subscription, its {@code
+   * synchronous_commit} is checked at once. The subscription must not confirm changes to its
    * publisher before a standby has those changes.
    */
   private ReplicationView readReplication() throws Exception {

@@ -75,9 +75,7 @@ public record ClusterStatus(
     }
   }
 
-  /**
-   * A data directory, identified by its member and its copy id.
-   */
+  /** A data directory, identified by its member and its copy id. */
   public record CopyRow(String member, String copy) {}
 
   /**

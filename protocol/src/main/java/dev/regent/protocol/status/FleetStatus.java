@@ -142,9 +142,7 @@ public record FleetStatus(List<Line> clusters, Optional<String> warning, Optiona
       code = code == null ? Optional.empty() : code;
     }
 
-    /**
-     * Whether the arbiter can tell if the cluster has a primary or not.
-     */
+    /** Whether the arbiter can tell if the cluster has a primary or not. */
     public boolean known() {
       return commitsTone != Tone.UNKNOWN;
     }

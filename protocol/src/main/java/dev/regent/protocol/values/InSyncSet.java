@@ -48,9 +48,7 @@ public record InSyncSet(List<Copy> copies, int acks) {
     return copies.stream().filter(copy -> copy.member().equals(member)).findFirst();
   }
 
-  /**
-   * Adds a copy. The number of confirmations is {@code wishedAcks}, limited as in {@code of}.
-   */
+  /** Adds a copy. The number of confirmations is {@code wishedAcks}, limited as in {@code of}. */
   public InSyncSet with(Copy copy, int wishedAcks) {
     return of(Stream.concat(copies.stream(), Stream.of(copy)).toList(), wishedAcks);
   }

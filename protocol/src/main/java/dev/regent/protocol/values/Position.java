@@ -1,12 +1,8 @@
 package dev.regent.protocol.values;
 
-/**
- * The end of the WAL in a data directory. Positions are compared by timeline, then by LSN.
- */
+/** The end of the WAL in a data directory. Positions are compared by timeline, then by LSN. */
 public record Position(int timeline, Lsn lsn) implements Comparable<Position> {
-  /**
-   * The position of a data directory without WAL.
-   */
+  /** The position of a data directory without WAL. */
   public static final Position NONE = new Position(0, Lsn.ZERO);
 
   /** Whether this position is strictly after the other. */

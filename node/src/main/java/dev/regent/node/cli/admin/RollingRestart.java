@@ -27,9 +27,7 @@ import java.util.function.Consumer;
  * </ol>
  */
 final class RollingRestart {
-  /**
-   * How long a command is sent again while it is rejected for a temporary reason.
-   */
+  /** How long a command is sent again while it is rejected for a temporary reason. */
   static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
   private final LocalNodeClient node;

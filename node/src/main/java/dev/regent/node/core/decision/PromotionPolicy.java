@@ -61,9 +61,7 @@ final class PromotionPolicy {
       return DemotionPolicy.stop(true, context);
     }
     // S3: a member whose PostgreSQL hangs must not stay primary for ever.
-    boolean serverIsNeeded =
-        phase.step().compareTo(PromotionStep.SETTING_SYNC_STANDBYS)
-            >= 0;
+    boolean serverIsNeeded = phase.step().compareTo(PromotionStep.SETTING_SYNC_STANDBYS) >= 0;
     if (serverIsNeeded && context.facts().health().isFatalAfter(TIMEOUT)) {
       context.warn(
           "PostgreSQL does not answer during its promotion, killing it: %s",

@@ -88,9 +88,7 @@ final class StartPolicy {
       return context.log("arbiter is ready to vote").to(new Arbiter(context.now(), true));
     }
     // A removed member waits until it is added again.
-    return facts.data().directory().isEmpty()
-            || MembershipPolicy.isRemovalComplete(
-                context)
+    return facts.data().directory().isEmpty() || MembershipPolicy.isRemovalComplete(context)
         ? phase
         : joinOrCreate(phase, facts.data().directory().get(), context);
   }

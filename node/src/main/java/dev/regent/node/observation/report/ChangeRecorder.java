@@ -65,9 +65,7 @@ public final class ChangeRecorder {
 
   private long undone;
 
-  /**
-   * Whether the last rejoin was a rollback to the data from before an upgrade or a restore.
-   */
+  /** Whether the last rejoin was a rollback to the data from before an upgrade or a restore. */
   private boolean back;
 
   public ChangeRecorder(Rules rules) {

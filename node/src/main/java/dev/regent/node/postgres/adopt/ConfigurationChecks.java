@@ -152,9 +152,9 @@ final class ConfigurationChecks {
   }
 
   /**
-   * Reports preload libraries that are not installed. Also removes those libraries from
-   * {@code staying}, which holds the settings that the adoption keeps. Otherwise the trial start
-   * with these settings would fail on the missing library, and could not test the other settings.
+   * Reports preload libraries that are not installed. Also removes those libraries from {@code
+   * staying}, which holds the settings that the adoption keeps. Otherwise the trial start with
+   * these settings would fail on the missing library, and could not test the other settings.
    */
   private void ofLibraries(OfflineSettings files, Map<String, String> staying, SystemChecks system)
       throws IOException, InterruptedException {

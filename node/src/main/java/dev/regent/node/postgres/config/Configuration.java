@@ -196,9 +196,9 @@ public final class Configuration {
    *
    * @param limits the minimum values of {@code max_connections} and the related settings for a hot
    *     standby, from {@code pg_control}
-   * @param lowerLimits whether the server uses the configured values even if they are below
-   *     {@code limits}. The server then runs without hot standby, and accepts no connections until
-   *     it is promoted
+   * @param lowerLimits whether the server uses the configured values even if they are below {@code
+   *     limits}. The server then runs without hot standby, and accepts no connections until it is
+   *     promoted
    */
   public void generate(
       Path directory, int majorVersion, Map<String, Integer> limits, boolean lowerLimits)
@@ -352,10 +352,9 @@ public final class Configuration {
   }
 
   /**
-   * Whether this standby should synchronize failover slots. Synchronization needs
-   * {@code hot_standby_feedback}, which holds back vacuum on the primary. So with {@code wal_level
-   * = replica} (PostgreSQL 19 and later), synchronization is enabled only while failover slots
-   * exist.
+   * Whether this standby should synchronize failover slots. Synchronization needs {@code
+   * hot_standby_feedback}, which holds back vacuum on the primary. So with {@code wal_level =
+   * replica} (PostgreSQL 19 and later), synchronization is enabled only while failover slots exist.
    */
   public boolean synchronizesSlots(boolean slotsExist) {
     return (copiesSlots || (decodesOnDemand && slotsExist))

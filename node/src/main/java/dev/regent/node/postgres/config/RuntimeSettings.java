@@ -76,9 +76,8 @@ public record RuntimeSettings(
    * the case only while logical decoding is possible, because PostgreSQL would not start with slot
    * synchronization otherwise.
    *
-   * <p>A delayed standby synchronizes no slots, because synchronization needs
-   * {@code hot_standby_feedback}. That feedback would hold back vacuum on the primary for the whole
-   * delay.
+   * <p>A delayed standby synchronizes no slots, because synchronization needs {@code
+   * hot_standby_feedback}. That feedback would hold back vacuum on the primary for the whole delay.
    */
   String render() {
     return HEADER

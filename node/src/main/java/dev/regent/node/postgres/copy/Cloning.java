@@ -179,8 +179,8 @@ public final class Cloning {
   /**
    * Fails early if {@link #checkEnd} would reject the clone, possibly hours later. A backup of a
    * standby begins at the standby's last restartpoint, which must be on the timeline that the
-   * standby is replaying. If the restartpoint is on an older timeline, this method runs
-   * {@code CHECKPOINT} on the standby, and fails if that does not help.
+   * standby is replaying. If the restartpoint is on an older timeline, this method runs {@code
+   * CHECKPOINT} on the standby, and fails if that does not help.
    */
   private void checkBeginning(Session session, Upstream source) throws SQLException, IOException {
     if (!session.inRecovery()) {

@@ -18,14 +18,14 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads {@code global/pg_control} without {@code pg_controldata}, which not every installation has.
- * The layout is that of {@code ControlFileData} in PostgreSQL's
- * {@code src/include/catalog/pg_control.h}, REL_13_STABLE to REL_19_STABLE, with 8-byte alignment.
+ * The layout is that of {@code ControlFileData} in PostgreSQL's {@code
+ * src/include/catalog/pg_control.h}, REL_13_STABLE to REL_19_STABLE, with 8-byte alignment.
  * PostgreSQL 17 added a field in former padding, 18 added one before the checksum, and 19 made the
  * checkpoint longer and added a field before the WAL sizes.
  *
  * @param checkpoint the position of the latest checkpoint record
- * @param minimumRecoveryEnd the position that a standby has certainly replayed;
- *     {@link Position#NONE} on a primary
+ * @param minimumRecoveryEnd the position that a standby has certainly replayed; {@link
+ *     Position#NONE} on a primary
  * @param blockSize the WAL block size in bytes
  * @param segmentSize the WAL segment size in bytes
  * @param limits the minimum values of settings for a start in recovery

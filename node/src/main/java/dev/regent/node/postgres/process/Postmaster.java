@@ -134,8 +134,8 @@ public final class Postmaster {
   }
 
   /**
-   * Promotes the server like {@code pg_promote}, but without a session: it creates the file
-   * {@code promote} and sends SIGUSR1.
+   * Promotes the server like {@code pg_promote}, but without a session: it creates the file {@code
+   * promote} and sends SIGUSR1.
    *
    * <p>The file cannot promote a later server by accident. No server can start during this call,
    * and PostgreSQL deletes a leftover file when it starts.

@@ -113,10 +113,10 @@ final class SlotSynchronization {
   }
 
   /**
-   * Stops the slot synchronization worker, and synchronizes the slots with
-   * {@code pg_sync_replication_slots()}. Waiting for a new worker would be slower, because
-   * PostgreSQL restarts the worker at most every 10 seconds. If a new worker starts first, the
-   * function call fails. That is harmless, because the new worker then synchronizes the slots.
+   * Stops the slot synchronization worker, and synchronizes the slots with {@code
+   * pg_sync_replication_slots()}. Waiting for a new worker would be slower, because PostgreSQL
+   * restarts the worker at most every 10 seconds. If a new worker starts first, the function call
+   * fails. That is harmless, because the new worker then synchronizes the slots.
    */
   private static void synchronize(Session local, List<String> names) throws Exception {
     String reason = "PostgreSQL's log says why";

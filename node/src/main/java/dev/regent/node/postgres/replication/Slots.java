@@ -73,10 +73,10 @@ public final class Slots {
       "slot_name like 'regent\\_%' and slot_type = 'physical' and not temporary and not active";
 
   /**
-   * Matches the slots on a standby that hold back vacuum. A former primary's slots keep the
-   * {@code xmin} of the last hot standby feedback that they received. Once that server is a
-   * standby, it keeps reporting the old {@code xmin} to the new primary, whose vacuum then cannot
-   * remove dead rows.
+   * Matches the slots on a standby that hold back vacuum. A former primary's slots keep the {@code
+   * xmin} of the last hot standby feedback that they received. Once that server is a standby, it
+   * keeps reporting the old {@code xmin} to the new primary, whose vacuum then cannot remove dead
+   * rows.
    *
    * <p>Advancing a slot does not clear its {@code xmin}, so the slot is dropped and created again.
    * The new slot keeps no WAL from before the last restartpoint, but a lagging member may still
@@ -258,8 +258,8 @@ public final class Slots {
   }
 
   /**
-   * Creates this member's slot on the primary. Uses the replication protocol, which the role
-   * {@code replicator} is allowed to use.
+   * Creates this member's slot on the primary. Uses the replication protocol, which the role {@code
+   * replicator} is allowed to use.
    *
    * @param timelines this member's timeline history files. This method adds an empty file for each
    *     timeline number that the primary's history skips, so that PostgreSQL does not request each

@@ -60,10 +60,10 @@ public final class SupervisorRole {
       "select from pg_database where datname = 'postgres' and datallowconn";
 
   /**
-   * Terminates this node's idle sessions that use a fallback role or database, once the role
-   * {@code regent} or the database {@code postgres} is available again. A session with a fallback
-   * role would lose its privileges if that role were dropped. A session in a fallback database
-   * would prevent that database from being dropped.
+   * Terminates this node's idle sessions that use a fallback role or database, once the role {@code
+   * regent} or the database {@code postgres} is available again. A session with a fallback role
+   * would lose its privileges if that role were dropped. A session in a fallback database would
+   * prevent that database from being dropped.
    */
   private static final String MOVE =
       "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '%s'"

@@ -78,8 +78,8 @@ public final class ArchiveStatus {
    * <p>PostgreSQL archives history files before any segment, so a large number of history files
    * would delay the segments. The empty file of a reserved timeline number is therefore skipped in
    * two cases. The first is that this member has already archived the file. The second is that an
-   * earlier promotion reserved the number, and the file is not among the newest
-   * {@code MAX_PLACEHOLDERS} history files.
+   * earlier promotion reserved the number, and the file is not among the newest {@code
+   * MAX_PLACEHOLDERS} history files.
    */
   private void renewHistories(List<String> names, @Nullable Integer archived) throws IOException {
     String last = archived == null ? "" : Timelines.nameOf(archived);

@@ -100,9 +100,7 @@ public final class MembershipPolicy {
       return Optional.of(
           "%s is a member with another role: remove it first".formatted(configured.name()));
     }
-    if (before
-        .filter(it -> !it.hasSameAddress(configured))
-        .isPresent()) {
+    if (before.filter(it -> !it.hasSameAddress(configured)).isPresent()) {
       // The address cannot change in place, because two nodes could then vote under one name.
       return Optional.of(
           "%s is a member at another address: remove it first".formatted(configured.name()));

@@ -208,9 +208,7 @@ public sealed interface Effect {
   /** Replaces the data directory by the restored one. */
   record UseRestored() implements ToRejoin {}
 
-  /**
-   * Switches back to the data directory that was kept from before an upgrade or a restore.
-   */
+  /** Switches back to the data directory that was kept from before an upgrade or a restore. */
   record UseFormer() implements ToRejoin {}
 
   /**
@@ -220,9 +218,7 @@ public sealed interface Effect {
    */
   record CheckForWrites(long replyId) implements ToRejoin {}
 
-  /**
-   * Deletes the data directory that was kept from before an upgrade or a restore.
-   */
+  /** Deletes the data directory that was kept from before an upgrade or a restore. */
   record DropFormer() implements ToRejoin {}
 
   /**

@@ -582,9 +582,7 @@ public sealed interface Phase {
 
   /** Why PostgreSQL is being killed. */
   enum DemotionReason {
-    /**
-     * Another primary was elected (S12), or this member has already resigned.
-     */
+    /** Another primary was elected (S12), or this member has already resigned. */
     REPLACED,
     /** PostgreSQL crashed, or its probes failed (S3). */
     CRASHED,
