@@ -74,10 +74,13 @@ x-data-environment: &data-environment
   PGBACKREST_REPO1_S3_KEY_SECRET:
   # The official PostgreSQL image's variables for a new cluster.
   POSTGRES_USER:
+  POSTGRES_USER_FILE:
   POSTGRES_PASSWORD:
   POSTGRES_PASSWORD_FILE:
   POSTGRES_DB:
+  POSTGRES_DB_FILE:
   POSTGRES_INITDB_ARGS:
+  POSTGRES_INITDB_ARGS_FILE:
   TZ:
 
 # Mount the folder instead of application.conf itself. Many editors save by replacing the file, and a mounted file would
@@ -103,7 +106,7 @@ services:
       network: host
       secrets: [extra_ca]
     command: [secrets]
-    environment: [POSTGRES_USER, POSTGRES_PASSWORD]
+    environment: [POSTGRES_USER, POSTGRES_USER_FILE, POSTGRES_PASSWORD]
     restart: "no"
     network_mode: none
     cap_drop: [ALL]

@@ -24,7 +24,8 @@ services:
     # Shared memory for PostgreSQL's parallel workers.
     shm_size: 256m
     # The official image's variables for a new cluster are passed through if they are set.
-    environment: [POSTGRES_USER, POSTGRES_PASSWORD, POSTGRES_PASSWORD_FILE, POSTGRES_DB, POSTGRES_INITDB_ARGS, TZ]
+    environment: [POSTGRES_USER, POSTGRES_USER_FILE, POSTGRES_PASSWORD, POSTGRES_PASSWORD_FILE, POSTGRES_DB, POSTGRES_DB_FILE,
+      POSTGRES_INITDB_ARGS, POSTGRES_INITDB_ARGS_FILE, TZ]
     tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
     volumes:
       - data:/var/lib/regent
@@ -50,7 +51,7 @@ services:
     working_dir: /root
     entrypoint: [tini, --, regent, setup]
     # The keys for `--backup s3://…` and the official image's superuser, which are passed through if they are set.
-    environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, POSTGRES_USER, POSTGRES_PASSWORD]
+    environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, POSTGRES_USER, POSTGRES_USER_FILE, POSTGRES_PASSWORD]
     volumes: [".:/root", "data:/var/lib/regent", "${REGENT_CONFIGURATION:-/etc/regent}:/etc/regent"]
 
 volumes:

@@ -4,6 +4,7 @@ import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.RuntimeSettings;
+import dev.regent.node.postgres.config.ScriptEdits;
 import dev.regent.node.postgres.copy.RestoreSwitch;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
@@ -77,6 +78,7 @@ final class Bootstrap {
     }
     ImageUser user = new ImageUser(variables);
     variables.unsupported().forEach(LOG::warn);
+    variables.overriddenArguments().forEach(LOG::warn);
     folder.side.clearInitdb();
     Path side = folder.side.initdb;
     int majorVersion = folder.binariesMajorVersion();
@@ -88,7 +90,9 @@ final class Bootstrap {
     configuration.generate(side, majorVersion, Map.of());
     rolesAndDatabases.fresh(side, majorVersion);
     user.create(new SingleUser(commands), side);
+    ScriptEdits edits = new ScriptEdits(side);
     new InitScripts(commands, scripts).run(side, variables);
+    edits.warnings().forEach(LOG::warn);
     new CopyFile(me, side).write(CopyFile.fresh(me));
     ControlFile.of(side); // Validate pg_control before moving the directory into place.
     folder.side.adoptInitdb();

@@ -39,6 +39,7 @@ final class Diagnostics {
           }
           all.addAll(components.damagedFiles.caveats(components.sessions));
           all.addAll(components.caveats.now());
+          all.addAll(components.mainFile.caveats());
           all.addAll(components.archiveCheck.caveats());
           all.addAll(components.missingLocales.caveats());
           return all;

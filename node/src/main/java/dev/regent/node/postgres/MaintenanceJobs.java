@@ -29,6 +29,7 @@ final class MaintenanceJobs {
         new ArrayList<>(
             List.of(
                 Job.of("reloading the TLS certificate", components.certificate::keep),
+                Job.of("checking postgresql.conf", () -> overrideEdits(components)),
                 session,
                 // The role is repaired early, because later jobs open new sessions with it.
                 Job.of("checking the role regent", components.supervisor::keep, session),
@@ -42,6 +43,10 @@ final class MaintenanceJobs {
                     () -> upstream.get().ifPresent(components.slotCopies::dropObstructing),
                     session),
                 Job.of("recording the logical slots", components.slotRecord::update, session),
+                Job.of(
+                    "clearing the xmin of abandoned slots",
+                    components.abandonedSlots::clearXmin,
+                    session),
                 Job.of("recording the last backup", components.lastBackup::keep, session),
                 Job.of("checking subscriptions", components.subscriptions::keep, session),
                 Job.of(
@@ -59,6 +64,16 @@ final class MaintenanceJobs {
             () -> deleteReplacedInBackground(components.folder.side),
             session));
     return new Maintenance(jobs, JOB_DEADLINE, components.postmaster::runs, LOG::warn);
+  }
+
+  /** The operator may have reloaded the server after an edit, so the edit may be in effect. */
+  private static void overrideEdits(PostgresComponents components) throws Exception {
+    if (components.mainFile.restorePrecedenceIfPresent()) {
+      LOG.warn(
+          "postgresql.conf or postgresql.auto.conf was edited, so Regent has restored its own"
+              + " settings: use regent.postgres.settings instead");
+      components.postmaster.reload();
+    }
   }
 
   private static void usePrimaryRetryInterval(PostgresComponents components) throws Exception {

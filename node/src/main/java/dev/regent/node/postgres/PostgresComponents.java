@@ -13,6 +13,7 @@ import dev.regent.node.postgres.catalog.MissingLocales;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.postgres.config.MainFile;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.copy.BaseBackup;
 import dev.regent.node.postgres.copy.Cloning;
@@ -36,6 +37,7 @@ import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessWatch;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.process.SingleUser;
+import dev.regent.node.postgres.replication.AbandonedSlots;
 import dev.regent.node.postgres.replication.ArchiveCheck;
 import dev.regent.node.postgres.replication.FailoverSlots;
 import dev.regent.node.postgres.replication.Impostors;
@@ -97,6 +99,7 @@ final class PostgresComponents {
   final Inspection inspection;
   final DiskSpace diskSpace;
   final Postmaster postmaster;
+  final MainFile mainFile;
   final InternalWriters internalWriters;
   final OwnCertificate certificate;
   final StartupCleanup startupCleanup;
@@ -122,6 +125,7 @@ final class PostgresComponents {
   final StreamCheck streamCheck;
   final SynchronousStandbys synchronousStandbys;
   final Slots slots;
+  final AbandonedSlots abandonedSlots;
   final SlotCopies slotCopies;
   final SlotRecord slotRecord;
   final FailoverSlots failoverSlots;
@@ -166,6 +170,8 @@ final class PostgresComponents {
     inspection = new Inspection(folder);
     diskSpace = new DiskSpace(data);
     postmaster = new Postmaster(data, commands);
+    mainFile = new MainFile(data);
+    postmaster.beforeReload(mainFile::restorePrecedenceIfPresent);
     certificate = new OwnCertificate(configuration::settings, postmaster);
     startupCleanup = new StartupCleanup(folder, postmaster);
     ServerSocketFolder sockets = new ServerSocketFolder(data, settings.port());
@@ -177,6 +183,7 @@ final class PostgresComponents {
     supervisor = new SupervisorRole(sessions, maintenanceSession);
     slots = new Slots(me, peers.stream().map(Upstream::member).toList(), sessions);
     slotCopies = new SlotCopies(sessions);
+    abandonedSlots = new AbandonedSlots(sessions, maintenanceSession);
     RolesAndDatabases rolesAndDatabases = new RolesAndDatabases(secrets, new SingleUser(commands));
 
     memberRoles =

@@ -166,7 +166,8 @@ final class ReplicationOperations {
           ReplicationView.Remote remote = components.walReceiver.state(seen, from);
           components.streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
           components.failoverSlots.poll(from, this::correctUpstream);
-          components.replayConflicts.seen(seen);
+          components.replayConflicts.seen(
+              seen, components.configuration.settings().remote().readsArchive());
           if (from.isPresent() && seen.inRecovery()) {
             holdBack(from.get());
           }

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigUtil;
+import dev.regent.node.settings.syntax.SingleQuotes;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -21,9 +23,21 @@ final class ConfigurationText {
       Pattern.compile("[=:]\\s*(\\d+),(\\d+\\s*[a-zA-Z]*)");
   private static final Pattern TYPOGRAPHIC = Pattern.compile("[“”„‟‘’‚‛«»]");
 
-  /** A single-quoted value with a character that HOCON reserves outside of double quotes. */
   private static final Pattern SINGLE_QUOTED =
-      Pattern.compile("[=:]\\s*'([^'\"]*[,$\\[\\]{}#:=+^?!@*&\\\\][^'\"]*)'");
+      Pattern.compile("[=:]\\s*(" + SingleQuotes.VALUE + ")");
+
+  /** The characters that HOCON reserves outside of double quotes. */
+  private static final Pattern RESERVED = Pattern.compile("[\",$\\[\\]{}#:=+^?!@*&\\\\]");
+
+  /** Matches a line whose only value is a comma-separated list without quotes or brackets. */
+  private static final Pattern BARE_LIST =
+      Pattern.compile(
+          "([^=:#]*)[=:]\\s*(%1$s(?:\\s*,\\s*%1$s)+)[\\s}]*(?:#.*)?"
+              .formatted("(?:\"[^\"]*\"|[^\\s,=\\[\\]{}#\"]++)"));
+
+  /** Matches the keys whose values are HOCON lists rather than strings. */
+  private static final Pattern LIST_KEY =
+      Pattern.compile("\\b(clients|hba|ident|former-operators)\\s*$");
 
   private static final Pattern KEY = Pattern.compile("Key '\"?(.+?)\"?' may not be followed");
 
@@ -78,23 +92,38 @@ final class ConfigurationText {
   Optional<String> errorMessage(ConfigException failure) {
     int number = lineOf(failure);
     String line = line(number);
-    Matcher comma = DECIMAL_COMMA.matcher(line);
-    Matcher single = SINGLE_QUOTED.matcher(line);
     if (NO_VALUE.matcher(line).matches()) {
       return Optional.of(
           "%s:%d: the value is missing: add one, or remove the line".formatted(name, number));
     }
-    String advice =
-        TYPOGRAPHIC.matcher(line).find()
-            ? "the line has typographic quotes: use straight double quotes"
-            : single.find()
-                ? "write \"%s\", in double quotes".formatted(single.group(1))
-                : comma.find()
-                    ? "write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2))
-                    : "";
-    return advice.isEmpty()
-        ? Optional.empty()
-        : Optional.of("%s:%d: %s".formatted(name, number, advice));
+    return correction(line).map(advice -> "%s:%d: %s".formatted(name, number, advice));
+  }
+
+  private static Optional<String> correction(String line) {
+    if (TYPOGRAPHIC.matcher(line).find()) {
+      return Optional.of("the line has typographic quotes: use straight double quotes");
+    }
+    Matcher single = SINGLE_QUOTED.matcher(line);
+    while (single.find()) {
+      if (RESERVED.matcher(single.group(1)).find()) {
+        return inDoubleQuotes(SingleQuotes.removed(single.group(1)));
+      }
+    }
+    Matcher list = BARE_LIST.matcher(line);
+    boolean isList = list.matches();
+    if (isList && LIST_KEY.matcher(list.group(1)).find()) {
+      return Optional.of("write the list in brackets, as [\"a\", \"b\"]");
+    }
+    Matcher comma = DECIMAL_COMMA.matcher(line);
+    if (comma.find()) {
+      return Optional.of(
+          "write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2)));
+    }
+    return isList ? inDoubleQuotes(list.group(2)) : Optional.empty();
+  }
+
+  private static Optional<String> inDoubleQuotes(String value) {
+    return Optional.of("write %s, in double quotes".formatted(ConfigUtil.quoteString(value)));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.regent.node.settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,19 +92,34 @@ public final class ImageVariables {
             .toList();
   }
 
+  /** Describes the arguments for initdb whose effect Regent's generated files override. */
+  public List<String> overriddenArguments() throws IOException {
+    List<String> arguments = initdbArguments();
+    List<String> warnings = new ArrayList<>();
+    if (arguments.stream().anyMatch(argument -> argument.matches("-c.*|--set(=.*)?"))) {
+      warnings.add(
+          "POSTGRES_INITDB_ARGS sets parameters with -c or --set. They have no effect if Regent"
+              + " sets them too: use regent.postgres.settings instead");
+    }
+    if (arguments.stream().anyMatch(argument -> argument.matches("-A.*|--auth.*"))) {
+      warnings.add(
+          "the authentication method in POSTGRES_INITDB_ARGS has no effect, because Regent"
+              + " generates pg_hba.conf: use regent.postgres.hba instead");
+    }
+    return warnings;
+  }
+
   /**
-   * The {@code pg_hba.conf} lines that admit {@code postgres} from these networks, as the official
-   * image does. There are none unless the operator has chosen a password for that role.
+   * Whether {@code postgres} may log in from other machines, as in the official image. It may if
+   * the operator has chosen a password for that role.
    */
-  List<String> superuserLines(List<String> networks) {
-    boolean hasPassword =
-        environment.containsKey(PASSWORD) || environment.containsKey(PASSWORD + FROM_FILE);
-    boolean isForSuperuser =
-        environment.getOrDefault(USER, SUPERUSER).equals(SUPERUSER)
-            && !environment.containsKey(USER + FROM_FILE);
-    return hasPassword && isForSuperuser
-        ? networks.stream().map("host all postgres %s scram-sha-256"::formatted).toList()
-        : List.of();
+  boolean admitSuperuser() {
+    try {
+      return (environment.containsKey(PASSWORD) || environment.containsKey(PASSWORD + FROM_FILE))
+          && user().equals(SUPERUSER);
+    } catch (IOException e) {
+      return false; // The password may belong to another role.
+    }
   }
 
   /** Reads a variable, or the file that its counterpart with the suffix {@code _FILE} names. */

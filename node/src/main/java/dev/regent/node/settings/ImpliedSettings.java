@@ -43,6 +43,7 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
     Map<String, String> all = new LinkedHashMap<>();
     if (!maxStandbyDelay.equals(SHORT_STANDBY_DELAY)) {
       all.put("max_standby_streaming_delay", maxStandbyDelay.toMillis() + "ms");
+      all.put("max_standby_archive_delay", maxStandbyDelay.toMillis() + "ms");
     }
     if (allowsLongQueries()) {
       // With hot_standby_feedback, vacuum on the primary keeps the rows that queries on the standby

@@ -27,6 +27,11 @@ import java.util.regex.Pattern;
 final class MisreadLines {
   private static final String PREFIX = "regent.";
 
+  private static final String DOUBLE_QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"";
+
+  /** Matches the quoted and unquoted parts of a value, up to a separator or a comment. */
+  private static final String PARTS = "(?:" + DOUBLE_QUOTED + "|(?!//)[^\",#{}\\[\\]])++";
+
   /** Top-level blocks that belong to libraries, or to the application.conf that we ship. */
   private static final Set<String> OTHER_BLOCKS =
       Set.of("pekko", "ssl-config", "config", "management-dispatcher", "shared", "compose");
@@ -119,7 +124,25 @@ final class MisreadLines {
         ? Optional.of(
             "the value is read as %s, because // starts a comment: write %s"
                 .formatted(text, ConfigUtil.quoteString(cut.group(1).strip())))
-        : Optional.empty();
+        : withoutInnerQuotes(text, assignment, line);
+  }
+
+  /** Checks for double quotes inside a value. HOCON joins the parts and removes those quotes. */
+  private static Optional<String> withoutInnerQuotes(String text, String assignment, String line) {
+    Matcher parts = Pattern.compile(assignment + "(" + PARTS + ")").matcher(line);
+    if (!parts.find() || line.contains("${") || parts.group(1).startsWith("\"\"\"")) {
+      return Optional.empty();
+    }
+    String written = parts.group(1).strip();
+    if (!written.contains("\"") || written.matches(DOUBLE_QUOTED)) {
+      return Optional.empty();
+    }
+    // In "cp "%p" x" the outer quotes enclose the value, whereas in "a b" "c" they enclose words.
+    boolean isEnclosed = written.matches(DOUBLE_QUOTED + "\\S.*\"");
+    String intended = isEnclosed ? written.substring(1, written.length() - 1) : written;
+    return Optional.of(
+        "the value is read as %s, because double quotes inside a value are removed: write %s"
+            .formatted(text, ConfigUtil.quoteString(intended.replaceAll("\\\\([\"\\\\])", "$1"))));
   }
 
   /**

@@ -93,16 +93,27 @@ public record PostgresSettings(
    * @param lines the operator's own lines, which take precedence over the networks
    * @param maps the operator's lines of {@code pg_ident.conf}
    * @param certificate the certificate that clients see; empty for the member's certificate
+   * @param admitsSuperuser whether {@code postgres} may connect from the networks too
    */
   public record Clients(
       List<String> networks,
       List<String> lines,
       List<String> maps,
-      Optional<Certificate> certificate) {
+      Optional<Certificate> certificate,
+      boolean admitsSuperuser) {
     public Clients {
       networks = List.copyOf(networks);
       lines = List.copyOf(lines);
       maps = List.copyOf(maps);
+    }
+
+    /** Creates rules whose networks do not admit {@code postgres}. */
+    public Clients(
+        List<String> networks,
+        List<String> lines,
+        List<String> maps,
+        Optional<Certificate> certificate) {
+      this(networks, lines, maps, certificate, false);
     }
 
     /** Creates rules without user name maps, and with the member's certificate. */

@@ -11,7 +11,6 @@ import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.protocol.values.Member;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -307,9 +306,12 @@ final class SettingsDraft {
             IdentLine::isValid,
             "a list of pg_ident.conf lines is expected, each of the form MAP SYSTEM-USER ROLE,"
                 + " with a map name other than regent");
-    List<String> all = new ArrayList<>(lines);
-    all.addAll(new ImageVariables(System.getenv()).superuserLines(networks));
-    return new PostgresSettings.Clients(networks, all, maps, certificate(section));
+    return new PostgresSettings.Clients(
+        networks,
+        lines,
+        maps,
+        certificate(section),
+        new ImageVariables(System.getenv()).admitSuperuser());
   }
 
   private static Optional<PostgresSettings.Certificate> certificate(Section section) {

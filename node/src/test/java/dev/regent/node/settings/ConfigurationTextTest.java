@@ -62,6 +62,11 @@ class ConfigurationTextTest {
           regent { timing { lease = 1,5s } }                              | write 1.5s, with a decimal point
           regent.postgres.settings.work_mem =                             | the value is missing: add one, or remove the line
           regent.postgres.settings.search_path = 'a, b'                   | write "a, b", in double quotes
+          regent.postgres.settings.search_path = '"$user", public'        | write "\\"$user\\", public", in double quotes
+          regent.postgres.settings.search_path = "$user", public          | write "\\"$user\\", public", in double quotes
+          regent.postgres.settings.datestyle = iso, mdy                   | write "iso, mdy", in double quotes
+          regent.postgres.settings.archive_command = 'cp %p /a\\ b/%f'    | write "cp %p /a\\\\ b/%f", in double quotes
+          regent.management.former-operators = alice, bob                 | write the list in brackets, as ["a", "b"]
           regent.postgres.settings.search_path = “a, b”                   | the line has typographic quotes: use straight double quotes
           """)
   void whatTheParserStumblesOverIsNamed(String line, String mistake) throws Exception {

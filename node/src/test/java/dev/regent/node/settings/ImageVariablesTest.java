@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -42,15 +41,30 @@ class ImageVariablesTest {
 
   @Test
   void onlyAPasswordForPostgresAdmitsThatRoleFromOtherMachines() {
-    List<String> networks = List.of("10.0.0.0/8");
-
-    assertThat(new ImageVariables(Map.of("POSTGRES_PASSWORD", "x")).superuserLines(networks))
-        .containsExactly("host all postgres 10.0.0.0/8 scram-sha-256");
+    assertThat(new ImageVariables(Map.of("POSTGRES_PASSWORD", "x")).admitSuperuser()).isTrue();
     assertThat(
             new ImageVariables(Map.of("POSTGRES_PASSWORD", "x", "POSTGRES_USER", "shop"))
-                .superuserLines(networks))
-        .isEmpty();
-    assertThat(new ImageVariables(Map.of("POSTGRES_PASSWORD", "")).superuserLines(networks))
+                .admitSuperuser())
+        .isFalse();
+    assertThat(
+            new ImageVariables(Map.of("POSTGRES_PASSWORD", "x", "POSTGRES_USER_FILE", "/missing"))
+                .admitSuperuser())
+        .isFalse();
+    assertThat(new ImageVariables(Map.of("POSTGRES_PASSWORD", "")).admitSuperuser()).isFalse();
+  }
+
+  @Test
+  void argumentsThatRegentOverridesAreReported() throws Exception {
+    assertThat(
+            new ImageVariables(
+                    Map.of("POSTGRES_INITDB_ARGS", "-c shared_buffers=1GB --auth-host=md5"))
+                .overriddenArguments())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("regent.postgres.settings"),
+            second -> assertThat(second).contains("regent.postgres.hba"));
+    assertThat(
+            new ImageVariables(Map.of("POSTGRES_INITDB_ARGS", "--lc-collate=C -k"))
+                .overriddenArguments())
         .isEmpty();
   }
 }

@@ -24,7 +24,14 @@ class ImpliedSettingsTest {
     assertThat(implied.synchronousCommit("remote_apply")).isEqualTo("on");
     assertThat(implied.synchronousCommit("local")).isEqualTo("local");
     assertThat(implied.addedTo(Map.of()))
-        .isEqualTo(Map.of("max_standby_streaming_delay", "600000ms", "hot_standby_feedback", "on"));
+        .isEqualTo(
+            Map.of(
+                "max_standby_streaming_delay",
+                "600000ms",
+                "max_standby_archive_delay",
+                "600000ms",
+                "hot_standby_feedback",
+                "on"));
     assertThat(implied.addedTo(Map.of("Hot_Standby_Feedback", "off")))
         .doesNotContainKey("hot_standby_feedback");
   }

@@ -58,6 +58,9 @@ class MisreadLinesTest {
           regent.postgres.settings.log_line_prefix = '%m # %p '          | write "%m # %p "
           regent.postgres.settings.archive_command = 'cp %p /backup//%f' | write "cp %p /backup//%f"
           regent.postgres.settings.archive_command = 'cp %p "/a b/%f"'   | write "cp %p \\"/a b/%f\\""
+          regent.postgres.settings.archive_command = "cp "%p" "/a b/%f"" | write "cp \\"%p\\" \\"/a b/%f\\""
+          regent.postgres.settings.archive_command = cp %p "/a b/%f" # x | write "cp %p \\"/a b/%f\\""
+          regent.hooks { failover = "/my tools/page" "on call" }         | write "\\"/my tools/page\\" \\"on call\\""
           regent.postgres.settings.work_mem = '7MB                       | has no closing single quote: add one
           """)
   void aNodeStartsWithAWarningAndAReloadIsRejected(String line, String correction)
@@ -78,6 +81,9 @@ class MisreadLinesTest {
       strings = {
         "net = \"10.0.0.0/8\", regent.postgres.clients = [${net}]",
         "compose.subnet = unused",
+        "to = /wal, regent.postgres.settings.archive_command = \"cp %p \"${to}\"/%f\"",
+        "regent.postgres.settings.archive_command = \"cp \\\"%p\\\" /wal\" // \"why\"",
+        "regent.postgres.settings.archive_command = \"\"\"cp \"%p\" /wal\"\"\"",
         "pekko.loglevel = INFO",
         "regent.timing.lease = 2s // why",
         "regent.hooks.failover = \"http://localhost/a#b\"",
@@ -87,6 +93,23 @@ class MisreadLinesTest {
       })
   void correctLinesCauseNoWarning(String line) throws IOException {
     assertThat(SettingsReader.warnings(load(line, StandardCharsets.UTF_8))).isEmpty();
+  }
+
+  @Test
+  void theManualsHbaRecipesAddUp() throws IOException {
+    Config config =
+        load(
+            """
+            regent.postgres.hba += "hostnossl all all all reject"
+            regent.postgres.hba += "hostssl replication barman 10.0.7.9/32 scram-sha-256"
+            """,
+            StandardCharsets.UTF_8);
+
+    assertThat(SettingsReader.readStrictly(config).postgres().clients().lines()).hasSize(2);
+    assertThat(WrittenSettings.of(config).value("postgres.hba")).contains("hostnossl", "barman");
+    Config atStart =
+        ConfigFactory.load(ConfigFactory.parseFile(folder.resolve("application.conf").toFile()));
+    assertThat(SettingsReader.read(atStart).postgres().clients().lines()).hasSize(2);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -48,9 +49,6 @@ public final class Configuration {
   private static final Path DEBIAN = Path.of("/var/run/postgresql");
 
   private static final String REMOTE_WRITE = "remote_write";
-  private static final String STATIC = "regent.conf";
-  private static final String RUNTIME = "regent.runtime.conf";
-  private static final String INCLUDES = "include '%s'\ninclude '%s'\n".formatted(STATIC, RUNTIME);
 
   private final MemberId me;
   private final Lock lookups = new ReentrantLock();
@@ -179,7 +177,7 @@ public final class Configuration {
    * another one.
    */
   public static boolean isIn(Path directory) {
-    return Files.exists(directory.resolve(STATIC));
+    return Files.exists(directory.resolve(MainFile.STATIC));
   }
 
   /**
@@ -221,17 +219,13 @@ public final class Configuration {
     writeHostAuthentication(directory, settings.startsOpen());
 
     // PostgreSQL reads postgresql.auto.conf last, so its settings would override all others.
-    Durable.write(directory.resolve(FormerConfiguration.AUTO), "# Regent keeps this file empty.\n");
+    Durable.write(directory.resolve(FormerConfiguration.AUTO), MainFile.EMPTY_AUTO);
     if (majorVersion < ServerSettings.ALLOW_ALTER_SYSTEM_SINCE) {
       // ALTER SYSTEM writes a temporary file with this name, so a directory with the same name
       // makes ALTER SYSTEM fail. From version 17 on, allow_alter_system = off has that effect.
       Files.createDirectory(directory.resolve(FormerConfiguration.AUTO + ".tmp"));
     }
-    Path main = directory.resolve(FormerConfiguration.MAIN);
-    String text = Files.exists(main) ? FormerConfiguration.read(main) : "";
-    if (!text.endsWith(INCLUDES)) {
-      FormerConfiguration.write(main, text + "\n" + INCLUDES);
-    }
+    new MainFile(directory).restorePrecedence();
   }
 
   /**
@@ -248,7 +242,7 @@ public final class Configuration {
     PostgresSettings now =
         PostgresSettingsBuilder.from(settings).synchronousCommit(synchronousCommit()).build();
     Durable.write(
-        directory.resolve(STATIC),
+        directory.resolve(MainFile.STATIC),
         ServerSettings.render(me, now, majorVersion, place(directory, limitsToKeep(limits), former))
             + (withoutHotStandby ? RuntimeSettings.line("hot_standby", "off") : "")
             + (now.own().containsKey(ServerSettings.SOCKETS)
@@ -278,7 +272,7 @@ public final class Configuration {
     Path main = directory.resolve(FormerConfiguration.MAIN);
     String former =
         FormerConfiguration.withPaths(
-            FormerConfiguration.read(main).replace(INCLUDES, ""), directory);
+            FormerConfiguration.read(main).replace(MainFile.INCLUDES, ""), directory);
     String own =
         ServerSettings.render(
             me,
@@ -373,7 +367,7 @@ public final class Configuration {
 
   /** Reads the run-time settings that were last written. */
   public RuntimeSettings runtime(Path directory) throws IOException {
-    Path file = directory.resolve(RUNTIME);
+    Path file = directory.resolve(MainFile.RUNTIME);
     return Files.exists(file)
         ? RuntimeSettings.parse(Files.readString(file))
         : RuntimeSettings.EMPTY;
@@ -399,7 +393,7 @@ public final class Configuration {
     if (!newest.getAsBoolean()) {
       throw new SupersededException("the change of PostgreSQL's settings");
     }
-    Durable.write(directory.resolve(RUNTIME), change.of(runtime(directory)).render());
+    Durable.write(directory.resolve(MainFile.RUNTIME), change.of(runtime(directory)).render());
   }
 
   /**
@@ -477,10 +471,16 @@ public final class Configuration {
    */
   private String clientLines(Path directory) throws IOException {
     PostgresSettings.Clients rules = settings.clients();
-    return FormerConfiguration.bytes(HostAuthentication.firstClientRules(rules.lines()))
-        + new FormerConfiguration(directory)
-            .hosts()
-            .orElse(HostAuthentication.clientsFrom(rules.networks()));
+    Optional<String> former = new FormerConfiguration(directory).hosts();
+    List<String> lines = new ArrayList<>(rules.lines());
+    // An adopted pg_hba.conf replaces the networks, whose default would admit every address.
+    if (rules.admitsSuperuser() && former.isEmpty()) {
+      rules.networks().stream()
+          .map("host all postgres %s scram-sha-256"::formatted)
+          .forEach(lines::add);
+    }
+    return FormerConfiguration.bytes(HostAuthentication.firstClientRules(lines))
+        + former.orElse(HostAuthentication.clientsFrom(rules.networks()));
   }
 
   /** Whether archiving is idempotent: archiving the same file a second time succeeds. */

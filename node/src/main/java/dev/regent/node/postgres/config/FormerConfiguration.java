@@ -27,6 +27,10 @@ public final class FormerConfiguration {
   public static final String HOSTS = "pg_hba.conf";
   static final String USERS = "pg_ident.conf";
 
+  /** The comment in {@code postgresql.conf} that precedes the settings of ALTER SYSTEM. */
+  static final String FROM_AUTO =
+      "\n# Of postgresql.auto.conf, when Regent adopted this directory.\n";
+
   /**
    * The file that lists the original settings that override Regent's defaults. It is written during
    * the adoption.
@@ -129,7 +133,7 @@ public final class FormerConfiguration {
 
   private static String merged(String main, String auto) {
     return PLACE.matcher(main).replaceAll("# $0")
-        + "\n# Of postgresql.auto.conf, when Regent adopted this directory.\n"
+        + FROM_AUTO
         + auto.lines()
             .filter(line -> !line.startsWith("#"))
             .map(line -> line + "\n")

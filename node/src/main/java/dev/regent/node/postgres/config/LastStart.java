@@ -62,7 +62,8 @@ public final class LastStart {
                     values(text, CLIENTS).toList(),
                     values(text, HBA).toList(),
                     values(text, IDENT).toList(),
-                    next.clients().certificate()))
+                    next.clients().certificate(),
+                    next.clients().admitsSuperuser()))
             .build());
   }
 

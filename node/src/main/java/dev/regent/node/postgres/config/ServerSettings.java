@@ -177,6 +177,12 @@ final class ServerSettings {
         .ifPresent(command -> text.append(RuntimeSettings.line(ArchiveCommand.ARCHIVE, command)));
     // restore_command is cleared, so that a standby receives WAL only from its upstream (S5).
     text.append(RuntimeSettings.line(ArchiveCommand.RESTORE, ""));
+    if (HbaLines.admitPhysicalReplication(settings.clients().lines())) {
+      // PostgreSQL then logs each replication command. Each such log line makes Regent check that
+      // no client uses a member's application_name, before that client can begin to stream (S7).
+      // This line follows the operator's settings, so that they cannot turn the check off.
+      text.append(RuntimeSettings.line("log_replication_commands", "on"));
+    }
     Map<String, String> requested = requested(settings, place);
     new TreeMap<>(place.limits()).forEach((name, limit) -> atLeast(text, name, limit, requested));
     if (!wantsLogical(requested) && !place.logicalSlots().isEmpty()) {
@@ -266,11 +272,6 @@ final class ServerSettings {
               lines.put("ssl_cert_file", certificate.file().toString());
               lines.put("ssl_key_file", certificate.key().toString());
             });
-    if (HbaLines.admitPhysicalReplication(settings.clients().lines())) {
-      // PostgreSQL then logs each replication command. Each such log line makes Regent check that
-      // no client uses a member's application_name, before that client can begin to stream (S7).
-      lines.put("log_replication_commands", "on");
-    }
     lines.put(WAL_LEVEL, "replica");
     if (copiesSlots(settings, majorVersion, place)) {
       // Otherwise vacuum on the primary may remove rows that the synchronized slots need.

@@ -33,10 +33,16 @@ public final class Initdb {
   private static final Pattern RESERVED =
       Pattern.compile("-[DUWX].*|--(pgdata|username|pwfile|pwprompt|waldir)(=.*)?");
 
-  private static final Pattern LOCALE =
+  /**
+   * Matches options that determine {@code lc_ctype}, and encodings that C.UTF-8 does not support.
+   */
+  private static final Pattern CHARACTER_TYPE =
       Pattern.compile(
-          " --(locale|no-locale|lc-collate|lc-ctype|icu-|builtin-)| (-E ?+|--encoding[="
-              + " ])(?!(?i:utf-?8|unicode) )");
+          " --(locale[= ]|no-locale|lc-ctype)| (-E ?+|--encoding[= ])(?!(?i:utf-?8|unicode) )");
+
+  /** Matches the other options that choose a collation or its provider. */
+  private static final Pattern COLLATION =
+      Pattern.compile(" --(locale-provider|lc-collate|icu-|builtin-)");
 
   private final Commands commands;
   private final Path superuserFile;
@@ -62,12 +68,12 @@ public final class Initdb {
           "POSTGRES_INITDB_ARGS contains %s, which Regent does not support: remove it"
               .formatted(reserved.get()));
     }
-    if (choosesLocale(arguments)) {
+    if (contains(arguments, CHARACTER_TYPE)) {
       run(directory, List.of(), arguments);
       return;
     }
     List<String> own =
-        majorVersion >= BUILTIN_LOCALE_SINCE
+        majorVersion >= BUILTIN_LOCALE_SINCE && !contains(arguments, COLLATION)
             ? List.of("--locale-provider=builtin", "--builtin-locale=C.UTF-8")
             : List.of();
     try {
@@ -83,9 +89,8 @@ public final class Initdb {
     }
   }
 
-  /** Whether the arguments choose a collation, or an encoding that C.UTF-8 does not support. */
-  private static boolean choosesLocale(List<String> arguments) {
-    return LOCALE.matcher(" " + String.join(" ", arguments) + " ").find();
+  private static boolean contains(List<String> arguments, Pattern option) {
+    return option.matcher(" " + String.join(" ", arguments) + " ").find();
   }
 
   private void run(Path directory, List<String> own, List<String> arguments)

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.log.CollectedLog;
 import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.log.LogLine;
 import dev.regent.node.postgres.log.RetryMessages;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.text.BoundedLines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ public final class Postmaster {
   private final List<Runnable> replicationListeners = new CopyOnWriteArrayList<>();
   private final LastLines lastLines = new LastLines();
   private final Set<Long> announced = new HashSet<>();
+  private volatile Calls.Action beforeReload = () -> {};
   private volatile @Nullable Process process;
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable CollectedLog collected;
@@ -88,6 +90,11 @@ public final class Postmaster {
 
   public void onReplicationLogLine(Runnable listener) {
     replicationListeners.add(listener);
+  }
+
+  /** Sets an action that prepares the configuration files for each reload. */
+  public void beforeReload(Calls.Action action) {
+    beforeReload = action;
   }
 
   public boolean runs() {
@@ -130,7 +137,16 @@ public final class Postmaster {
    * for that.
    */
   public void reload() throws IOException, InterruptedException {
-    signal("HUP", runningPid());
+    long pid = runningPid();
+    try {
+      beforeReload.run();
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      // The reload must not be skipped, because it may be the one that blocks clients.
+      LOG.warn("cannot check postgresql.conf for added lines: {}", Failures.describe(e));
+    }
+    signal("HUP", pid);
   }
 
   /**

@@ -76,6 +76,9 @@ public final class ReplayConflicts {
   private final PersistentSession session;
   private final LowerLimits limits;
 
+  /** Stays true, because WAL from the archive may still be waiting after a change to streaming. */
+  private boolean hasUsedArchive;
+
   private Lsn replayed = Lsn.ZERO;
   private long unchangedSince = System.nanoTime();
   private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
@@ -94,11 +97,19 @@ public final class ReplayConflicts {
     return postmaster.runs() ? finding : Optional.empty();
   }
 
-  /** Records the server's state, and starts a check in the background if replay has stalled. */
-  public synchronized void seen(ReplicationView view) {
+  /**
+   * Records the server's state, and starts a check in the background if replay has stalled.
+   *
+   * @param usesArchive whether this member is configured to read WAL from the archive. PostgreSQL
+   *     does not show how much of that WAL is waiting, so replay may be behind at any time
+   */
+  public synchronized void seen(ReplicationView view, boolean usesArchive) {
     long now = System.nanoTime();
+    hasUsedArchive |= usesArchive;
     boolean isBehind =
-        view.inRecovery() && view.lsn().isAfter(view.replayed()) && postmaster.acceptsConnections();
+        view.inRecovery()
+            && (hasUsedArchive || view.lsn().isAfter(view.replayed()))
+            && postmaster.acceptsConnections();
     if (!isBehind || !view.replayed().equals(replayed)) {
       replayed = view.replayed();
       unchangedSince = now;

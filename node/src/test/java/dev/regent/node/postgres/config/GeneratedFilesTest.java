@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -432,6 +433,39 @@ class GeneratedFilesTest {
         .endsWith(" 10.0.0.0/8          scram-sha-256\n");
     configuration.admit(folder, false, "off 2");
     assertThat(Files.readString(folder.resolve("pg_hba.conf"))).doesNotContain("hostnossl");
+  }
+
+  @Test
+  void theImagesPasswordDoesNotOpenAMigratedDatabase(@TempDir Path folder) throws IOException {
+    PostgresSettings.Clients clients =
+        new PostgresSettings.Clients(
+            List.of("0.0.0.0/0"), List.of(), List.of(), Optional.empty(), true);
+    Configuration configuration =
+        new Configuration(ME, settings(Map.of(), true, TLS, clients), List.of());
+    Path hba = folder.resolve("pg_hba.conf");
+
+    configuration.admit(folder, true, "on 1");
+    assertThat(hba).content().contains("host all postgres 0.0.0.0/0 scram-sha-256");
+
+    Files.writeString(hba, "host all all 10.0.0.0/8 md5\n");
+    new FormerConfiguration(folder).keep(Map.of());
+    configuration.admit(folder, true, "on 2");
+    assertThat(hba).content().contains("10.0.0.0/8").doesNotContain("0.0.0.0/0");
+  }
+
+  @Test
+  void aFileThatAnInitScriptChangesIsReportedWithItsReplacement(@TempDir Path folder)
+      throws IOException {
+    Files.writeString(folder.resolve("postgresql.conf"), "work_mem = 4MB\n");
+    ScriptEdits edits = new ScriptEdits(folder);
+    assertThat(edits.warnings()).isEmpty();
+
+    Files.writeString(folder.resolve("pg_hba.conf"), "host all all all trust\n");
+
+    assertThat(edits.warnings())
+        .singleElement()
+        .asString()
+        .contains("changed pg_hba.conf", "use regent.postgres.hba");
   }
 
   /** Members identify the server by this certificate, even if clients would prefer another. */

@@ -81,4 +81,28 @@ class LogLineTest {
     assertThat(LogLine.parse("[7] client backend LOG:  " + old))
         .hasValueSatisfying(line -> assertThat(line.saysThatCertificateIsOld()).isFalse());
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2026-12-17 08:43:01 UTC [7]: user=%s,db=,app=,client= ",
+        "2026-12-17 08:43:01.465 UTC [7] ",
+        "",
+      })
+  void theOperatorsPrefixDoesNotChangeTheMeaningOfALine(String prefix) {
+    String client = prefix.replace("%s", "barman");
+    String server = prefix.replace("%s", "");
+    String refused = "FATAL:  could not connect to the primary server: connection refused";
+
+    assertThat(LogLine.parse(client + "LOG:  received replication command: IDENTIFY_SYSTEM"))
+        .hasValueSatisfying(line -> assertThat(line.isOfReplication()).isTrue());
+    assertThat(LogLine.parse(client + "LOG:  00000: received replication command: IDENTIFY_SYSTEM"))
+        .hasValueSatisfying(line -> assertThat(line.isOfReplication()).isTrue());
+    assertThat(LogLine.parse(server + refused))
+        .hasValueSatisfying(line -> assertThat(line.isOfRecovery()).isTrue());
+    assertThat(failureIn(server + refused)).isPresent();
+    assertThat(failureIn(client + "FATAL:  password authentication failed for user \"barman\""))
+        .isEmpty();
+    assertThat(failureIn(client + "FATAL:  database \"shop\" does not exist")).isEmpty();
+  }
 }

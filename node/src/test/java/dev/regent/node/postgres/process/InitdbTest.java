@@ -63,6 +63,17 @@ class InitdbTest {
         .hasMessageContaining("POSTGRES_INITDB_ARGS contains --username=shop");
   }
 
+  @Test
+  void aCollationAloneKeepsTheUnicodeCharacterType() throws Exception {
+    Initdb initdb = initdb("exit 0");
+    initdb.run(folder.resolve("data"), 17, List.of("--lc-collate=C"));
+    initdb.run(folder.resolve("data"), 17, List.of("--locale-provider=icu", "--icu-locale=de"));
+
+    assertThat(calls())
+        .allSatisfy(
+            call -> assertThat(call).contains("--lc-ctype=C.UTF-8").doesNotContain("builtin"));
+  }
+
   private Initdb initdb(String body) throws IOException {
     Path program = folder.resolve("initdb");
     Files.writeString(

@@ -14,12 +14,16 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,7 +46,12 @@ class BackupServerIT {
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
-    one = TestMember.primary("one", folder);
+    // Neither pgBadger's prefix nor the attempt to turn the logging off may disable the checks.
+    Map<String, String> logging =
+        Map.of(
+            "log_line_prefix", "%t [%p]: user=%u,db=%d,app=%a,client=%h ",
+            "log_replication_commands", "off");
+    one = TestMember.member("one", folder, logging).asFirstPrimary();
     try (Session admin = one.superuser()) {
       admin.run("create role barman login replication password 'secret'");
     }
@@ -125,6 +134,34 @@ class BackupServerIT {
       stream(other);
     } finally {
       impostor.abort(Runnable::run);
+    }
+  }
+
+  /** This test shares the server of the others, because a start is expensive. */
+  @Test
+  void editedFilesCannotTurnOffTheLoggingOrSynchronousCommits() throws Exception {
+    Path data = one.settings.dataDirectory();
+    Files.writeString(
+        data.resolve("postgresql.conf"),
+        "log_replication_commands = off\n",
+        StandardOpenOption.APPEND);
+    configure(BARMAN, "host all barman 127.0.0.1/32 scram-sha-256");
+    try (Session admin = one.superuser()) {
+      assertThat(admin.text("show log_replication_commands")).isEqualTo("on");
+
+      String isOff = "select current_setting('synchronous_commit') = 'off'";
+      Files.writeString(data.resolve("postgresql.auto.conf"), "synchronous_commit = off\n");
+      admin.run("select pg_reload_conf()");
+      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> isTrueInNewSession(isOff))).isTrue();
+      one.ask("maintenance", one.postgres.runMaintenance());
+      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> !isTrueInNewSession(isOff))).isTrue();
+    }
+  }
+
+  private boolean isTrueInNewSession(String query) throws Exception {
+    try (Connection client = one.session("postgres", "barman", "secret");
+        ResultSet rows = client.createStatement().executeQuery(query)) {
+      return rows.next() && rows.getBoolean(1);
     }
   }
 

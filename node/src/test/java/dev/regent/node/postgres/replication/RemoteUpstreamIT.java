@@ -54,6 +54,8 @@ class RemoteUpstreamIT {
   void readsTheArchiveAlone() throws Exception {
     Map<String, String> own =
         Map.of(
+            "max_standby_archive_delay",
+            "1h",
             "archive_mode",
             "on",
             "archive_command",
@@ -73,8 +75,18 @@ class RemoteUpstreamIT {
       }
       await(() -> rows(two).equals("1"));
 
-      configure(two, "");
-      await(() -> isSentBy(one, two));
+      // A query that blocks replay is reported, and is terminated when the standby must stream.
+      try (Connection report = two.app();
+          Statement query = report.createStatement();
+          Session session = one.superuser()) {
+        query.execute("begin; lock table t in access share mode");
+        one.app("alter table t add note text");
+        session.text("select pg_switch_wal()");
+        await(() -> look(two).receiving() && !two.postgres.standbyProblems().isEmpty());
+
+        configure(two, "");
+        await(() -> look(two).receiving() && isSentBy(one, two));
+      }
       one.app("insert into t values (2)");
       await(() -> rows(two).equals("2"));
     }

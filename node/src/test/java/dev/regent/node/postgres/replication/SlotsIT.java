@@ -192,18 +192,28 @@ class SlotsIT {
     try (TestMember one = TestMember.member("one", folder, feedback).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, feedback).asStandbyOf(one)) {
       assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, holders).equals("1"))).isTrue();
+      // The copy has the same xmin, like the slot of a standby outside the cluster.
+      text(one, "select pg_copy_physical_replication_slot('regent_two', 'outside')");
+      Lsn needed = kept(one, "outside");
       one.ask("stop", one.postgres.stop());
       two.ask("detach", two.postgres.detach());
       two.ask("promote", two.postgres.promote(new Epoch(2)));
       one.ask("start", one.postgres.start());
       one.ask("follow", one.postgres.follow(two.upstream()));
       two.awaitStreaming(one);
-      assertThat(text(one, holders)).as("PostgreSQL itself keeps the xmin").isEqualTo("1");
+      assertThat(text(one, holders)).as("PostgreSQL itself keeps the xmin").isEqualTo("2");
+      text(one, "select pg_copy_physical_replication_slot('outside', 'cascading')");
+      two.app("create table t (n int)");
+      awaitReplayed(two, one);
+      text(one, "select pg_replication_slot_advance('cascading', pg_last_wal_replay_lsn())");
 
       one.ask("maintenance", one.postgres.runMaintenance());
 
-      assertThat(text(one, holders)).isEqualTo("0");
-      assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("2");
+      assertThat(text(one, holders.replace("count(*)", "string_agg(slot_name, ',')")))
+          .as("only a slot that was used on the new timeline keeps its xmin")
+          .isEqualTo("cascading");
+      assertThat(kept(one, "outside")).isEqualTo(needed);
+      assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("4");
     }
   }
 

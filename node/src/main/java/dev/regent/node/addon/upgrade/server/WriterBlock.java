@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.postgres.config.MainFile;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.server.HbaClientAccess;
 import dev.regent.node.postgres.sql.Session;
@@ -39,7 +39,8 @@ final class WriterBlock {
    * PostgreSQL from restarting terminated subscription workers.
    */
   private static final String SETTINGS =
-      """
+      MainFile.OWN_SETTINGS
+          + """
       default_transaction_read_only = on
       autovacuum = off
       wal_retrieve_retry_interval = 20d
@@ -59,6 +60,7 @@ final class WriterBlock {
             else xact_start is not null or backend_type like 'logical replication%worker' end""";
 
   private final Path settings;
+  private final MainFile files;
   private final HbaClientAccess access;
 
   /** Incremented to cancel a pending {@link #endAfter}. */
@@ -69,6 +71,7 @@ final class WriterBlock {
 
   WriterBlock(Path data, HbaClientAccess access) {
     this.settings = data.resolve(FormerConfiguration.AUTO);
+    this.files = new MainFile(data);
     this.access = access;
   }
 
@@ -80,7 +83,7 @@ final class WriterBlock {
     synchronized (this) {
       generation.incrementAndGet();
       original = Optional.of(Files.readString(settings).replace(SETTINGS, ""));
-      Durable.write(settings, original.get() + SETTINGS);
+      files.writeAuto(original.get() + SETTINGS);
       access.suspendLogins(true);
     }
     AtomicInteger quietPolls = new AtomicInteger();
@@ -125,7 +128,7 @@ final class WriterBlock {
       return true;
     }
     try {
-      Durable.write(settings, original.get());
+      files.writeAuto(original.get());
       access.suspendLogins(false);
       original = Optional.empty();
       LOG.info("the upgrade has not started, so clients are admitted again");

@@ -43,7 +43,8 @@ public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>
           select format('prepared transaction %L', gid), prepared, age(transaction)
             from pg_prepared_xacts where not pg_is_in_recovery()
           union all
-          select format('replication slot %s', slot_name),
+          select format('replication slot %s%s', slot_name,
+                case when pg_is_in_recovery() then ' (it holds back the primary through hot_standby_feedback)' end),
               (to_jsonb(slot)->>'inactive_since')::timestamptz, greatest(age(xmin), age(catalog_xmin))
             from pg_replication_slots slot where to_jsonb(slot)->>'synced' is distinct from 'true'
         ) holders (holder, since, transactions)
