@@ -22,7 +22,9 @@ final class ClusterRestoreIT {
 
     Outcome unconfirmed = archived.run(standby, "restore", "--time", time.toString(), "--json");
     assertThat(unconfirmed.status()).isEqualTo(1);
-    assertThat(unconfirmed.err()).contains("Its last commit is from", "not confirmed");
+    assertThat(unconfirmed.err())
+        .contains("Its last commit is from", "not confirmed")
+        .doesNotContain("did not report", "takes over the backup repository");
     assertThat(archived.query(ROWS)).isEqualTo("1,2");
 
     Outcome restored = archived.restore(standby, time);

@@ -38,8 +38,13 @@ final class ScheduledBackupIT {
     Path repository = cluster.folder().resolve("repository");
     cluster.plan().account().makeFolder(repository);
     configure(cluster, "regent.backup { repository = \"%s\", port = 0 }".formatted(repository));
+    // While the standby restarts, the schedule would rightly choose the primary.
+    configure(cluster, "regent.backup.interval = off");
     succeed(cluster, trial.primary(), "reload");
     succeed(cluster, trial.primary(), "restart", "--pending");
+    trial.redundant();
+    configure(cluster, "regent.backup.interval = 1d");
+    succeed(cluster, trial.primary(), "reload");
 
     trial.await("a restore test has passed", now -> logged(cluster, "the restore test passed") > 0);
     Member standby = trial.standby();

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
     description = {
       "Takes a backup now, or lists and tests the existing backups.",
       "The files are read on this member, so run it on a standby to spare the primary. Backups"
-          + " outside the recovery window (regent.backup.retention) are deleted afterwards."
+          + " outside the recovery window (regent.backup.retention) are deleted afterwards,"
+          + " unless the last restore test failed."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -98,7 +99,14 @@ public final class BackupCommand extends RepositoryCommand {
         "Backing up %s to %s.".formatted(repository.settings().node().me().name(), repository));
     for (boolean waits = false; ; waits = true) {
       try {
-        return cluster.backUp(kind, true, this::progress);
+        boolean expires = repository.stanza().unresolvedFailure().isEmpty();
+        Backup backup = cluster.backUp(kind, expires, this::progress);
+        if (!expires) {
+          progress(
+              "No older backup was deleted, because the last restore test failed. Run regent backup"
+                  + " verify to test the new backup.");
+        }
+        return backup;
       } catch (BackupException e) {
         if (!PgBackRest.isLocked(e)) {
           throw e;

@@ -148,7 +148,8 @@ public final class RestoreCommand extends RepositoryCommand {
   private int keep(Instant target) throws Exception {
     Repository repository = repository();
     KeptCopies copies = new KeptCopies(repository.settings());
-    KeptCopies.Connection copy = copies.keep(repository, plan(repository, target), this::progress);
+    KeptCopies.Connection copy =
+        copies.keep(repository, target, () -> plan(repository, target), this::progress);
     if (json) {
       print(
           Json.line(

@@ -7,10 +7,13 @@ import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.Capacity;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
+import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -165,8 +168,13 @@ public final class BackupExtension implements MemberExtension {
 
   @Override
   public List<Route> routes() {
+    PostgresSettings postgres = member.settings().postgres();
+    InstalledVersions installed =
+        new InstalledVersions(postgres.binaries(), postgres.dataDirectory());
     return List.of(
-        BackupRoutes.of(() -> DatabaseHost.of(member.settings().postgres(), server.port())));
+        BackupRoutes.of(
+            () -> DatabaseHost.of(postgres, server.port()),
+            () -> Capacity.of(postgres.dataDirectory(), installed)));
   }
 
   @Override

@@ -7,9 +7,9 @@ import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.RestoreMark;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -127,7 +127,7 @@ final class RepositoryWatch {
    */
   private boolean prepare(
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     if (stanza.current().equals(Optional.of(own))) {
       stanzaSeenAt = System.nanoTime();
       problems.clear(Activity.STANZA);
@@ -143,7 +143,7 @@ final class RepositoryWatch {
       }
       return false;
     }
-    if (stanza.exists() && !isSuccessor(repository, stanza, own, status)) {
+    if (stanza.exists() && !succession(repository, own, status).mayUpgrade(stanza)) {
       problems.report(Activity.STANZA, foreign(repository));
       return false;
     }
@@ -163,28 +163,12 @@ final class RepositoryWatch {
     }
   }
 
-  /**
-   * Whether this member's database system replaced the stanza's current system through an upgrade,
-   * a restore, or the rollback of either. No other system may take over the stanza. New backups of
-   * an unrelated system would eventually make pgBackRest expire the backups of the cluster that
-   * owns the stanza.
-   */
-  private boolean isSuccessor(
-      Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status) {
-    String current = stanza.current().orElseThrow().id();
-    Path mark = repository.settings().node().postgres().dataDirectory().resolve(RestoreMark.NAME);
-    boolean isRelated = status.clusterState().filter(state -> state.hasHad(current)).isPresent();
-    if (stanza.systems().containsValue(own)) {
-      // This system has used the stanza before. If the stanza's current system never belonged to
-      // this cluster, another cluster has taken over the stanza since then.
-      return isRelated;
-    }
-    // A system that is new to the stanza must come from a restore, which leaves the mark file, or
-    // from a major upgrade. isRelated alone is not enough. If a new, empty cluster restores a
-    // backup from this stanza and then undoes the restore, isRelated is true, but the empty
-    // database must not take over the stanza.
-    return Files.exists(mark)
-        || (isRelated && own.major() > stanza.current().orElseThrow().major());
+  private static Succession succession(
+      Repository repository, DatabaseSystem own, MemberStatus status) throws IOException {
+    return new Succession(
+        own,
+        new TakeoverMark(repository.settings().node().postgres().dataDirectory()).read(),
+        system -> status.clusterState().filter(state -> state.hasHad(system)).isPresent());
   }
 
   private static Optional<DatabaseSystem> system(Path data) throws InterruptedException {

@@ -18,6 +18,11 @@ import java.util.Optional;
  * and the schedule has no state that a failover could lose.
  */
 record Schedule(BackupSettings.Schedule settings) {
+  /**
+   * How long the primary waits for the chosen standby to take a due backup. After this time, the
+   * primary takes the backup itself, because backups may be failing on that standby.
+   */
+  private static final Duration STANDBY_GRACE = Duration.ofMinutes(5);
 
   /**
    * A backup that is due.
@@ -54,14 +59,12 @@ record Schedule(BackupSettings.Schedule settings) {
     // A full backup counts as due half a backup interval early. Otherwise, if the last full backup
     // started slightly late, the next one would be postponed by a whole interval.
     Instant fullSince = now.minus(settings.fullInterval()).plus(interval.dividedBy(2));
-    boolean hasFailed = newest.verification().flatMap(Backup.Verification::failure).isPresent();
-    boolean hasRecentFull =
-        backups.stream().anyMatch(it -> it.isFull() && it.start().isAfter(fullSince));
-    // If the newest backup failed its restore test, do not expire older backups, because one of
-    // them may be the only good backup.
+    // After a failed restore test, the older full backups no longer count as a base.
+    Optional<Instant> failedAt = stanza.unresolvedFailure().map(Backup.Verification::time);
+    Instant baseSince = failedAt.filter(fullSince::isBefore).orElse(fullSince);
+    boolean hasBase = backups.stream().anyMatch(it -> it.isFull() && it.start().isAfter(baseSince));
     return Optional.of(
-        new DueBackup(
-            hasRecentFull && !hasFailed ? "diff" : "full", !hasFailed, "it is scheduled"));
+        new DueBackup(hasBase ? "diff" : "full", failedAt.isEmpty(), "it is scheduled"));
   }
 
   /** Whether a restore test is due. A failed test is repeated as soon as there is a new backup. */
@@ -85,6 +88,17 @@ record Schedule(BackupSettings.Schedule settings) {
     long sinceFirst = now.getEpochSecond() - settings.startTime().toSecondOfDay();
     return Instant.ofEpochSecond(
         now.getEpochSecond() - Math.floorMod(sinceFirst, interval.toSeconds()));
+  }
+
+  /** Whether this member should take a backup that has been due for the given time. */
+  static boolean takesBackup(String member, ClusterStatus status, boolean hasTls, Duration dueFor) {
+    boolean isPrimary =
+        status.servingPrimary().filter(row -> row.member().equals(member)).isPresent();
+    if (!hasTls) {
+      return isPrimary; // Without TLS, a standby cannot reach the primary's pgBackRest.
+    }
+    return worker(status).equals(Optional.of(member))
+        || (isPrimary && dueFor.compareTo(STANDBY_GRACE) > 0);
   }
 
   /**

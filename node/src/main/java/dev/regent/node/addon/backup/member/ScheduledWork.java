@@ -35,11 +35,8 @@ import org.slf4j.LoggerFactory;
 final class ScheduledWork {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledWork.class);
 
-  /**
-   * How long the primary waits for the chosen standby to take a due backup. After this time, the
-   * primary takes the backup itself, because backups may be failing on that standby.
-   */
-  private static final Duration STANDBY_GRACE = Duration.ofMinutes(5);
+  /** How long the operator has to restart PostgreSQL after enabling backups. */
+  private static final Duration RESTART_GRACE = Duration.ofMinutes(5);
 
   private final MemberContext member;
   private final RepositoryWatch watch;
@@ -101,13 +98,12 @@ final class ScheduledWork {
       throws InterruptedException, ExecutionException {
     waiting.failed();
     ClusterStatus cluster = member.clusterStatus().get().toCompletableFuture().get();
-    boolean isPrimary = status().role().equals("primary");
-    // Without TLS, a standby cannot reach the primary's pgBackRest.
     boolean isChosen =
-        member.settings().tls().enabled()
-            ? isWorker(cluster)
-                || (isPrimary && dueSince.orElseThrow().plus(STANDBY_GRACE).isBefore(Instant.now()))
-            : isPrimary;
+        Schedule.takesBackup(
+            member.settings().me().name().name(),
+            cluster,
+            member.settings().tls().enabled(),
+            dueFor());
     Optional<Catalog> catalog = isChosen ? current(repository) : Optional.empty();
     Optional<DueBackup> due =
         catalog.isEmpty() ? Optional.empty() : dueBackup(repository, catalog.get());
@@ -125,17 +121,33 @@ final class ScheduledWork {
       var unused = current(repository);
     } catch (IOException e) {
       backups.failed();
-      if (PgBackRest.isLocked(e)) {
-        LOG.info("the backup was not started, because another one is running");
-      } else {
-        problems.report(
-            Activity.BACKUP,
-            Finding.warning(
-                ProblemCode.BACKUP_FAILED,
-                "the scheduled backup failed: " + Failures.describe(e),
-                "fix the cause, then wait for the retry or run regent backup on this member"));
-      }
+      problem(e, dueFor())
+          .ifPresentOrElse(
+              finding -> problems.report(Activity.BACKUP, finding),
+              () -> LOG.info("the backup is postponed: {}", Failures.describe(e)));
     }
+  }
+
+  private Duration dueFor() {
+    return Duration.between(dueSince.orElseThrow(), Instant.now());
+  }
+
+  /**
+   * Describes why a backup failed. Returns empty if the backup only has to wait, either for another
+   * backup or for the restart that turns on {@code archive_mode}.
+   */
+  static Optional<Finding> problem(IOException failure, Duration dueFor) {
+    boolean needsRestart = PgBackRest.isArchivingOff(failure);
+    if (PgBackRest.isLocked(failure) || (needsRestart && dueFor.compareTo(RESTART_GRACE) < 0)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.warning(
+            ProblemCode.BACKUP_FAILED,
+            "the scheduled backup failed: " + Failures.describe(failure),
+            needsRestart
+                ? "run regent restart --pending to turn on archive_mode, and then regent backup"
+                : "fix the cause, then wait for the retry or run regent backup on this member"));
   }
 
   private void verifyIfChosen(Repository repository)

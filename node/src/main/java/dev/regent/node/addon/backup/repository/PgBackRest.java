@@ -97,6 +97,11 @@ public record PgBackRest(List<String> words) {
     return String.valueOf(failure.getMessage()).contains("ERROR: [050]");
   }
 
+  /** Whether a command failed because {@code archive_mode} is off on the primary. */
+  public static boolean isArchivingOff(IOException failure) {
+    return String.valueOf(failure.getMessage()).contains("archive_mode must be enabled");
+  }
+
   /** Removes timestamps and line breaks from pgBackRest's log output. */
   public static String oneLine(String log) {
     return LOG_PREFIX.matcher(log).replaceAll("").strip().replaceAll("\\s+", " ");

@@ -170,11 +170,15 @@ public final class Repository {
       return;
     }
     WalFiles own = files.computeIfAbsent(system, it -> new WalFiles());
+    int archiveId = Integer.parseInt(name.group("system"));
     if (name.group("history") != null) {
-      own.addHistory(Integer.parseInt(name.group("history"), 16));
+      int timeline = Integer.parseInt(name.group("history"), 16);
+      own.addHistory(timeline);
+      own.addArchive(timeline, archiveId);
     } else {
       WalSegment segment = WalSegment.named(name.group("segment"), info.segmentSize());
       own.addSegment(segment.timeline(), segment.number());
+      own.addArchive(segment.timeline(), archiveId);
     }
   }
 

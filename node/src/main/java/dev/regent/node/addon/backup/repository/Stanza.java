@@ -48,6 +48,14 @@ public record Stanza(
         .max(Comparator.comparing(Backup.Verification::time));
   }
 
+  /**
+   * Returns the most recent restore test if it failed. No backup may expire then, because an older
+   * one may be the only good backup.
+   */
+  public Optional<Backup.Verification> unresolvedFailure() {
+    return lastVerification().filter(verification -> verification.failure().isPresent());
+  }
+
   /** Returns the most recent restore test that passed. */
   public Optional<Backup.Verification> lastPassedVerification() {
     return backups.stream()

@@ -41,7 +41,9 @@ final class SystemWal {
    * @param end the position at which the readable WAL of this timeline ends
    * @param completeUntil the time at which an elected primary took over from this timeline. The
    *     archive has all of the timeline's commits up to that time. Empty after a forced promotion
-   *     or a restore, because the archive may then lack the timeline's last commits
+   *     or a restore, because the archive may then lack the timeline's last commits. Also empty
+   *     after the rollback of an upgrade or a restore, because another system served clients in
+   *     between
    */
   record Period(
       DatabaseSystem system,
@@ -107,7 +109,9 @@ final class SystemWal {
         end = fork;
       }
       int successor = later.starts().higherKey(timeline);
-      if (successor - timeline < FORCED_GAP && promotions.containsKey(successor)) {
+      if (successor - timeline < FORCED_GAP
+          && promotions.containsKey(successor)
+          && !files.isInterrupted(timeline, successor)) {
         completeUntil = Optional.of(promotions.get(successor));
         electionPoint = fork;
       }

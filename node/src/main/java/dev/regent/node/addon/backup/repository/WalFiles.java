@@ -19,6 +19,27 @@ final class WalFiles {
 
   private final NavigableSet<Integer> histories = new TreeSet<>();
 
+  /** The ID of the first archive that has a file of each timeline. */
+  private final NavigableMap<Integer, Integer> archives = new TreeMap<>();
+
+  /**
+   * Notes that an archive has a file of this timeline. pgBackRest starts an archive with a higher
+   * ID at each {@code stanza-upgrade}, also when the stanza returns to an earlier system.
+   */
+  void addArchive(int timeline, int archiveId) {
+    archives.merge(timeline, archiveId, Math::min);
+  }
+
+  /**
+   * Whether the stanza may have belonged to another database system between the starts of these two
+   * timelines. For a timeline without files, the nearest timeline outside the pair is used.
+   */
+  boolean isInterrupted(int timeline, int successor) {
+    Map.Entry<Integer, Integer> before = archives.floorEntry(timeline);
+    Map.Entry<Integer, Integer> after = archives.ceilingEntry(successor);
+    return before != null && after != null && !before.getValue().equals(after.getValue());
+  }
+
   void addSegment(int timeline, long number) {
     if (has(timeline, number)) {
       return;

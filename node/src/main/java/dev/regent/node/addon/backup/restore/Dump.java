@@ -90,16 +90,33 @@ public record Dump(String database, List<String> tables) {
   }
 
   /**
-   * Lists a table's partitions. Without them, the dump of a partitioned table would have no rows.
+   * Lists the partitions of all tables that match a pattern. Without them, the dump of a
+   * partitioned table would have no rows. The pattern is resolved by psql, which has the same rules
+   * as pg_dump.
    */
-  private static List<String> partitions(SideClient client, String database, String table)
+  private static List<String> partitions(SideClient client, String database, String pattern)
       throws IOException, InterruptedException {
-    List<String> names = new CopyOnWriteArrayList<>();
-    if (table.matches("[^*?\\[|']+")) { // A pattern is not the name of one table.
+    List<String> partitions = new ArrayList<>();
+    for (String row : psql(client, database, "\\dPt " + literal(pattern))) {
+      String[] fields = row.split("\t", -1);
       String query =
-          "select relid from pg_partition_tree(to_regclass('%s')) where level > 0".formatted(table);
-      client.run("psql", List.of(database, "-XAtc", query), Output.lines(names::add));
+          ("select relid from pg_partition_tree(format('%%I.%%I', E%s, E%s)::regclass)"
+                  + " where level > 0")
+              .formatted(literal(fields[0]), literal(fields[1]));
+      partitions.addAll(psql(client, database, query));
     }
-    return names;
+    return partitions;
+  }
+
+  private static List<String> psql(SideClient client, String database, String command)
+      throws IOException, InterruptedException {
+    List<String> rows = new CopyOnWriteArrayList<>();
+    client.run("psql", List.of(database, "-F\t", "-XAtc", command), Output.lines(rows::add));
+    return rows;
+  }
+
+  /** Quotes text for an argument of a psql command, or for an escape string constant in SQL. */
+  private static String literal(String text) {
+    return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
   }
 }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,18 +66,20 @@ public final class KeptCopies {
   }
 
   /**
-   * Restores a backup according to the plan, and starts a server on the result. If a complete copy
-   * for the same time exists, the restore is skipped.
+   * Restores a backup, and starts a server on the result. If a complete copy for the same time
+   * exists, only the server is started. The planner is not called then, because the time may have
+   * left the recovery window.
    */
-  public Connection keep(Repository repository, RestorePlan plan, Consumer<String> progress)
+  public Connection keep(
+      Repository repository, Instant time, Callable<RestorePlan> planner, Consumer<String> progress)
       throws Exception {
-    Path home = directory(plan.time());
+    Path home = directory(time);
     Destination destination = Destination.in(home);
     Path data = destination.directory();
     Restore restore = new Restore(repository, progress);
-    Path binaries = restore.binaries(plan.backup());
     if (!Files.exists(home.resolve(COMPLETE))) {
-      restore.check(plan, data);
+      RestorePlan plan = planner.call();
+      restore.check(plan, destination);
       remove(home);
       OwnerOnly.makeFolder(home);
       try {
@@ -89,6 +92,8 @@ public final class KeptCopies {
       Durable.write(data.resolve("standby.signal"), "");
       Durable.write(home.resolve(COMPLETE), "");
     }
+    Path binaries =
+        restore.binaries(Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip()));
     if (!Processes.any(data)) {
       start(binaries, data, home.resolve("server.log"));
     }

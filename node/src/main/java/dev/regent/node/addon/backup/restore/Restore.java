@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.Disks;
 import dev.regent.node.addon.backup.repository.Formats;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.addon.backup.repository.Progress;
@@ -14,7 +15,6 @@ import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.settings.PostgresSettings;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +64,10 @@ public final class Restore {
     public static Destination in(Path folder) {
       return new Destination(folder.resolve("data"), folder.resolve("tablespaces"), 0);
     }
+
+    Disks disks() throws IOException {
+      return Disks.of(directory, mapped.values());
+    }
   }
 
   /**
@@ -77,17 +81,10 @@ public final class Restore {
   }
 
   /** Fails if PostgreSQL's programs or disk space are missing. Changes nothing. */
-  public void check(RestorePlan plan, Path directory) throws IOException {
+  public void check(RestorePlan plan, Destination destination) throws IOException {
     var unused = binaries(plan.backup());
-    long needed =
-        plan.backup().bytes() + Math.min(MAX_WAL, plan.segments() * plan.segmentSize()) + RESERVE;
-    long free = disk(directory).getUsableSpace();
-    if (free < needed) {
-      throw new BackupException(
-          ("the restore needs %s of disk space in %s, but only %s are free: free some space, or"
-                  + " run the command on another member")
-              .formatted(Formats.bytes(needed), directory.resolveSibling(""), Formats.bytes(free)));
-    }
+    long wal = Math.min(MAX_WAL, plan.segments() * plan.segmentSize());
+    destination.disks().require(plan.backup().bytes() + wal + RESERVE);
   }
 
   /** Restores the plan. After a failure, the destination's directories are deleted. */
@@ -97,10 +94,10 @@ public final class Restore {
     Scratch.deleteAbandoned(repository.settings().folder());
     requireEmpty(destination.directory());
     requireEmpty(destination.tablespaces());
-    check(plan, destination.directory());
+    check(plan, destination);
     boolean done = false;
     try {
-      Watchdog diskSpace = diskSpaceWatchdog(destination.directory());
+      Watchdog diskSpace = destination.disks().watchdog(RESERVE);
       restoreFiles(plan.backup(), destination, diskSpace);
       Recovery recovery = new Recovery(plan, destination.directory());
       TimelineHistory history = replay(plan, destination, recovery, diskSpace);
@@ -122,7 +119,10 @@ public final class Restore {
 
   /** Returns the directory of the programs of the backup's major version. */
   Path binaries(Backup backup) throws BackupException {
-    int major = backup.system().major();
+    return binaries(backup.system().major());
+  }
+
+  Path binaries(int major) throws BackupException {
     return new InstalledVersions(postgres.binaries(), postgres.dataDirectory())
         .folder(major)
         .orElseThrow(
@@ -191,23 +191,6 @@ public final class Restore {
         count ->
             wal.report("Replayed %d of at most %d WAL segments.".formatted(count, plan.segments())),
         watchdog);
-  }
-
-  /** Cancels the restore before it fills a disk that the member's own server may use. */
-  private static Watchdog diskSpaceWatchdog(Path directory) throws IOException {
-    FileStore disk = disk(directory);
-    return () -> {
-      if (disk.getUsableSpace() < RESERVE) {
-        throw new BackupException(
-            "the restore was canceled, because the disk of %s is almost full: free some space"
-                .formatted(directory));
-      }
-    };
-  }
-
-  private static FileStore disk(Path path) throws IOException {
-    Path parent = path.toAbsolutePath().getParent();
-    return Files.exists(path) || parent == null ? Files.getFileStore(path) : disk(parent);
   }
 
   private static void requireEmpty(Path directory) throws IOException {

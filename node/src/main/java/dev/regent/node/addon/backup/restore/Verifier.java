@@ -54,7 +54,7 @@ public final class Verifier {
     Duration took = Duration.ZERO;
     try (Scratch scratch = new Scratch(repository.settings().folder())) {
       Destination destination = Destination.in(scratch.path);
-      restore.check(plan, destination.directory());
+      restore.check(plan, destination);
       try {
         took = restore.run(plan, destination).took();
         check(restore.binaries(plan.backup()), destination.directory());

@@ -3,7 +3,10 @@ package dev.regent.node.addon.backup.rollback;
 import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
 
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.Disks;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.cli.admin.Cancellation;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.NodeSettings;
@@ -53,7 +56,7 @@ public final class ClusterRestore {
     this.repository = repository;
     this.settings = repository.settings().node();
     this.dialog = dialog;
-    this.staging = new Staging(repository, planner, dialog);
+    this.staging = new Staging(repository, time -> checked(planner.plan(time)), dialog);
     this.cluster = new ClusterWatch(settings, dialog);
   }
 
@@ -77,7 +80,9 @@ public final class ClusterRestore {
       } else {
         requireNoObstacle(status);
         staged = staging.run(workspace, time, new Passwords(settings.postgres()).matching());
-        confirm(staged);
+        requireCapacity(staged.postgres(), Disks.usedBy(workspace.folder.ready))
+            .forEach(dialog::tell);
+        confirm(staged, new TakeoverMark(workspace.folder.ready).read());
         switchTo(staged);
       }
       Result result = complete(staged);
@@ -100,7 +105,18 @@ public final class ClusterRestore {
     }
   }
 
-  private void confirm(StagedRestore staged) throws BackupException, InterruptedException {
+  /** Checks the other members before the restore, which may take hours. */
+  private RestorePlan checked(RestorePlan plan) throws BackupException {
+    var unused = requireCapacity(plan.backup().system().major(), plan.backup().bytes());
+    return plan;
+  }
+
+  private List<String> requireCapacity(int major, long bytes) throws BackupException {
+    return new CloneCheck(major, bytes).run(CloneCheck.ask(settings, cluster.requireStatus()));
+  }
+
+  private void confirm(StagedRestore staged, Optional<String> stanzaOwner)
+      throws BackupException, InterruptedException {
     ClusterStatus status = cluster.requireStatus();
     staged.describe(dialog);
     dialog.tell(
@@ -120,6 +136,9 @@ public final class ClusterRestore {
       dialog.tell(
           "These logical replication slots are lost, and their consumers must start from scratch: %s."
               .formatted(String.join(", ", slots)));
+    }
+    if (!stanzaOwner.equals(Optional.of(ClusterWatch.systemId(status)))) {
+      dialog.tell(Staging.TAKEOVER_WARNING);
     }
     if (!isPrimary(status)) {
       dialog.tell("%s becomes the primary.".formatted(cluster.me()));

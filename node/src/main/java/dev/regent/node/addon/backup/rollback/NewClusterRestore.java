@@ -89,9 +89,7 @@ public final class NewClusterRestore {
       StagedRestore staged =
           new Staging(repository, planner, dialog).run(workspace, time, Passwords.ROLES);
       staged.describe(dialog);
-      dialog.tell(
-          "The new cluster takes over the backup repository. If the old cluster is still running,"
-              + " it can no longer archive WAL there.");
+      dialog.tell(Staging.TAKEOVER_WARNING);
       if (!dialog.confirm("Create the cluster from this database?")) {
         throw new BackupException(
             "not confirmed, so the node does not start. Repeat the command with --yes or with"

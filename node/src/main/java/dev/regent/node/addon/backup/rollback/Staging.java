@@ -1,8 +1,10 @@
 package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.addon.backup.restore.Restore;
 import dev.regent.node.addon.backup.restore.Restored;
 import dev.regent.node.disk.Durable;
@@ -39,6 +41,10 @@ import java.util.Optional;
  * start. docs/design/restores.md explains why the database gets a new system identifier.
  */
 public final class Staging {
+  static final String TAKEOVER_WARNING =
+      "The restored cluster takes over the backup repository. If the cluster that has used the"
+          + " repository is still running, it can no longer archive WAL or take backups there.";
+
   private static final Duration RESET_TIMEOUT = Duration.ofMinutes(2);
   private static final String RESET_PROGRAM = "pg_resetwal";
   private static final String DATABASE = "template1";
@@ -115,7 +121,6 @@ public final class Staging {
     var unused = programs(major);
     workspace.clear();
     Restore engine = new Restore(repository, dialog::tell);
-    engine.check(plan, folder.work);
     Restored restored;
     try {
       Map<String, Path> tablespaces =
@@ -183,6 +188,7 @@ public final class Staging {
             DATABASE,
             "update pg_subscription set subenabled = false where subenabled returning subname");
     new RestoreMark(work).set("");
+    new TakeoverMark(work).write(repository.stanza().current().map(DatabaseSystem::id).orElse(""));
     new CopyFile(me, work).write(copy);
     return new StagedRestore(
         recovered.time(),

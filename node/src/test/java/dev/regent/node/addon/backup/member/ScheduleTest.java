@@ -7,7 +7,10 @@ import dev.regent.node.addon.backup.repository.Backup.Verification;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
@@ -65,6 +69,46 @@ class ScheduleTest {
             DAILY.isVerificationDue(
                 stanza(SYSTEM, bad, backup("full", "02T01:05", "")), at("02T01:06")))
         .isTrue();
+  }
+
+  @Test
+  void nothingExpiresUntilARestoreTestPassesAgain() {
+    Backup bad = backup("full", "01T01:05", "damaged");
+
+    assertThat(due(stanza(SYSTEM, bad, backup("diff", "01T09:00", "")), "02T01:00"))
+        .isEqualTo("full");
+    assertThat(due(stanza(SYSTEM, bad, backup("full", "01T09:00", "")), "02T01:00"))
+        .isEqualTo("diff");
+    assertThat(due(stanza(SYSTEM, bad, backup("full", "01T09:00", "ok")), "02T01:00"))
+        .isEqualTo("diff, expires");
+  }
+
+  @Test
+  void thePrimaryTakesTheBackupIfTheStandbyIsDownOrLateOrLacksTls() {
+    ClusterStatus healthy =
+        Statuses.status(Statuses.primary(true), Statuses.standby(Statuses.COPY_OF_S));
+
+    assertThat(takers(healthy, true, 300)).containsExactly("s");
+    assertThat(takers(healthy, true, 301)).containsExactly("p", "s");
+    assertThat(takers(healthy, false, 0)).containsExactly("p");
+    assertThat(takers(Statuses.status(Statuses.primary(true)), true, 0)).containsExactly("p");
+    assertThat(takers(Statuses.status(Statuses.standby(Statuses.COPY_OF_S)), true, 301)).isEmpty();
+  }
+
+  @Test
+  void aBackupWaitsFiveMinutesForTheRestartThatTurnsOnArchiving() {
+    IOException off = new IOException("ERROR: [087]: archive_mode must be enabled");
+
+    assertThat(ScheduledWork.problem(off, Duration.ofSeconds(299))).isEmpty();
+    assertThat(ScheduledWork.problem(off, Duration.ofMinutes(5)).orElseThrow().toString())
+        .contains("regent restart --pending");
+    assertThat(ScheduledWork.problem(new IOException("disk full"), Duration.ZERO)).isPresent();
+  }
+
+  private static List<String> takers(ClusterStatus status, boolean hasTls, int dueSeconds) {
+    return Stream.of("p", "s", "a")
+        .filter(it -> Schedule.takesBackup(it, status, hasTls, Duration.ofSeconds(dueSeconds)))
+        .toList();
   }
 
   private static String due(Stanza stanza, String time) {

@@ -25,6 +25,7 @@ class CatalogTest {
   private final Map<DatabaseSystem, WalFiles> files = new HashMap<>();
   private final Map<List<Object>, Timeline> timelines = new HashMap<>();
   private final List<Backup> backups = new ArrayList<>();
+  private int archiveId = 1;
 
   @Test
   void anElectionLeavesNoGapAndTheOutageRestoresTheOldTimelinesLastRecord() throws Exception {
@@ -90,12 +91,29 @@ class CatalogTest {
   void theTimeOfARolledBackUpgradeIsNeverAnsweredWithTheOldVersion() throws Exception {
     Timeline old = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
     new Timeline(NEW, 3, 30).commit(20, 35).backup(110, 40).commit(150, 50).archive(0, 1);
+    archiveId = 3;
     old.promote(4, 210, 60).commit(220, 70).archive(2, 2);
 
-    assertThat(catalog().ranges()).containsExactly(range(11, 30), range(41, 50), range(60, 70));
+    assertThat(catalog().ranges()).containsExactly(range(11, 20), range(41, 50), range(60, 70));
     assertThat(plan(45).backup().system()).isEqualTo(NEW);
     assertThat(plan(65).backup().system()).isEqualTo(OLD);
     assertThatThrownBy(() -> plan(36)).hasMessageContaining("gap");
+  }
+
+  @Test
+  void theTimeOfAnUndoneRestoreThatLeftNoWalIsAGap() throws Exception {
+    Timeline old = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 0);
+    archiveId = 3;
+    old.archive(1, 1); // The old timeline's last segment is archived only after the undo.
+    old.promote(4, 210, 60)
+        .commit(220, 70)
+        .archive(2, 2)
+        .promote(5, 310, 80)
+        .commit(320, 90)
+        .archive(3, 3);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 20), range(60, 90));
+    assertThatThrownBy(() -> plan(40)).hasMessageContaining("gap");
   }
 
   @Test
@@ -190,6 +208,7 @@ class CatalogTest {
     Timeline archive(long first, long last) {
       WalFiles own = files.computeIfAbsent(system, it -> new WalFiles());
       own.addHistory(number);
+      own.addArchive(number, archiveId);
       for (long segment = last; segment >= first; segment--) {
         own.addSegment(number, segment);
       }

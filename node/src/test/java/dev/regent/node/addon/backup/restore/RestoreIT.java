@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.restore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.repository.Catalog;
@@ -10,6 +11,7 @@ import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RestorePlan;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.postgres.process.Processes;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.NeedsPostgres;
 import dev.regent.testing.Slow;
@@ -56,7 +58,9 @@ class RestoreIT {
       assertThat(catalog.ranges()).hasSize(1);
       assertThat(rows(two.repository, catalog.plan(oneRow))).isEqualTo(1);
       assertThat(catalog.plan(outage).timeline()).isEqualTo(2);
-      assertThat(rows(two.repository, catalog.plan(outage))).isEqualTo(1000);
+      assertThat(rows(two.repository, catalog.plan(outage), "public.(\"sal\"?|it's)"))
+          .as("a pattern includes the partitions")
+          .isEqualTo(1000);
       assertThat(rows(two.repository, catalog.plan(beforeDrop))).isEqualTo(1001);
       assertThat(files(folder.resolve("repository"))).isEqualTo(before);
 
@@ -101,15 +105,18 @@ class RestoreIT {
 
   @Slow
   @Test
-  void aKeptCopyIsReadOnlyUntilItIsRemoved() throws Exception {
+  void aKeptCopyRestartsWithoutTheRepositoryAndIsReadOnlyUntilItIsRemoved() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       one.backUp();
       Instant time = one.commit("create table sale as select 7 as id");
       one.archiveNow();
       KeptCopies copies = new KeptCopies(one.repository.settings());
       try {
+        copies.keep(one.repository, time, () -> one.repository.catalog().plan(time), line -> {});
+        Processes.end(Destination.in(copies.directory(time)).directory());
         KeptCopies.Connection copy =
-            copies.keep(one.repository, one.repository.catalog().plan(time), line -> {});
+            copies.keep(
+                one.repository, time, () -> fail("a complete copy needs no plan"), line -> {});
         SideClient client = new SideClient(copy.binaries(), copy.socketDirectory(), copy.user());
         StringBuilder rows = new StringBuilder();
         client.run("psql", List.of("-XAtc", "table sale", "app"), Output.lines(rows::append));
@@ -179,8 +186,12 @@ class RestoreIT {
   }
 
   private static long rows(Repository repository, RestorePlan plan) throws Exception {
+    return rows(repository, plan, "sale");
+  }
+
+  private static long rows(Repository repository, RestorePlan plan, String table) throws Exception {
     ByteArrayOutputStream dump = new ByteArrayOutputStream();
-    new Dump("app", List.of("sale")).write(repository, plan, dump, line -> {});
+    new Dump("app", List.of(table)).write(repository, plan, dump, line -> {});
     return dump.toString(UTF_8).lines().filter(line -> line.matches("\\d+")).count();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -67,6 +68,7 @@ class StagingIT {
       assertThat(member.ask("use", member.postgres.useRestored()).systemId())
           .isEqualTo(staged.systemId())
           .isNotEqualTo(original);
+      assertThat(new TakeoverMark(member.settings.dataDirectory()).read()).contains(original);
       workspace.clear();
       promote(member, 2);
       assertThat(text(member, ROWS)).isEqualTo("1");

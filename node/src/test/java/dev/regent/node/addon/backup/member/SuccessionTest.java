@@ -1,0 +1,78 @@
+package dev.regent.node.addon.backup.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.Stanza;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SuccessionTest {
+  private static final DatabaseSystem OWNER = system(100, 17);
+  private static final DatabaseSystem EMPTY = system(200, 18);
+  private static final DatabaseSystem RESTORED = system(300, 17);
+
+  /** Its identifier is negative as a signed number, like all that are created after 2038. */
+  private static final DatabaseSystem UPGRADED = system(1L << 31, 18);
+
+  @Test
+  void aRestoredDatabaseTakesOverOnlyFromTheSystemThatTheRestoreFound() {
+    assertThat(restored(RESTORED, OWNER).mayUpgrade(stanza(OWNER))).isTrue();
+    assertThat(restored(RESTORED, OWNER).mayUpgrade(stanza(EMPTY))).isFalse();
+    assertThat(restored(RESTORED, OWNER).mayUpgrade(stanza(OWNER, UPGRADED))).isFalse();
+  }
+
+  @Test
+  void aRestoredDatabaseAlsoTakesOverFromAnOlderSystemOfItsOwnCluster() {
+    assertThat(restored(RESTORED, OWNER, EMPTY).mayUpgrade(stanza(OWNER, EMPTY))).isTrue();
+  }
+
+  @Test
+  void anUpgradeAndItsRollbackTakeOverOnlyWithinTheCluster() {
+    assertThat(plain(UPGRADED, OWNER).mayUpgrade(stanza(OWNER))).isTrue();
+    assertThat(plain(OWNER, UPGRADED).mayUpgrade(stanza(OWNER, UPGRADED))).isTrue();
+    assertThat(plain(UPGRADED).mayUpgrade(stanza(OWNER))).isFalse();
+    assertThat(plain(OWNER).mayUpgrade(stanza(OWNER, UPGRADED))).isFalse();
+  }
+
+  @Test
+  void theDatabaseFromBeforeAnUndoneRestoreOfAForeignBackupDoesNotTakeOver() {
+    Stanza stanza = stanza(OWNER, RESTORED);
+
+    assertThat(plain(EMPTY, RESTORED).mayUpgrade(stanza)).isFalse();
+    assertThat(restored(EMPTY, system(50, 18), RESTORED).mayUpgrade(stanza)).isFalse();
+  }
+
+  @Test
+  void aRestoredDatabaseDoesNotTakeAStanzaAgainThatItsOwnerTookBack() {
+    assertThat(restored(RESTORED, OWNER).mayUpgrade(stanza(OWNER, RESTORED, OWNER))).isFalse();
+  }
+
+  private static Succession plain(DatabaseSystem own, DatabaseSystem... related) {
+    return new Succession(own, Optional.empty(), ids(related)::contains);
+  }
+
+  private static Succession restored(
+      DatabaseSystem own, DatabaseSystem takeover, DatabaseSystem... related) {
+    return new Succession(own, Optional.of(takeover.id()), ids(related)::contains);
+  }
+
+  private static List<String> ids(DatabaseSystem... systems) {
+    return Stream.of(systems).map(DatabaseSystem::id).toList();
+  }
+
+  private static DatabaseSystem system(long createdAt, int major) {
+    return new DatabaseSystem(Long.toUnsignedString(createdAt << 32), major);
+  }
+
+  private static Stanza stanza(DatabaseSystem... history) {
+    TreeMap<Integer, DatabaseSystem> systems = new TreeMap<>();
+    for (DatabaseSystem system : history) {
+      systems.put(systems.size() + 1, system);
+    }
+    return new Stanza(systems, List.of(), 16 << 20);
+  }
+}
