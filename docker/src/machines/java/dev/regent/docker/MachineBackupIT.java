@@ -41,9 +41,11 @@ final class MachineBackupIT {
         "the schedule has taken and verified a backup",
         MachineCluster.TIMEOUT,
         () -> ARBITER.tryToType("regent status").output().contains("last verified"));
-    assertThat(SECOND.type("regent backup --type diff")).contains("is complete");
-
     Machine old = cluster.primary();
+    Machine standby = old.equals(FIRST) ? SECOND : FIRST;
+    assertThat(standby.tryToType("regent backup").errors()).contains("run this command on " + old.name());
+    assertThat(old.type("regent backup --type diff")).contains("is complete");
+
     MachineCluster.sql(old, "create table sale as select generate_series(1, 1000) as id");
     String beforeFailover = MachineCluster.sql(old, "select clock_timestamp()");
     old.kill();
@@ -54,12 +56,12 @@ final class MachineBackupIT {
     String beforeDrop = MachineCluster.sql(primary, "select clock_timestamp()");
     MachineCluster.sql(primary, "drop table sale");
 
-    old.type(
+    primary.type(
         "regent restore --time '%s' --table sale --database postgres >sale.sql"
             .formatted(beforeFailover));
-    assertThat(old.type("grep -cE '^[0-9]+$' sale.sql").strip()).isEqualTo("1000");
+    assertThat(primary.type("grep -cE '^[0-9]+$' sale.sql").strip()).isEqualTo("1000");
 
-    old.type("regent restore --time '%s' --yes".formatted(beforeDrop));
+    primary.type("regent restore --time '%s' --yes".formatted(beforeDrop));
     cluster.awaitRedundant(FIRST, SECOND);
     assertThat(MachineCluster.sql(cluster.primary(), SALES)).isEqualTo("1001");
     assertThat(old.type("regent backup verify")).contains("is verified");

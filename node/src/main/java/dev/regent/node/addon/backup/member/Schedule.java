@@ -90,12 +90,17 @@ record Schedule(BackupSettings.Schedule settings) {
         now.getEpochSecond() - Math.floorMod(sinceFirst, interval.toSeconds()));
   }
 
-  /** Whether this member should take a backup that has been due for the given time. */
-  static boolean takesBackup(String member, ClusterStatus status, boolean hasTls, Duration dueFor) {
+  /**
+   * Whether this member should take a backup that has been due for the given time.
+   *
+   * @param standbysCan whether the settings let a standby take backups
+   */
+  static boolean takesBackup(
+      String member, ClusterStatus status, boolean standbysCan, Duration dueFor) {
     boolean isPrimary =
         status.servingPrimary().filter(row -> row.member().equals(member)).isPresent();
-    if (!hasTls) {
-      return isPrimary; // Without TLS, a standby cannot reach the primary's pgBackRest.
+    if (!standbysCan) {
+      return isPrimary;
     }
     return worker(status).equals(Optional.of(member))
         || (isPrimary && dueFor.compareTo(STANDBY_GRACE) > 0);

@@ -98,12 +98,10 @@ final class ScheduledWork {
       throws InterruptedException, ExecutionException {
     waiting.failed();
     ClusterStatus cluster = member.clusterStatus().get().toCompletableFuture().get();
+    // Without TLS, a standby cannot reach the primary's pgBackRest.
+    boolean standbysCan = member.settings().tls().enabled() && !repository.settings().isOnArbiter();
     boolean isChosen =
-        Schedule.takesBackup(
-            member.settings().me().name().name(),
-            cluster,
-            member.settings().tls().enabled(),
-            dueFor());
+        Schedule.takesBackup(member.settings().me().name().name(), cluster, standbysCan, dueFor());
     Optional<Catalog> catalog = isChosen ? current(repository) : Optional.empty();
     Optional<DueBackup> due =
         catalog.isEmpty() ? Optional.empty() : dueBackup(repository, catalog.get());

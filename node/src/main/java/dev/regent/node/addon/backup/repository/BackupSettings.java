@@ -32,6 +32,14 @@ public record BackupSettings(
     options = Map.copyOf(options);
   }
 
+  /**
+   * Whether an arbiter holds the repository. Only the primary can then take backups, because
+   * pgBackRest cannot use a remote database and a remote repository host in one command.
+   */
+  public boolean isOnArbiter() {
+    return repository.filter(Location.OnMember.class::isInstance).isPresent();
+  }
+
   /** Where the repository is. */
   public sealed interface Location {
     /** A directory that every data member has mounted at the same path. */

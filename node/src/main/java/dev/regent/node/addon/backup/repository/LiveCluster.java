@@ -57,6 +57,11 @@ public final class LiveCluster {
     if (primary.member().equals(settings.node().me().name().name())) {
       return onPrimary(repository);
     }
+    if (settings.isOnArbiter()) {
+      throw new BackupException(
+          "only the primary can write to a repository on the arbiter: run this command on "
+              + primary.member());
+    }
     Answer<DatabaseHost> answer =
         MemberHttp.of(settings.node())
             .client("backup", DEADLINE, DatabaseHost.class)
