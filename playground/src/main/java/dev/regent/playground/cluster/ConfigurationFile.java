@@ -23,7 +23,7 @@ final class ConfigurationFile {
           postgres {
             binaries = %s
             data-directory = %s"/"${regent.member}"/data"
-            secrets = %s"/secrets"
+            secrets = %s
             trigger-file = %s"/"${regent.member}"/promote_me"
             # Several servers on one machine.
             settings {
@@ -44,7 +44,7 @@ final class ConfigurationFile {
             plan.commitLevel(),
             quoted(plan.postgres().folder()),
             quoted(folder),
-            quoted(folder),
+            quoted(folder.resolve("secrets")),
             quoted(folder),
             quoted(folder),
             quoted(folder));
