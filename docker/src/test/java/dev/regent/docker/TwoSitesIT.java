@@ -96,7 +96,7 @@ final class TwoSitesIT {
                 Output.folder("site"), PAGE.lines("Site failover"), "pg-master pg-slave arbiter\n"))
         .containsPattern(
             "(amount is unknown|bytes are missing); this copy was last known to be up to date \\d+\\.\\d s ago")
-        .contains("pg-slave-new has replayed all available WAL")
+        .contains("pg-slave-new has replayed the WAL that it could fetch")
         .contains("pg-slave-new is now primary and accepts clients");
     Output.measured(
         "from an order until another site serves", Duration.between(begin, Instant.now()));

@@ -45,7 +45,7 @@ final class SiteIT {
         types(trial, THERE, "promote", "--site", "b", "--accept-data-loss", "--off", off);
     assertThat(promoted.out())
         .contains(
-            "has replayed all available WAL",
+            "has replayed the WAL that it could fetch",
             "the last contact with the primary was",
             "is now primary and accepts clients");
     here.forEach(Member::start);

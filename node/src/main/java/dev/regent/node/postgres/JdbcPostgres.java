@@ -2,6 +2,7 @@ package dev.regent.node.postgres;
 
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
@@ -174,7 +175,7 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public CompletionStage<Position> fetchWal(List<Upstream> members) {
+  public CompletionStage<FetchedWal> fetchWal(List<Upstream> members) {
     return server.fetchWal(members);
   }
 

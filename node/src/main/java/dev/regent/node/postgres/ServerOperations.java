@@ -1,5 +1,6 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Running;
@@ -197,20 +198,20 @@ final class ServerOperations {
     return running;
   }
 
-  CompletionStage<Position> fetchWal(List<Upstream> members) {
+  CompletionStage<FetchedWal> fetchWal(List<Upstream> members) {
     BooleanSupplier isSameRun = runs.current();
     BooleanSupplier isDetached = replication.forgetUpstream();
     return Calls.call(
         "fetching WAL",
         Timeouts.LONG,
         () -> {
-          Position end =
+          FetchedWal fetched =
               components.fullReplay.run(
                   components.walReceiver.detach(),
                   members,
                   () -> isSameRun.getAsBoolean() && isDetached.getAsBoolean());
-          components.replication.reached(end);
-          return end;
+          components.replication.reached(fetched.end());
+          return fetched;
         });
   }
 

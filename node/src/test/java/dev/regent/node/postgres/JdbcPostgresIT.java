@@ -20,7 +20,10 @@ import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,9 +102,25 @@ class JdbcPostgresIT {
 
       two.ask("follow", two.postgres.follow(one.upstream()));
       commit.get(5, TimeUnit.SECONDS);
+      one.app("create table ids (id serial primary key)");
+      one.app("select nextval('ids_id_seq')");
+      one.app("insert into ids values (nextval('ids_id_seq'))");
       one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
       two.ask("detach", two.postgres.detach());
       one.app("insert into t values (3)");
+      aSequenceValueThatWasStoredAndCommittedIsNotReturnedAgain(two);
+    }
+  }
+
+  private static void aSequenceValueThatWasStoredAndCommittedIsNotReturnedAgain(TestMember standby)
+      throws Exception {
+    standby.ask("unlist", standby.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    standby.ask("promote", standby.postgres.promote(new Epoch(2)));
+    try (Connection connection = standby.app();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("select id, nextval('ids_id_seq') from ids")) {
+      assertThat(row.next()).isTrue();
+      assertThat(row.getLong(2)).isGreaterThan(row.getLong(1));
     }
   }
 

@@ -157,7 +157,11 @@ final class Operators {
       return;
     }
     boolean expected = world.setting().scenario().leavesCommitsBehind();
-    if (!expected && !world.setting().forgetsPromotions()) {
+    // Finishing an upgrade or a restore drops the history that a member needs if it was down.
+    boolean missedFinish =
+        kept.get().contains("the promotions after its timeline")
+            && state.facts().clusterState().filter(it -> it.formerSystem().isEmpty()).isPresent();
+    if (!expected && !missedFinish && !world.setting().forgetsPromotions()) {
       throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
     }
     scheduler.after(

@@ -22,6 +22,7 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Sends commands to a node, usually the local one, which forwards them to the responsible member.
@@ -77,10 +78,18 @@ public final class CommandClient {
    */
   public Outcome sendWithRetries(OperatorCommand command, Duration timeout)
       throws InterruptedException {
+    return sendWithRetries(command, timeout, reason -> true);
+  }
+
+  /** Sends a command, and repeats it only for the temporary reasons that pass the given test. */
+  Outcome sendWithRetries(
+      OperatorCommand command, Duration timeout, Predicate<String> isWorthRetrying)
+      throws InterruptedException {
     long until = System.nanoTime() + timeout.toNanos();
     Outcome outcome = sendOnce(command);
     while (outcome instanceof Outcome.Declined declined
         && declined.passing()
+        && isWorthRetrying.test(declined.reason())
         && System.nanoTime() < until) {
       Thread.sleep(RETRY_DELAY);
       outcome = sendOnce(command);

@@ -74,7 +74,9 @@ public final class PromoteCommand extends ResultCommand {
   @Option(
       names = "--site",
       paramLabel = "SITE",
-      description = "Instead of NAME: promote the standby in this site that has the most WAL.")
+      description =
+          "Instead of NAME: promote the standby in this site that has the most WAL,"
+              + " preferring one without a delay.")
   private @Nullable String site;
 
   @Option(
@@ -235,7 +237,8 @@ public final class PromoteCommand extends ResultCommand {
     if (json) {
       print(Json.line(new Promoted(name, serves, loss)));
     }
-    loss.ifPresent(it -> say("%s has replayed all available WAL: %s".formatted(name, it)));
+    loss.ifPresent(
+        it -> say("%s has replayed the WAL that it could fetch: %s".formatted(name, it)));
     say(
         serves
             ? "%s is now primary and accepts clients".formatted(name)

@@ -10,13 +10,17 @@ import java.util.Optional;
 /** The site that {@code --site} names. One of its standbys is to become the primary. */
 record Site(String name) {
 
-  /** Returns the reachable, promotable standby in this site that has the most WAL. */
+  /**
+   * Returns the reachable, promotable standby in this site that has the most WAL. A delayed standby
+   * is chosen only if there is no other, because it would first have to replay its backlog.
+   */
   Optional<String> standby(ClusterStatus status) {
     return status.members().stream()
         .filter(member -> member.site().equals(name))
         .filter(member -> member.isStandby() && !member.nosync() && member.lsn().isPresent())
         .max(
-            Comparator.comparing((MemberRow member) -> member.timeline().orElse(0))
+            Comparator.comparing((MemberRow member) -> member.replayDelayMillis().isEmpty())
+                .thenComparing(member -> member.timeline().orElse(0))
                 .thenComparing(member -> member.lsn().map(Lsn::parse).orElse(Lsn.ZERO)))
         .map(MemberRow::member);
   }

@@ -39,7 +39,8 @@ import picocli.CommandLine.ParameterException;
       "After a change of site, the command returns when the old site may be switched off.",
       "With --at, the command itself waits and then requests the switchover. If"
           + " you interrupt it before then, nothing changes.",
-      "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time."
+      "Exit status: 0 done, 1 refused or not finished in time. A refused switchover changes"
+          + " nothing, unless its message says that delayed WAL was replayed."
     })
 public final class SwitchoverCommand extends ResultCommand {
   /**
@@ -70,8 +71,8 @@ public final class SwitchoverCommand extends ResultCommand {
       names = "--site",
       paramLabel = "SITE",
       description =
-          "Promote the standby in this site that has the most WAL. The members in"
-              + " that site become the voters.")
+          "Promote the standby in this site that has the most WAL, preferring one without a"
+              + " delay. The members in that site become the voters.")
   private @Nullable String site;
 
   @Option(
@@ -89,6 +90,9 @@ public final class SwitchoverCommand extends ResultCommand {
       defaultValue = "60",
       description = "How long to wait for the new primary. Default: ${DEFAULT-VALUE}")
   private int timeout;
+
+  /** What this command has changed even if it fails, as text that follows the error message. */
+  private String sideEffect = "";
 
   /** The primary and its epoch. */
   private record PrimaryTerm(String primary, long epoch) {}
@@ -130,10 +134,10 @@ public final class SwitchoverCommand extends ResultCommand {
             .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent());
     CommandClient.Outcome outcome =
         delayed.isPresent()
-            ? requestWithCatchUp(client, before.get(), delayed.get().member())
-            : requestSwitchover(client, before.get(), TIMEOUT);
+            ? requestWithCatchUp(client, before.get(), delayed.get())
+            : client.sendWithRetries(switchover(before.get()), TIMEOUT);
     return switch (outcome) {
-      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
+      case CommandClient.Outcome.Declined declined -> fail(declined.reason());
       case CommandClient.Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
         yield await(node, before.get(), cancellation);
@@ -144,32 +148,54 @@ public final class SwitchoverCommand extends ResultCommand {
   /**
    * Switches over to a standby that first has to replay its backlog of WAL.
    *
-   * <p>This method asks the primary for the switchover first, and only then tells the standby to
-   * catch up. Catching up ends the standby's apply delay. With this sequence, the standby keeps its
-   * delay if the primary rejects the switchover for a permanent reason.
+   * <p>Catching up ends the standby's apply delay, and the replay cannot be undone. The standby is
+   * therefore told to catch up only if the primary accepts the switchover, or has no objection
+   * other than the standby's backlog or upstream.
    */
   private CommandClient.Outcome requestWithCatchUp(
-      CommandClient client, PrimaryTerm before, String standby) throws InterruptedException {
-    CommandClient.Outcome first = requestSwitchover(client, before, Duration.ZERO);
-    if (first instanceof CommandClient.Outcome.Declined declined && !declined.passing()) {
+      CommandClient client, PrimaryTerm before, MemberRow standby) throws InterruptedException {
+    CommandClient.Outcome first =
+        client.sendWithRetries(
+            switchover(before), TIMEOUT, reason -> !isFixedByCatchUp(reason, standby));
+    if (first instanceof CommandClient.Outcome.Declined declined
+        && !isFixedByCatchUp(declined.reason(), standby)) {
       return first;
     }
     CommandClient.Outcome catchUp =
-        client.sendWithRetries(new OperatorCommand.CatchUp(Usage.member(spec, standby)), TIMEOUT);
-    say("waiting for %s to receive and replay all WAL".formatted(standby));
-    if (first instanceof CommandClient.Outcome.Accepted) {
-      return first;
+        client.sendWithRetries(
+            new OperatorCommand.CatchUp(Usage.member(spec, standby.member())), TIMEOUT);
+    if (catchUp instanceof CommandClient.Outcome.Declined) {
+      return first instanceof CommandClient.Outcome.Accepted ? first : catchUp;
     }
-    return catchUp instanceof CommandClient.Outcome.Declined
-        ? catchUp
-        : requestSwitchover(client, before, CATCH_UP_TIMEOUT);
+    if (standby.replayDelayMillis().isPresent()) {
+      sideEffect =
+          ". %s was told to replay its delayed WAL, and its delay is suspended for 15 minutes"
+              .formatted(standby.member());
+    }
+    say("waiting for %s to receive and replay all WAL".formatted(standby.member()));
+    return first instanceof CommandClient.Outcome.Accepted
+        ? first
+        : client.sendWithRetries(switchover(before), CATCH_UP_TIMEOUT);
   }
 
-  private CommandClient.Outcome requestSwitchover(
-      CommandClient client, PrimaryTerm before, Duration retryFor) throws InterruptedException {
+  /**
+   * Whether catching up removes this reason for a rejection. The text is matched because the answer
+   * has no code for the reason; released versions use the same words.
+   */
+  private static boolean isFixedByCatchUp(String reason, MemberRow standby) {
+    return reason.contains(standby.member() + " has yet to replay")
+        || (standby.upstream().isPresent()
+            && reason.contains(standby.member() + " does not stream from"));
+  }
+
+  private int fail(String reason) {
+    return notDone(reason + sideEffect);
+  }
+
+  private OperatorCommand switchover(PrimaryTerm before) {
     Optional<MemberId> successor = Optional.ofNullable(to).map(name -> Usage.member(spec, name));
     Optional<Epoch> during = Optional.of(new Epoch(before.epoch()));
-    return client.sendWithRetries(new OperatorCommand.SwitchOver(successor, during), retryFor);
+    return new OperatorCommand.SwitchOver(successor, during);
   }
 
   private int await(LocalNodeClient node, PrimaryTerm before, Cancellation cancellation)
@@ -180,13 +206,13 @@ public final class SwitchoverCommand extends ResultCommand {
             Duration.ofSeconds(timeout),
             status -> status.servingPrimary().isPresent() && !isHandingOver(status, before));
     if (told.isEmpty()) {
-      return notDone(
+      return fail(
           ("accepted, but no new primary accepts clients after %d s: run regent"
                   + " status to see why")
               .formatted(timeout));
     }
     if (promotion(told.get()).epoch() <= before.epoch()) {
-      return notDone(
+      return fail(
           cancellation
               .reason()
               .orElse(
@@ -241,13 +267,13 @@ public final class SwitchoverCommand extends ResultCommand {
     }
     out.flush();
     if (after.primary().equals(before.primary())) {
-      return notDone(
+      return fail(
           ("no standby took over, and %s is primary again: see the members' logs for"
                   + " the reason")
               .formatted(after.primary()));
     }
     boolean asRequested = to == null || to.equals(after.primary());
-    return asRequested ? ExitStatus.OK : notDone("a member other than %s took over".formatted(to));
+    return asRequested ? ExitStatus.OK : fail("a member other than %s took over".formatted(to));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -135,6 +136,47 @@ final class KeptDataPolicy {
   }
 
   /**
+   * Returns the reason to keep a data directory of a database system whose history is not in the
+   * cluster state. Timeline numbers keep increasing across upgrades and restores, so the timeline
+   * of the directory shows which of these cases applies:
+   *
+   * <ul>
+   *   <li>Timeline 1 is the output of {@code pg_upgrade}, which has never been promoted.
+   *   <li>A timeline that is not older than the known promotions belongs to an upgrade or a restore
+   *       that was abandoned (S15). The exception is a history that a forced promotion has started
+   *       again, by choosing a directory of an older system.
+   *   <li>The timeline just before the known promotions was the last one of its system. No
+   *       promotion has branched off from it, so the directory cannot have diverged.
+   *   <li>Any older timeline was followed by promotions that are no longer known.
+   * </ul>
+   */
+  static Optional<String> reasonToKeepUnlistedSystem(Facts.Data data, ClusterState state) {
+    List<PromotionRecord> known =
+        state.formerSystem().map(DatabaseSystem::history).orElse(state.history());
+    int timeline = timelineOf(data);
+    if (known.isEmpty() || timeline <= 1) {
+      return Optional.empty();
+    }
+    PromotionRecord oldest = known.getFirst();
+    if (timeline >= oldest.timeline()) {
+      boolean mayBeForced = state.formerSystem().isEmpty() && oldest.epoch().generation() > 0;
+      return mayBeForced ? Optional.of(FORCED) : Optional.empty();
+    }
+    return timeline == oldest.timeline() - 1
+        ? Optional.empty()
+        : Optional.of(
+            "the promotions after its timeline %d are no longer known".formatted(timeline));
+  }
+
+  /** The timeline of the local WAL, or of the newest history file if PostgreSQL has not started. */
+  private static int timelineOf(Facts.Data data) {
+    return data.position().equals(Position.NONE)
+        ? data.directory().orElse(Directory.ABSENT).timelineStarts().keySet().stream()
+            .reduce(0, Integer::max)
+        : data.position().timeline();
+  }
+
+  /**
    * Returns the reason to keep a data directory with which PostgreSQL cannot start or stream. If
    * PostgreSQL has never reported where the local WAL ends, the WAL may extend beyond the start of
    * any later timeline. The promotions to all later timelines are then checked.
@@ -145,9 +187,7 @@ final class KeptDataPolicy {
       return doubtAboutMismatch.or(
           () -> reasonToKeepIfForcedAfter(data.position().timeline(), history));
     }
-    int timeline =
-        data.directory().orElse(Directory.ABSENT).timelineStarts().keySet().stream()
-            .reduce(0, Integer::max);
+    int timeline = timelineOf(data);
     return reasonToKeepIfForcedAfter(timeline, history)
         .or(
             () ->

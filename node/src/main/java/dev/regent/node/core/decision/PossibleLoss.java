@@ -14,6 +14,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -56,8 +57,10 @@ public final class PossibleLoss {
   /**
    * Logs and stores the final description of the loss, after this member has replayed all WAL that
    * it could fetch from the archive and from other members.
+   *
+   * @param failures why WAL may have been left behind
    */
-  static void conclude(ClusterState state, DecisionContext context) {
+  static void conclude(ClusterState state, List<String> failures, DecisionContext context) {
     Facts facts = context.facts();
     Optional<ForcedPromotion> forced =
         facts.forced().filter(it -> it.epoch().generation() == state.epoch().generation());
@@ -72,8 +75,13 @@ public final class PossibleLoss {
             .orElse(
                 "its WAL ends at %s; any later commits are lost"
                     .formatted(facts.data().position()));
-    context.warn("this member has replayed all available WAL: %s", loss);
-    forced.ifPresent(it -> context.recordForcedPromotion(it.withLoss(loss)));
+    String complete =
+        failures.isEmpty()
+            ? loss
+            : "%s. More WAL may exist, because %s: see the log of %s"
+                .formatted(loss, String.join(" and ", failures), context.me());
+    context.warn("this member has replayed the WAL that it could fetch: %s", complete);
+    forced.ifPresent(it -> context.recordForcedPromotion(it.withLoss(complete)));
   }
 
   /** Describes which commits may be lost, as far as this member knows. */
@@ -86,6 +94,13 @@ public final class PossibleLoss {
             && SnapshotPolicy.problem(context.facts(), context.me()).isEmpty();
     boolean whole = wasPrimary || (set.votersNeeded() == 1 && mine.isPresent());
     String has = "its WAL ends at %s".formatted(data.position());
+    // A snapshot keeps the copy id, so the id proves nothing after a restart (S16).
+    boolean mayBeRestored = !context.facts().snapshotCheck().passed();
+    if (whole && !context.rules().commits().asynchronous() && mayBeRestored) {
+      return ("%s. This copy had every acknowledged commit, but has restarted since. If it was"
+              + " restored from a snapshot, later commits are lost%s")
+          .formatted(has, wasPrimary ? "" : missingTime(last, context));
+    }
     if (whole && !context.rules().commits().asynchronous()) {
       return "%s, and lacks no acknowledged commit, judging by the newest known cluster state, %s"
           .formatted(has, last.version());

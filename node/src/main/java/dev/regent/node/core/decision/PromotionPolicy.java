@@ -21,6 +21,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -75,11 +76,13 @@ final class PromotionPolicy {
               ? context.emit(new Effect.Start()).to(phase.at(PromotionStep.STARTING))
               : recordSystem(phase, made, context);
       case Event.WalFetched e when phase.step() == PromotionStep.FETCHING_WAL ->
-          fetched(phase, context);
+          fetched(phase, e.result().failures(), context);
       case Event.Failed(Operation operation, String reason)
           when operation == Operation.FETCH_WAL && phase.step() == PromotionStep.FETCHING_WAL ->
           fetched(
-              phase, context.warn("fetching WAL failed, and the promotion continues: %s", reason));
+              phase,
+              List.of("fetching failed"),
+              context.warn("fetching WAL failed, and the promotion continues: %s", reason));
       case Event.Started e when phase.step() == PromotionStep.STARTING ->
           setSyncStandbys(phase, context);
       case Event.SyncStandbysSet(var list, var after)
@@ -206,8 +209,8 @@ final class PromotionPolicy {
     };
   }
 
-  private static Phase fetched(Promoting phase, DecisionContext context) {
-    PossibleLoss.conclude(phase.clusterState(), context);
+  private static Phase fetched(Promoting phase, List<String> failures, DecisionContext context) {
+    PossibleLoss.conclude(phase.clusterState(), failures, context);
     return setSyncStandbys(phase, context);
   }
 

@@ -44,6 +44,15 @@ final class RejoinPolicy {
     static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
       return Optional.of(new Mismatch(reason, false, 0, doubt));
     }
+
+    /**
+     * Whether PostgreSQL has replayed WAL beyond the point of divergence. If the server cannot be
+     * queried, its replayed position is reported as zero, and this method returns true.
+     */
+    boolean isReplayed(Facts.Data data) {
+      return data.replayed().equals(Lsn.ZERO)
+          || data.position().lsn().bytesAfter(data.replayed()) < excess;
+    }
   }
 
   /**
@@ -57,7 +66,8 @@ final class RejoinPolicy {
     if (isOfAnotherSystem(data, clusterState)) {
       return Mismatch.needingClone(
           "the cluster was upgraded or restored, and the data here belongs to another database system",
-          KeptDataPolicy.reasonToKeepIfForcedAfter(0, history));
+          KeptDataPolicy.reasonToKeepIfForcedAfter(0, history)
+              .or(() -> reasonToKeepOtherSystem(facts, clusterState, me)));
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
       BegunPromotion begun = data.directory().flatMap(Directory::promotion).orElseThrow();
@@ -79,6 +89,38 @@ final class RejoinPolicy {
           KeptDataPolicy.reasonToKeepTimeline(end.timeline(), clusterState));
     }
     return surplus(end, confirmed, history);
+  }
+
+  /**
+   * Returns the reason to keep a data directory of another database system (S16). A directory from
+   * before the last upgrade or restore is compared with the history of its own system, because it
+   * may have diverged before that upgrade or restore.
+   */
+  private static Optional<String> reasonToKeepOtherSystem(
+      Facts facts, ClusterState clusterState, MemberId me) {
+    Optional<ClusterState> former = stateOfFormerSystem(facts, clusterState);
+    if (former.isEmpty()) {
+      return KeptDataPolicy.reasonToKeepUnlistedSystem(facts.data(), clusterState);
+    }
+    Optional<String> doubt =
+        mismatch(facts, former.get(), me)
+            .filter(it -> !it.rewindable() || it.isReplayed(facts.data()))
+            .flatMap(Mismatch::doubt);
+    return facts.data().position().equals(Position.NONE)
+        ? KeptDataPolicy.reasonToKeepBrokenCopy(facts.data(), former.get().history(), doubt)
+            .or(() -> KeptDataPolicy.reasonToKeepUnlistedSystem(facts.data(), clusterState))
+        : doubt;
+  }
+
+  /**
+   * Returns a cluster state with the history from before the last upgrade or restore, if the local
+   * data directory belongs to that history.
+   */
+  static Optional<ClusterState> stateOfFormerSystem(Facts facts, ClusterState clusterState) {
+    return clusterState
+        .formerSystem()
+        .filter(former -> facts.systemId().equals(Optional.of(former.id())))
+        .map(former -> clusterState.rolledBack());
   }
 
   /**

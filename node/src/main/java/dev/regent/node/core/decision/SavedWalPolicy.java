@@ -29,6 +29,13 @@ final class SavedWalPolicy {
    */
   static boolean isWalSafe(
       Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
+    if (RejoinPolicy.isOfAnotherSystem(context.facts().data(), state)) {
+      // Only the history of the directory's own database system shows whether it has extra WAL.
+      Optional<ClusterState> former = RejoinPolicy.stateOfFormerSystem(context.facts(), state);
+      Optional<Mismatch> earlier =
+          former.flatMap(it -> RejoinPolicy.mismatch(context.facts(), it, context.me()));
+      return earlier.isEmpty() || isWalSafe(earlier, former.orElseThrow(), context);
+    }
     SnapshotCheck check = context.facts().snapshotCheck();
     Optional<Position> end = Optional.of(context.facts().data().position());
     Optional<String> reason = reasonToSaveWal(mismatch, state, context);
@@ -51,9 +58,7 @@ final class SavedWalPolicy {
       Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
     Facts.Data data = context.facts().data();
     List<PromotionRecord> history = state.history();
-    if (RejoinPolicy.isOfAnotherSystem(data, state)) {
-      return Optional.empty();
-    }
+
     if (context.rules().commits().asynchronous()) {
       return Optional.of("commits do not wait for a standby (synchronous_commit is off or local)");
     }

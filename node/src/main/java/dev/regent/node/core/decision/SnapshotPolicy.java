@@ -22,6 +22,7 @@ import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -74,21 +75,65 @@ public final class SnapshotPolicy {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();
     if (wasLastPrimary(state, facts, context.me())) {
-      return check.busy()
-          || problem(facts, context.me()).isPresent()
-          || check.reports().values().stream()
-              .anyMatch(it -> it.expected() && isAwaited(it, context));
+      return check.busy() || problem(facts, context.me()).isPresent() || isReportAwaited(context);
     }
-    boolean invited =
-        phase.candidacyRequest().isPresent()
-            || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
+    if (check.busy() || isInvited(phase, state, facts)) {
+      return check.busy();
+    }
     Report primary = check.reports().get(state.primary());
     // Let the old primary be re-elected first. If it lacks WAL, it fetches that WAL from the other
     // members before it becomes a candidate.
-    return !invited
-        && primary != null
-        && isAwaited(primary, context)
-        && (primary.expected() || (primary.end().isPresent() && !ahead(state, check).isEmpty()));
+    boolean yields =
+        primary != null
+            && isAwaited(primary, context)
+            && (primary.expected()
+                || (primary.end().isPresent() && !ahead(state, check).isEmpty()));
+    return yields || (isRecorded(check.reached(), state) && isReportAwaited(context));
+  }
+
+  private static boolean isInvited(Phase.Standby phase, ClusterState state, Facts facts) {
+    return phase.candidacyRequest().isPresent()
+        || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
+  }
+
+  private static boolean isReportAwaited(DecisionContext context) {
+    return context.facts().snapshotCheck().reports().values().stream()
+        .anyMatch(it -> it.expected() && isAwaited(it, context));
+  }
+
+  /**
+   * Makes a restarted standby fetch WAL from the reachable members that have more, before the
+   * standby becomes a candidate. Returns the next phase, or empty if there is nothing to fetch.
+   *
+   * <p>A standby becomes a candidate even if the fetch has failed, because it has every
+   * acknowledged commit unless it was restored. The failover is then unverified, so the other
+   * members do not discard their extra WAL.
+   */
+  static Optional<Phase.Standby> fetchBeforeCandidacy(
+      Phase.Standby phase, ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    SnapshotCheck check = facts.snapshotCheck();
+    List<MemberId> sources =
+        ahead(state, check).stream()
+            .filter(it -> Objects.requireNonNull(check.reports().get(it)).isRecent(context.now()))
+            .toList();
+    if (sources.isEmpty()
+        || !check.mayWork(context.now())
+        || !isRecorded(check.reached(), state)
+        || isInvited(phase, state, facts)
+        || state.isUpgrading()
+        // S5: a standby that has reported its final position to an election receives no more WAL.
+        || facts.witnesses().detached().isAfter(state.epoch())) {
+      return Optional.empty();
+    }
+    if (phase.moving()) {
+      return Optional.of(phase);
+    }
+    context
+        .log("%s has more WAL: fetching it before the election", sources.getFirst())
+        .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(sources))
+        .recordSnapshotCheck(check.working(Optional.empty()));
+    return Optional.of(phase.withoutUpstream(context.now()));
   }
 
   /**

@@ -125,9 +125,10 @@ public final class StandbyPolicy {
       case FOLLOW -> phase.moved(false, context.now());
       case SAVE_WAL -> {
         KeptDataPolicy.report(
-            "it has WAL that the primary lacks",
-            "that WAL cannot be saved yet: " + reason,
-            context);
+            "it has WAL that the primary lacks", "that WAL cannot be saved: " + reason, context);
+        if (context.facts().data().readers()) {
+          context.emit(new Effect.AdmitReaders(false));
+        }
         yield phase;
       }
       case INITIALIZE,
@@ -232,7 +233,11 @@ public final class StandbyPolicy {
             ? phase
             : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
       }
-      return new Candidate(phase, VoteRound.begin(clusterState, context));
+      Optional<Standby> fetching =
+          SnapshotPolicy.fetchBeforeCandidacy(phase, clusterState, context);
+      return fetching.isPresent()
+          ? fetching.get()
+          : new Candidate(phase, VoteRound.begin(clusterState, context));
     }
     Standby idle = phase;
     if (phase.isCandidacyRequested(now)) {
@@ -337,7 +342,9 @@ public final class StandbyPolicy {
     boolean stale =
         facts.witnesses().detached().isAfter(asked.epoch())
             || facts.clusterState().filter(m -> !asked.epoch().isAfter(m.epoch())).isPresent();
-    if (stale || phase.server() != ServerState.RUNNING || facts.copy().isEmpty()) {
+    // S5: the end of the WAL is not final while this standby is fetching WAL.
+    boolean fetching = facts.snapshotCheck().busy();
+    if (stale || fetching || phase.server() != ServerState.RUNNING || facts.copy().isEmpty()) {
       return context
           .emit(
               new Effect.Reply(

@@ -83,18 +83,12 @@ final class StreamingPolicy {
    * start of the new timeline proves a divergence only if the standby has replayed it. Unreplayed
    * WAL may be just the first part of a record that the old primary never completed, and PostgreSQL
    * overwrites such WAL automatically.
-   *
-   * <p>If the server cannot be queried, its replayed position is reported as zero. This method then
-   * assumes that the extra WAL has been replayed.
    */
   private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
     if (!mismatch.rewindable()) {
       return !inSync || mismatch.doubt().equals(Optional.of(KeptDataPolicy.RIVAL_TIMELINE));
     }
-    boolean replayed =
-        data.replayed().equals(Lsn.ZERO)
-            || data.position().lsn().bytesAfter(data.replayed()) < mismatch.excess();
-    return replayed && !(inSync && data.receiving());
+    return mismatch.isReplayed(data) && !(inSync && data.receiving());
   }
 
   /**
@@ -106,8 +100,10 @@ final class StreamingPolicy {
     Optional<Mismatch> mismatch =
         RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
     Optional<String> doubt =
-        KeptDataPolicy.reasonToKeepBrokenCopy(
-            data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
+        RejoinPolicy.isOfAnotherSystem(data, clusterState)
+            ? mismatch.flatMap(Mismatch::doubt)
+            : KeptDataPolicy.reasonToKeepBrokenCopy(
+                data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
     if (doubt.isEmpty()) {
       return SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
           ? RejoinPolicy.replace(problem, context)

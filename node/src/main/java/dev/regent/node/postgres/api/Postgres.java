@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.api;
 
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
@@ -136,9 +137,9 @@ public interface Postgres {
   /**
    * Detaches this standby from its upstream. Then fetches and replays any WAL that this standby
    * lacks from the archive and from the given members (S16). A delayed standby replays the WAL
-   * without its delay. Returns the new end of the WAL.
+   * without its delay.
    */
-  CompletionStage<Position> fetchWal(List<Upstream> members);
+  CompletionStage<FetchedWal> fetchWal(List<Upstream> members);
 
   /**
    * Saves the local WAL that has diverged from the cluster's timeline history, if that WAL contains

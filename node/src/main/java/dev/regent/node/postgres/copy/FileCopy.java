@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /**
  * Copies files from the source server, and transfers only the chunks that differ from an older
@@ -23,8 +24,10 @@ import java.util.concurrent.CompletableFuture;
  * from.
  *
  * @param between called after each transferred chunk
+ * @param reused receives the size of each chunk that did not have to be transferred
  */
-record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between between) {
+record FileCopy(
+    RemoteFiles remote, PageChecksums pages, RemoteFiles.Between between, LongConsumer reused) {
   private static final int CHUNK = RemoteFiles.CHUNK;
 
   /** How many chunks of 1 MB are compared by one query. */
@@ -109,6 +112,9 @@ record FileCopy(RemoteFiles remote, PageChecksums pages, RemoteFiles.Between bet
       }
       if (same && !inPlace) {
         transfer(older, end, length, file);
+      }
+      if (same) {
+        reused.accept(length);
       }
       end += length;
       if (length < CHUNK) {

@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,9 +17,8 @@ import java.util.stream.Stream;
  * Copies the files of a base backup from a server's data directory.
  *
  * @param files copies each file
- * @param done receives the size of each copied file
  */
-record FolderCopy(RemoteFiles remote, FileCopy files, LongConsumer done) {
+record FolderCopy(RemoteFiles remote, FileCopy files) {
 
   /**
    * Copies a folder with its content. The empty path is the data directory itself.
@@ -50,7 +48,6 @@ record FolderCopy(RemoteFiles remote, FileCopy files, LongConsumer done) {
         run(path, here, old.resolve(entry.name()));
       } else {
         files.run(path, entry.size(), here, old.resolve(entry.name()));
-        done.accept(entry.size());
       }
     }
     clear(to, copied);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,9 @@ public final class SqlBaseBackup implements BaseBackup {
   private final Reservation reservation;
   private final int megabytesPerSecond;
   private final Interruptible open = new Interruptible();
-  private final AtomicLong done = new AtomicLong();
+
+  /** Counts the bytes of data and WAL that the current copy has transferred or reused. */
+  private volatile LongSupplier done = () -> 0;
 
   /**
    * Creates the object without starting a copy.
@@ -65,7 +68,7 @@ public final class SqlBaseBackup implements BaseBackup {
           "%s has tablespaces: cloning them requires pg_basebackup, which is not installed on this member"
               .formatted(source.member()));
     }
-    done.set(0);
+    done = () -> 0;
     if (to.wal().isPresent()) {
       WalFolder.link(to.side(), to.wal().get());
     }
@@ -93,7 +96,7 @@ public final class SqlBaseBackup implements BaseBackup {
 
   @Override
   public long done(Place to) {
-    return done.get();
+    return done.getAsLong();
   }
 
   private void copy(Session session, Upstream source, Place to, String name)
@@ -109,6 +112,8 @@ public final class SqlBaseBackup implements BaseBackup {
     PageChecksums pages =
         new PageChecksums(session.text("show data_checksums").equals("on"), start);
     long begin = System.nanoTime();
+    AtomicLong reused = new AtomicLong();
+    done = () -> reused.get() + remote.sent();
     FileCopy files =
         new FileCopy(
             remote,
@@ -116,11 +121,12 @@ public final class SqlBaseBackup implements BaseBackup {
             () -> {
               wal.keepUp();
               slowDown(remote.sent(), begin);
-            });
-    new FolderCopy(remote, files, done::addAndGet).run("", side, to.old());
+            },
+            reused::addAndGet);
+    new FolderCopy(remote, files).run("", side, to.old());
     LOG.info(
         "reused {} MB of an earlier copy, received {} MB from the source",
-        Math.max(0, done.get() - remote.sent()) >> 20,
+        reused.get() >> 20,
         remote.sent() >> 20);
     if (!pages.damaged().isEmpty()) {
       LOG.warn(DAMAGED, source.member(), pages.damaged());

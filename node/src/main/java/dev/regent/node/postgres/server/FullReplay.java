@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Postmaster;
@@ -46,10 +47,11 @@ public final class FullReplay {
    *
    * @param end the end of the local WAL; the server must have been detached
    */
-  public Position run(Position end, List<Upstream> members, BooleanSupplier wanted)
+  public FetchedWal run(Position end, List<Upstream> members, BooleanSupplier wanted)
       throws Exception {
-    if (!fetch.run(end, members, wanted).isAfter(end)) {
-      return end;
+    FetchedWal result = fetch.run(end, members, wanted);
+    if (!result.end().isAfter(end)) {
+      return result;
     }
     Position fetched = server.end();
     server.replay().begin();
@@ -59,7 +61,7 @@ public final class FullReplay {
         && server.replay().idleFor().compareTo(IDLE) < 0) {
       Thread.sleep(POLL_INTERVAL);
     }
-    return fetched;
+    return result.endingAt(fetched);
   }
 
   private boolean hasReplayed(Lsn end) throws InterruptedException {

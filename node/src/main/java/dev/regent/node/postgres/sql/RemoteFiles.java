@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ public final class RemoteFiles {
   private static final String READ = "select pg_read_binary_file(?, ?, ?, true)";
 
   private final Session session;
-  private long copied;
+  private final AtomicLong copied = new AtomicLong();
   private long lastLoggedAt = System.nanoTime();
 
   public RemoteFiles(Session session) {
@@ -119,9 +120,9 @@ public final class RemoteFiles {
         from + (long) (chunks - 1) * CHUNK);
   }
 
-  /** How many bytes of files were received. */
+  /** How many bytes of files were received. Any thread may call this method. */
   public long sent() {
-    return copied;
+    return copied.get();
   }
 
   /** Whether the file exists and is not empty. */
@@ -142,10 +143,10 @@ public final class RemoteFiles {
   }
 
   private void recordProgress(String path, int bytes) {
-    copied += bytes;
+    long total = copied.addAndGet(bytes);
     if (System.nanoTime() - lastLoggedAt > LOG_INTERVAL.toNanos()) {
       lastLoggedAt = System.nanoTime();
-      LOG.debug("{} MB copied, now at {}", copied >> 20, path);
+      LOG.debug("{} MB copied, now at {}", total >> 20, path);
     }
   }
 

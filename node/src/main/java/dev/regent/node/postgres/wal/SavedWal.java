@@ -46,7 +46,8 @@ public final class SavedWal {
    * @param recorded the LSN at which each timeline in the cluster state begins, by timeline number
    * @param reason why that WAL may contain acknowledged commits. A message to the operator quotes
    *     this text after the word "because"
-   * @throws PostgresException if there is not enough disk space
+   * @throws PostgresException if some of that WAL has been recycled, or there is not enough disk
+   *     space
    */
   public synchronized void save(Map<Integer, Lsn> recorded, String reason)
       throws IOException, InterruptedException {
@@ -63,6 +64,11 @@ public final class SavedWal {
       return;
     }
     List<Path> files = files(from.get(), end, control.segmentSize());
+    // The files are listed before this check, so a segment that is recycled later fails the copy.
+    if (!tail.read(from.get(), record -> true).equals(Optional.of(end.lsn()))) {
+      throw new PostgresException(
+          "pg_wal no longer has all WAL from %s to %s".formatted(from.get(), end.lsn()));
+    }
     long needed = (files.size() + (long) RESERVED_SEGMENTS) * control.segmentSize();
     if (Files.getFileStore(data.resolveSibling("")).getUsableSpace() < needed) {
       throw new PostgresException(
@@ -96,8 +102,10 @@ public final class SavedWal {
             .filter(recorded.entrySet()::contains)
             .map(Map.Entry::getKey)
             .reduce(0, Integer::max);
+    // Local timelines from before the recorded history, as in an adopted database, are no branches.
+    int oldest = recorded.keySet().stream().min(Integer::compare).orElse(0);
     return Stream.concat(local.entrySet().stream(), recorded.entrySet().stream())
-        .filter(start -> start.getKey() > shared)
+        .filter(start -> start.getKey() > shared && start.getKey() >= oldest)
         .map(Map.Entry::getValue)
         .min(Lsn::compareTo);
   }

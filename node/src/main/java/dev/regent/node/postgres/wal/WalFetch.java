@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.wal;
 
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
@@ -66,12 +67,12 @@ public final class WalFetch {
   }
 
   /**
-   * Fetches WAL until no source has more, and returns the new end of the WAL. A source that fails
-   * is logged and skipped.
+   * Fetches WAL until no source has more. A source that fails is skipped, and is named in the
+   * result.
    *
    * @param wanted returns false once the request is cancelled
    */
-  public Position run(Position end, List<Upstream> members, BooleanSupplier wanted)
+  public FetchedWal run(Position end, List<Upstream> members, BooleanSupplier wanted)
       throws Exception {
     Map<String, WalSource> sources = new LinkedHashMap<>();
     if (!configuration.restoreCommand().isEmpty()) {
@@ -79,6 +80,7 @@ public final class WalFetch {
       sources.put("the archive", new WalSource.Archive(command));
     }
     List<Session> open = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     try {
       for (Upstream member : members) {
         try {
@@ -87,10 +89,10 @@ public final class WalFetch {
           RemoteFiles files = new RemoteFiles(open.getLast());
           sources.put(member.member().name(), new WalSource.Member(data, files));
         } catch (SQLException | PostgresException e) {
-          LOG.warn("cannot fetch WAL from {}: {}", member.member(), e.getMessage());
+          failures.add(logFailure(member.member().name(), e));
         }
       }
-      return new Run(ControlFile.of(data), sources, end, wanted).fetchAll();
+      return new Run(ControlFile.of(data), sources, failures, end, wanted).fetchAll();
     } finally {
       Files.deleteIfExists(data.resolve(FETCHED));
       for (Session session : open) {
@@ -99,9 +101,16 @@ public final class WalFetch {
     }
   }
 
+  /** Logs why a source has failed, and returns a short description for the operator. */
+  private static String logFailure(String source, Exception failure) {
+    LOG.warn("cannot fetch WAL from {}: {}", source, failure.getMessage());
+    return "fetching from %s failed".formatted(source);
+  }
+
   private final class Run {
     private final ControlFile control;
     private final Map<String, WalSource> sources;
+    private final List<String> failures;
     private final BooleanSupplier wanted;
     private final Timelines timelines = new Timelines(data);
     private Position end;
@@ -114,7 +123,13 @@ public final class WalFetch {
 
     private String targetHistory = "";
 
-    Run(ControlFile control, Map<String, WalSource> sources, Position end, BooleanSupplier wanted) {
+    Run(
+        ControlFile control,
+        Map<String, WalSource> sources,
+        List<String> failures,
+        Position end,
+        BooleanSupplier wanted) {
+      this.failures = failures;
       this.control = control;
       this.sources = sources;
       this.end = end;
@@ -122,9 +137,10 @@ public final class WalFetch {
       this.wanted = wanted;
     }
 
-    Position fetchAll() throws Exception {
+    FetchedWal fetchAll() throws Exception {
       Position before = end;
-      chooseTarget();
+      NavigableMap<Integer, String> histories = readHistories();
+      chooseTarget(histories);
       long number = WalSegment.at(timeline, end.lsn(), control.segmentSize()).number();
       while (hasSpace() && fetch(number)) {
         number++;
@@ -132,14 +148,18 @@ public final class WalFetch {
       if (end.isAfter(before)) {
         LOG.info("fetched WAL from {} to {}; the sources were {}", before, end, sources.keySet());
       }
-      return end;
+      return new FetchedWal(end, failures, histories.isEmpty() ? 0 : histories.lastKey());
     }
 
-    private void chooseTarget() throws Exception {
+    private NavigableMap<Integer, String> readHistories() throws Exception {
       NavigableMap<Integer, String> histories = new TreeMap<>();
       for (String name : List.copyOf(sources.keySet())) {
         ask(name, source -> source.historiesAfter(timeline)).ifPresent(histories::putAll);
       }
+      return histories;
+    }
+
+    private void chooseTarget(NavigableMap<Integer, String> histories) throws Exception {
       for (Map.Entry<Integer, String> history : histories.descendingMap().entrySet()) {
         NavigableMap<Integer, Lsn> starts =
             Timelines.startLsns(history.getKey(), history.getValue());
@@ -159,6 +179,7 @@ public final class WalFetch {
       boolean enough = free >= (RESERVED_SEGMENTS + 1L) * control.segmentSize();
       if (!enough) {
         LOG.warn("no more WAL is fetched after {}, because the disk is full", end);
+        failures.add("the disk is full");
       }
       return enough;
     }
@@ -275,7 +296,7 @@ public final class WalFetch {
       try {
         return Optional.of(query.of(Objects.requireNonNull(sources.get(name))));
       } catch (PostgresException | SQLException | IOException e) {
-        LOG.warn("cannot fetch WAL from {}: {}", name, e.getMessage());
+        failures.add(logFailure(name, e));
         sources.remove(name);
         return Optional.empty();
       }

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase.Promoting;
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -128,6 +129,40 @@ class ForcedPromotionPolicyTest {
         .contains(
             "at least 64 bytes are missing", "the last contact with the primary was 5.0 s ago")
         .doesNotContain("unless");
+  }
+
+  @Test
+  void s16TheLossNamesTheSourcesThatFailed() {
+    FetchedWal result =
+        new FetchedWal(at(2, "0/6000000"), List.of("fetching from the archive failed"), 0);
+    assertThat(lossAfter(new Event.WalFetched(result)))
+        .contains("More WAL may exist, because fetching from the archive failed");
+    assertThat(lossAfter(new Event.Failed(Event.Operation.FETCH_WAL, "no answer")))
+        .contains("More WAL may exist, because fetching failed");
+    assertThat(lossAfter(new Event.WalFetched(result.end()))).doesNotContain("More WAL");
+  }
+
+  private static String lossAfter(Event fetched) {
+    TestNode node = unnamed();
+    accepted(node);
+    node.recordedBy(SLAVE).on(fetched);
+    return StatusBuilder.of(node.rules(), node.state(), node.now()).loss();
+  }
+
+  @Test
+  void s16ARestartedStandbyDoesNotClaimToHaveEveryCommit() {
+    assertThat(accepted(TestNode.standby(Fixtures.pair(SLAVE), PAIR).snapshotCheckPassed(false)))
+        .contains("If it was restored from a snapshot, later commits are lost; ")
+        .doesNotContain("lacks no acknowledged commit");
+  }
+
+  @Test
+  void s13TheGapBeginsAboveTheTimelinesThatAnotherSiteHasArchived() {
+    TestNode node = left().on(order(MASTER, ARBITER)).recordedBy(SLAVE);
+    node.on(
+        new Event.WalFetched(new FetchedWal(at(2, "0/6000000"), List.of(), 60)),
+        new Event.SyncStandbysSet(NOBODY, Lsn.ZERO));
+    assertThat(node.effects()).contains(new Effect.Promote(epoch(7_000_001), 118));
   }
 
   @Test

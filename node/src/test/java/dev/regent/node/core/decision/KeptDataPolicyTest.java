@@ -19,6 +19,7 @@ import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
@@ -27,6 +28,7 @@ import dev.regent.protocol.values.TimelineNumbers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,6 +130,10 @@ class KeptDataPolicyTest {
   @CsvSource({REVERTED + ", kept", FORCED + ", kept", "2 pg-third 0/5000000, replaced"})
   void s16ACopyThatDoesNotStartIsKeptAsWell(String promotions, String outcome) {
     ClusterState state = after(promotions);
+    assertThat(outcome(failingToStart(state).on(heartbeat(state)))).isEqualTo(outcome);
+  }
+
+  private static TestNode failingToStart(ClusterState state) {
     TestNode node =
         TestNode.started(Fixtures.trio(SLAVE, 1))
             .on(
@@ -137,7 +143,7 @@ class KeptDataPolicyTest {
       node.on(
           new Event.ProcessFailed(UNUSABLE), new Event.Failed(Event.Operation.START, "it exited"));
     }
-    assertThat(outcome(node.on(heartbeat(state)))).isEqualTo(outcome);
+    return node;
   }
 
   @Test
@@ -177,5 +183,57 @@ class KeptDataPolicyTest {
             KeptDataPolicy.reasonToKeepOwnPromotion(
                 new BegunPromotion(epoch(2), 3), confirmed, SLAVE, history))
         .isPresent();
+  }
+
+  /** The cluster state after an upgrade in the next epoch. */
+  private static ClusterState upgraded(ClusterState before) {
+    ClusterState elected =
+        before
+            .succeededBy(epoch(before.epoch().number() + 1), before.primary(), NOBODY)
+            .withNextSystem(
+                new DatabaseSystem("7300000000000000002", Optional.empty(), NOBODY, List.of()));
+    return elected.upgraded(
+        new PromotionRecord(
+            elected.epoch(),
+            elected.primary(),
+            TimelineNumbers.next(elected, 1),
+            lsn("0/9000000")));
+  }
+
+  @ParameterizedTest(name = "{0}, then an upgrade => {1}, and after --finish {2}")
+  @CsvSource({
+    ",                      replaced, replaced",
+    "2 pg-third 0/5000000,  replaced, kept",
+    "2 pg-master 0/6000000, replaced, kept",
+    REVERTED + ",           kept,     kept",
+    FORCED + ",             kept,     kept",
+  })
+  void s16AnUpgradeDoesNotEraseTheReasonToKeepACopy(
+      @Nullable String promotions, String outcome, String afterFinish) {
+    ClusterState state = upgraded(promotions == null ? BEFORE : after(promotions));
+    assertThat(outcome(standby(state, "0/6000000").on(heartbeat(state)))).isEqualTo(outcome);
+
+    ClusterState finished = state.withoutFormerSystem();
+    assertThat(outcome(standby(finished, "0/6000000").on(heartbeat(finished))))
+        .isEqualTo(afterFinish);
+  }
+
+  @Test
+  void s16ACopyFromBeforeAnUpgradeIsKeptIfItDoesNotStart() {
+    ClusterState state = upgraded(after(FORCED));
+    assertThat(outcome(failingToStart(state).on(heartbeat(state)))).isEqualTo("kept");
+  }
+
+  @Test
+  void s16TheWalThatAnUnverifiedFailoverLeftBeforeAnUpgradeIsSaved() {
+    ClusterState failedOver = after("2 pg-third 0/5000000");
+    ClusterState before =
+        failedOver.withPromotion(failedOver.history().getLast().asUnverified(), 200);
+    ClusterState state = upgraded(before);
+    TestNode node = standby(state, "0/6000000").on(heartbeat(state));
+    assertThat(node.effects(Effect.SaveWal.class))
+        .extracting(Effect.SaveWal::history)
+        .containsExactly(before.history());
+    assertThat(outcome(node.on(new Event.WalSaved()))).isEqualTo("replaced");
   }
 }

@@ -132,6 +132,25 @@ class SnapshotPolicyTest {
         .isTrue();
   }
 
+  @ParameterizedTest(name = "the fetch succeeds: {0}")
+  @CsvSource({"true", "false"})
+  void s16ARestartedStandbyFetchesWalFromAnyMemberThatHasMoreBeforeItIsElected(boolean succeeds) {
+    TestNode node =
+        TestNode.started(Fixtures.trio(SLAVE, 1))
+            .on(
+                TestNode.witnessed(Fixtures.amongThree(1, 4, MASTER, ONLY_SLAVE)),
+                new Event.DirectoryFound(Fixtures.directory(Fixtures.SLAVES)),
+                new Event.Started(OLD));
+    Event starting = reports(Fixtures.THIRD, Optional.empty());
+    assertThat(becomesCandidate(node, Duration.ofSeconds(5), starting)).isFalse();
+
+    Event ahead = reports(Fixtures.THIRD, Optional.of(NEW));
+    assertThat(node.on(ahead).effects()).contains(new Effect.FetchWal(List.of(Fixtures.THIRD)));
+    assertThat(becomesCandidate(node, Duration.ofSeconds(15), ahead)).isFalse();
+    assertThat(node.on(new Event.WalFetched(succeeds ? NEW : OLD)).phase())
+        .isInstanceOf(Phase.Candidate.class);
+  }
+
   @Test
   void anOrdinaryFailoverComparesNothing() {
     TestNode node =

@@ -23,6 +23,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -89,13 +91,21 @@ class ContinuedCloneIT {
       Files.writeString(source, "n".repeat(2 * RemoteFiles.CHUNK));
       Path old = Files.writeString(folder.resolve("old"), "o".repeat(RemoteFiles.CHUNK / 2));
       AtomicInteger sent = new AtomicInteger();
+      RemoteFiles remote = new RemoteFiles(session);
+      List<Long> reused = new ArrayList<>();
       FileCopy copy =
           new FileCopy(
-              new RemoteFiles(session),
+              remote,
               new PageChecksums(false, Lsn.ZERO),
-              () -> assertThat(sent.incrementAndGet()).as("chunks sent").isLessThan(4));
+              () -> assertThat(sent.incrementAndGet()).as("chunks sent").isLessThan(4),
+              reused::add);
       copy.run("truncated", 4L * RemoteFiles.CHUNK, folder.resolve("new"), old);
       assertThat(folder.resolve("new")).hasSameBinaryContentAs(source);
+
+      long chunk = RemoteFiles.CHUNK;
+      copy.run("truncated", 2 * chunk, folder.resolve("new"), old);
+      assertThat(reused).as("progress is counted for each chunk").endsWith(chunk, chunk);
+      assertThat(remote.sent()).isEqualTo(2 * chunk);
     }
   }
 

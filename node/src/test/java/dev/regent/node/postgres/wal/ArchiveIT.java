@@ -2,6 +2,7 @@ package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.node.postgres.process.Polling;
@@ -165,11 +166,13 @@ class ArchiveIT {
       awaitReplayed(one, three);
       one.ask("kill", one.postgres.kill());
 
-      Position archived = two.ask("fetch", two.postgres.fetchWal(List.of(one.upstream())));
-      assertThat(archived.timeline()).isEqualTo(5);
+      FetchedWal archived = two.ask("fetch", two.postgres.fetchWal(List.of(one.upstream())));
+      assertThat(archived.end().timeline()).isEqualTo(5);
+      assertThat(archived.newestTimeline()).isEqualTo(5);
+      assertThat(archived.failures()).containsExactly("fetching from one failed");
       assertThat(rows(two)).isEqualTo(3);
 
-      Position end = two.ask("fetch", two.postgres.fetchWal(List.of(three.upstream())));
+      Position end = two.ask("fetch", two.postgres.fetchWal(List.of(three.upstream()))).end();
       PromotionRecord promotion =
           two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10), 56));
       assertThat(promotion.switchLsn()).isEqualTo(end.lsn());

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.core.values.Health;
 import dev.regent.node.disk.Durable;
@@ -8,9 +9,11 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
@@ -79,8 +82,29 @@ class SavedWalIT {
 
       Durable.deleteTree(only);
       assertThat(saved(one)).isEmpty();
+      walThatDoesNotReachBackToTheBranchIsNotSaved(two);
       aPrimaryWhoseDataDirectoryDisappearsAcknowledgesNoMoreCommits(two);
     }
+  }
+
+  private static void walThatDoesNotReachBackToTheBranchIsNotSaved(TestMember member)
+      throws Exception {
+    member.ask("unlist", member.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    Path data = member.settings.dataDirectory();
+    Map<Integer, Lsn> recorded = new HashMap<>(new Timelines(data).startLsns(3));
+    try (Session session = member.superuser()) {
+      Lsn branch = Lsn.parse(session.text("select pg_current_wal_insert_lsn()"));
+      recorded.put(4, branch);
+      member.app("create table in_the_recycled_segment ()");
+      session.run("select pg_switch_wal()");
+      member.app("create table in_the_last_segment ()");
+      session.run("checkpoint");
+      String recycled = WalSegment.at(3, branch, ControlFile.of(data).segmentSize()).name();
+      Files.delete(data.resolve("pg_wal").resolve(recycled));
+    }
+    assertThatThrownBy(() -> new SavedWal(data).save(recorded, "a test"))
+        .hasMessageStartingWith("pg_wal no longer has all WAL from " + recorded.get(4));
+    assertThat(saved(member)).isEmpty();
   }
 
   private void aPrimaryWhoseDataDirectoryDisappearsAcknowledgesNoMoreCommits(TestMember primary)

@@ -32,15 +32,14 @@ final class Obstacles {
           "%s is not a synchronous standby, so it cannot become the primary: run this command on %s"
               .formatted(me, primary.get().member()));
     }
-    // S16: a member with diverged data would clone the restored database, and could then lose the
-    // diverged data.
+    // A member with diverged data keeps that data (S16), so it could not follow the restore.
     return status.members().stream()
         .filter(
             row -> row.findings().stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED))
         .findFirst()
         .map(
             row ->
-                ("%s keeps diverged data, which a restore would replace: save what you need, and"
+                ("%s keeps diverged data, so it could not follow the restore: save what you need, and"
                         + " run regent reinit %1$s")
                     .formatted(row.member()));
   }

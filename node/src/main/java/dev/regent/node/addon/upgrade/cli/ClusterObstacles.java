@@ -46,6 +46,17 @@ final class ClusterObstacles {
               "no standby is in sync, so a failed upgrade could not be rolled back",
               "wait until regent status shows a standby in sync"));
     }
+    status.members().stream()
+        .filter(
+            row -> row.findings().stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED))
+        .forEach(
+            row ->
+                found.add(
+                    obstacle(
+                        ProblemCode.DATA_DIVERGED,
+                        "%s keeps diverged data, so it could not follow the upgrade"
+                            .formatted(row.member()),
+                        "save what you need, then run regent reinit " + row.member())));
     List<String> uncopied =
         status.servingPrimary().flatMap(MemberRow::slots).orElse(List.of()).stream()
             .filter(slot -> slot.state().equals("not-copied-yet"))

@@ -157,11 +157,13 @@ public final class SuccessorPolicy {
       MemberId target, Primary primary, DecisionContext context) {
     Standbys standbys = primary.replication().standbys();
     Optional<Copy> copy = standbys.streaming(target);
-    if (copy.isEmpty()) {
-      return Optional.of("%s does not stream from %s".formatted(target, context.me()));
-    }
     if (!context.facts().heard().answering().contains(target)) {
       return Optional.of("%s does not answer, so it cannot be elected".formatted(target));
+    }
+    // regent switchover ends a standby's replay delay when it sees "does not stream" or "has yet to
+    // replay". These two reasons therefore come after those that ending the delay would not fix.
+    if (copy.isEmpty()) {
+      return Optional.of("%s does not stream from %s".formatted(target, context.me()));
     }
     long unreplayed = standbys.unreplayed(copy.get());
     return lag(target, standbys.lsn().bytesAfter(standbys.confirmed(copy.get())), context)

@@ -80,7 +80,10 @@ public final class DecisionContext {
    * succeed even if its result is never reported.
    */
   public DecisionContext promote(ClusterState elected) {
-    int timeline = TimelineNumbers.next(elected, facts.data().position().timeline());
+    // Another site may have been promoted by force too, so its timelines are skipped.
+    int taken = elected.isForcedPromotionPending() ? facts.snapshotCheck().newestTimeline() : 0;
+    int timeline =
+        TimelineNumbers.next(elected, Math.max(taken, facts.data().position().timeline()));
     facts = facts.promoting(new BegunPromotion(elected.epoch(), timeline));
     return emit(new Effect.Promote(elected.epoch(), timeline));
   }

@@ -1,6 +1,7 @@
 package dev.regent.node.core.decision.state;
 
 import dev.regent.node.core.values.BegunPromotion;
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
@@ -18,6 +19,7 @@ import dev.regent.protocol.values.Resignation;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -122,9 +124,13 @@ public sealed interface Event {
 
   /**
    * PostgreSQL has replayed all WAL that could be fetched from the archive and from other members.
-   * Its WAL now ends at this position.
    */
-  record WalFetched(Position end) implements FromDatabase {}
+  record WalFetched(FetchedWal result) implements FromDatabase {
+    /** Creates the event for a fetch in which no source has failed. */
+    public WalFetched(Position end) {
+      this(new FetchedWal(end, List.of(), 0));
+    }
+  }
 
   /** The WAL that the primary lacks has been saved, or contains no commit. */
   record WalSaved() implements FromDatabase {}

@@ -261,7 +261,7 @@ public record Facts(
           FactsBuilder.from(this).fence(fence.moved(e.open(), now)).build();
       case Event.PoolerSeen e ->
           FactsBuilder.from(this).poolers(poolers.seen(e.pooler(), e.paused(), now)).build();
-      case Event.WalFetched e -> with(data.at(e.end(), false));
+      case Event.WalFetched e -> with(data.at(e.result().end(), false));
       case Event.WalSaved e -> this;
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;

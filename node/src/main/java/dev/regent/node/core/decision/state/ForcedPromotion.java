@@ -13,7 +13,7 @@ import java.util.Set;
  * @param last the cluster state that the promotion replaces
  * @param witnesses what was known about the old primary when the promotion began
  * @param off the members that the operator has confirmed to be powered off
- * @param loss which commits may be lost; empty until all available WAL has been replayed
+ * @param loss which commits may be lost; empty until the fetched WAL has been replayed
  */
 @RecordBuilder
 public record ForcedPromotion(

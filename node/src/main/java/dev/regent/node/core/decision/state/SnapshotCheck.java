@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision.state;
 
+import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.Lsn;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param busy whether WAL is being fetched or saved
  * @param retryAt the earliest time at which WAL is fetched or saved again
  * @param saved the end of the local WAL when it was last saved
+ * @param newestTimeline the highest timeline that the last fetch of WAL found in any source
  */
 @RecordBuilder
 public record SnapshotCheck(
@@ -37,10 +39,18 @@ public record SnapshotCheck(
     Map<MemberId, Report> reports,
     boolean busy,
     Optional<Moment> retryAt,
-    Optional<Position> saved) {
+    Optional<Position> saved,
+    int newestTimeline) {
   static final SnapshotCheck NONE =
       new SnapshotCheck(
-          false, Position.NONE, Position.NONE, Map.of(), false, Optional.empty(), Optional.empty());
+          false,
+          Position.NONE,
+          Position.NONE,
+          Map.of(),
+          false,
+          Optional.empty(),
+          Optional.empty(),
+          0);
 
   /** A member counts as reachable for this long after its last answer. */
   private static final Duration CONTACT = Duration.ofSeconds(2);
@@ -126,8 +136,11 @@ public record SnapshotCheck(
           .busy(false)
           .build();
     }
-    if (event instanceof Event.WalFetched(Position end)) {
-      return SnapshotCheckBuilder.from(resting(now)).reached(end).build();
+    if (event instanceof Event.WalFetched(FetchedWal result)) {
+      return SnapshotCheckBuilder.from(resting(now))
+          .reached(result.end())
+          .newestTimeline(result.newestTimeline())
+          .build();
     }
     if (event instanceof Event.WalSaved) {
       return SnapshotCheckBuilder.from(this).busy(false).build();

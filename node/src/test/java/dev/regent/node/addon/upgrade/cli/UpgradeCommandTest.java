@@ -46,6 +46,7 @@ class UpgradeCommandTest {
   private Runnable onUpgrade = () -> {};
   private String postgres = "18.7";
   private String formerData = "";
+  private String standbyFindings = "";
   private FakeMember own;
   private FakeMember other;
   private FakeMember arbiter;
@@ -112,6 +113,19 @@ class UpgradeCommandTest {
                 -> have them run
             Found 1 problem(s) to fix before an upgrade to PostgreSQL 19
             """);
+    assertThat(run.status()).isEqualTo(1);
+  }
+
+  @Test
+  void s16DivergedDataStopsTheUpgrade() {
+    reports("19.0", "19.0", Optional.empty());
+    standbyFindings =
+        """
+        {"code": "DATA_DIVERGED", "tone": "bad", "problem": "keeps its data", "meaning": "",
+         "remedy": "", "members": ["s"], "details": {}}""";
+    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out()).contains("s keeps diverged data", "regent reinit s");
     assertThat(run.status()).isEqualTo(1);
   }
 
@@ -287,10 +301,17 @@ class UpgradeCommandTest {
           {"member": "p", "role": "primary", "reachable": true, "postgresPort": 5432, "postgres": "%s",
             "host": "127.0.0.1", "managementPort": %d, "ready": true, "phase": "primary"},
           {"member": "s", "role": "standby", "reachable": true, "inSync": true, "postgresPort": 5432, "postgres": "%s",
-            "host": "127.0.0.1", "managementPort": %d},
+            "host": "127.0.0.1", "managementPort": %d, "findings": [%s]},
           {"member": "a", "role": "arbiter", "reachable": true, "host": "127.0.0.1", "managementPort": %d}],
          "clusterState": {"epoch": 2, "inSync": [{"member": "s"}], "formerData": [%s]}}
         """
-        .formatted(postgres, own.port(), postgres, other.port(), arbiter.port(), formerData);
+        .formatted(
+            postgres,
+            own.port(),
+            postgres,
+            other.port(),
+            standbyFindings,
+            arbiter.port(),
+            formerData);
   }
 }

@@ -1,0 +1,77 @@
+package dev.regent.node.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.cli.FakeMember;
+import dev.regent.node.cli.TypedCommand;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The primary is p. Site b has the delayed standby s, and the standby t, which has less WAL. */
+class SwitchoverCommandTest {
+  private static final String STATUS =
+      """
+      {"clusterState": {"primary": "p", "epoch": 2}, "members": [
+        {"member": "p", "reachable": true, "role": "primary", "site": "a"},
+        {"member": "s", "reachable": true, "role": "standby", "site": "b", "lsn": "0/200",
+         "replayDelayMillis": 3600000},
+        {"member": "t", "reachable": true, "role": "standby", "site": "b", "lsn": "0/100"}]}
+      """;
+  private static final String PAUSED = "the cluster is paused: run regent resume first";
+
+  private final List<String> commands = new CopyOnWriteArrayList<>();
+
+  @TempDir Path folder;
+
+  /** The primary rejects the first request for this reason, and later ones because of a pause. */
+  private TypedCommand rejected(String reason, String option, String value) throws Exception {
+    try (FakeMember member = FakeMember.start()) {
+      member.answers("/regent/status", 200, question -> STATUS);
+      member.answers(
+          "/regent/orders",
+          200,
+          command -> {
+            String answer = commands.isEmpty() ? reason : PAUSED;
+            commands.add(command);
+            return "{\"accepted\": %s, \"reason\": \"%s\", \"passing\": %s}"
+                .formatted(command.contains("catch-up"), answer, !answer.equals(PAUSED));
+          });
+      return member.types(folder, ConfigFactory.empty(), "switchover", option, value);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        PAUSED,
+        "p does not serve clients now",
+        "the cluster state is being changed",
+        "s does not stream from p"
+      })
+  void aRejectedSwitchoverLeavesTheDelayInPlace(String reason) throws Exception {
+    TypedCommand run = rejected(reason, "--to", "s");
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.err()).contains(PAUSED).doesNotContain("delay");
+    assertThat(commands).noneMatch(command -> command.contains("catch-up"));
+  }
+
+  @Test
+  void aSwitchoverThatFailsAfterTheReplaySaysThatTheDelayHasEnded() throws Exception {
+    TypedCommand run =
+        rejected("s has yet to replay 100659200 bytes: clients would wait for it", "--to", "s");
+    assertThat(commands.get(1)).contains("catch-up");
+    assertThat(run.err()).contains(PAUSED, "s was told to replay its delayed WAL");
+  }
+
+  @Test
+  void aStandbyWithoutADelayIsPreferredInASite() throws Exception {
+    rejected(PAUSED, "--site", "b");
+    assertThat(commands).singleElement().asString().contains("\"t\"");
+  }
+}
