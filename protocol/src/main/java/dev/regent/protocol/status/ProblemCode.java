@@ -136,6 +136,7 @@ public enum ProblemCode {
   // The connection pooler.
   POOLER_LOGIN_FAILED,
   POOLER_TOO_OLD,
+  POOLER_FILTER_OFF,
 
   // An arbiter that serves many clusters.
   ARBITER_NOT_RUNNING,

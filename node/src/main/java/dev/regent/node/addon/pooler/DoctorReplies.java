@@ -24,6 +24,7 @@ final class DoctorReplies {
   private String requested = "";
   private boolean isRunning;
   private String reply = "";
+  private String unfiltered = "";
 
   /**
    * Creates the replies of the pooler on this port.
@@ -40,7 +41,12 @@ final class DoctorReplies {
 
   /** Returns the parameters to append to the query of the next poll. */
   synchronized String parameters() {
-    return identity + reply;
+    return identity + unfiltered + reply;
+  }
+
+  /** Reports the operator's setting that has turned the statement filter off, if there is one. */
+  synchronized void reportUnfiltered(Optional<String> setting) {
+    unfiltered = setting.map(text -> "&unfiltered=" + encoded(text)).orElse("");
   }
 
   /** Handles the primary's request for a check; the ID is empty if it requests none. */

@@ -17,12 +17,9 @@ import java.util.stream.Stream;
  * filter.
  *
  * @param values the last value of each setting, from any section
- * @param hasSessionPools whether any database or user has {@code pool_mode = session}
  */
-record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
+record EffectiveSettings(Map<String, String> values) {
   private static final Pattern SETTING = Pattern.compile("(\\w+)\\s*=\\s*(.*?)\\s*");
-  private static final Pattern SESSION_POOL =
-      Pattern.compile("(?i)[^;#].*\\bpool_mode\\s*=\\s*'?session\\b.*");
   private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
   private static final String SSL_MODE = "server_tls_sslmode";
   private static final String AUTHORITY = "server_tls_ca_file";
@@ -45,15 +42,13 @@ record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
 
   static EffectiveSettings of(String configuration) {
     Map<String, String> values = new HashMap<>();
-    boolean hasSessionPools = false;
     for (String line : configuration.lines().toList()) {
       Matcher setting = SETTING.matcher(line);
       if (setting.matches()) {
         values.put(setting.group(1).toLowerCase(Locale.ROOT), setting.group(2));
       }
-      hasSessionPools |= SESSION_POOL.matcher(line).matches();
     }
-    return new EffectiveSettings(values, hasSessionPools);
+    return new EffectiveSettings(values);
   }
 
   String get(String name) {
@@ -80,18 +75,29 @@ record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
         .findFirst();
   }
 
+  /** Whether pools use session mode unless their database or user sets another mode. */
+  boolean defaultsToSessions() {
+    return get("pool_mode").equalsIgnoreCase("session");
+  }
+
+  /** Whether the operator has turned off the reset after each transaction. */
+  boolean isResetOff() {
+    return get("server_reset_query_always").matches("0+");
+  }
+
   /** Returns the operator's setting that turns the statement filter off. */
   Optional<String> settingWithoutFilter() {
-    if (hasSessionPools || get("pool_mode").equalsIgnoreCase("session")) {
+    if (defaultsToSessions()) {
       return Optional.of("pool_mode = session");
     }
-    if (get("server_reset_query_always").equals("0")) {
+    if (isResetOff()) {
       return Optional.of("server_reset_query_always = 0");
     }
     return otherServerTlsSetting();
   }
 
-  FilterSettings filterSettings(Endpoint server, PgBouncerVersion version) {
+  FilterSettings filterSettings(
+      Endpoint server, PgBouncerVersion version, Set<String> sessionUsers) {
     Set<String> allowed = new HashSet<>(ALWAYS_ALLOWED);
     Stream.of(
             get("ignore_startup_parameters"),
@@ -107,7 +113,8 @@ record EffectiveSettings(Map<String, String> values, boolean hasSessionPools) {
         authority(),
         new FilterSettings.Keepalive(
             number("tcp_keepidle"), number("tcp_keepintvl"), number("tcp_keepcnt")),
-        allowed);
+        allowed,
+        sessionUsers);
   }
 
   private int number(String name) {

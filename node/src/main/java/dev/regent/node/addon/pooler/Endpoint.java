@@ -1,5 +1,8 @@
 package dev.regent.node.addon.pooler;
 
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +34,24 @@ public record Endpoint(String host, int postgresPort, int managementPort) {
         parts.group(1) == null ? parts.group(2) : parts.group(1),
         parts.group(3) == null ? POSTGRES_PORT : Integer.parseInt(parts.group(3)),
         parts.group(4) == null ? MANAGEMENT_PORT : Integer.parseInt(parts.group(4)));
+  }
+
+  /** Looks up the IP address of a host name. */
+  @FunctionalInterface
+  interface Resolver {
+    InetAddress resolve(String host) throws UnknownHostException;
+  }
+
+  /**
+   * Returns the URI of a health check. Java's HTTP client rejects host names with an underscore,
+   * which containers often have, so such a name is replaced with its IP address.
+   */
+  URI healthCheck(String request, Resolver resolver) throws UnknownHostException {
+    Endpoint reachable =
+        host.contains("_")
+            ? new Endpoint(resolver.resolve(host).getHostAddress(), postgresPort, managementPort)
+            : this;
+    return URI.create("http://%s:%d/%s".formatted(reachable.hostInUri(), managementPort, request));
   }
 
   /** Returns the host, in brackets if it is an IPv6 address. */

@@ -23,6 +23,7 @@ public final class Follower {
 
   private final MemberSource members;
   private final PoolerSettings settings;
+  private final DoctorReplies doctor;
   private final MemberWatch watch;
   private final PgBouncerProgram program;
   private final PoolerFiles files;
@@ -31,6 +32,7 @@ public final class Follower {
   private final ChangeLog routeLog;
   private final ChangeLog fileLog;
   private final ChangeLog filterLog;
+  private final ChangeLog resetLog;
   private volatile Optional<Endpoint> primary = Optional.empty();
   private long lastFileCheck;
   private List<Endpoint> loggedMembers = List.of();
@@ -44,14 +46,14 @@ public final class Follower {
     this.members = members;
     this.files = new PoolerFiles(settings, program.version());
     this.settings = settings;
-    this.watch =
-        MemberWatch.forPooler(
-            new DoctorReplies(settings.port(), program.version(), this::checkLogins));
+    this.doctor = new DoctorReplies(settings.port(), program.version(), this::checkLogins);
+    this.watch = MemberWatch.forPooler(doctor);
     this.bouncer = new PgBouncer(program, settings, files, watch::reportPaused);
     this.log = log;
     this.routeLog = new ChangeLog(log);
     this.fileLog = new ChangeLog(log);
     this.filterLog = new ChangeLog(log);
+    this.resetLog = new ChangeLog(log);
   }
 
   /** Looks for the PgBouncer program in Debian's location and on the PATH. */
@@ -124,7 +126,7 @@ public final class Follower {
   private void follow(Route route) throws InterruptedException {
     primary = Optional.of(route.server());
     try {
-      bouncer.follow(route, watch.isUpgrading());
+      bouncer.follow(route, watch.isUpgrading(), watch::isSameMember);
       routeLog.log(
           route.paused()
               ? "no primary is accepting connections: clients are waiting"
@@ -171,10 +173,18 @@ public final class Follower {
       problems.append(Failures.describe(e));
     }
     fileLog.log(problems.toString().strip());
+    reportUnsafeSettings();
+  }
+
+  private void reportUnsafeSettings() {
+    resetLog.log(
+        files.overridesResetQuery()
+            ? "using DISCARD ALL instead of the server_reset_query in your pgbouncer.ini, because one client's statements could otherwise reach another client: remove that line"
+            : "");
+    Optional<String> unfiltered = files.settingWithUnfilteredSharing();
+    doctor.reportUnfiltered(unfiltered);
     filterLog.log(
-        files
-            .effective()
-            .settingWithoutFilter()
+        unfiltered
             .map(
                 setting ->
                     "SET, LISTEN and session-level advisory locks are not rejected, because your pgbouncer.ini has "

@@ -109,6 +109,14 @@ final class KnownPoolers implements Check {
               "check the pooler's password files, its authority.crt and its log, and make sure"
                   + " that regent.postgres.clients includes its address"));
     }
+    if (!poll.get("unfiltered").isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.POOLER_FILTER_OFF,
+              "%s does not reject statements that need a session, because its pgbouncer.ini has %s"
+                  .formatted(pooler, poll.get("unfiltered")),
+              "remove that setting, unless no client uses SET, LISTEN or session-level advisory locks"));
+    }
     PgBouncerVersion.find("PgBouncer " + poll.get("pgbouncer"))
         .flatMap(PgBouncerVersion::limitation)
         .ifPresent(

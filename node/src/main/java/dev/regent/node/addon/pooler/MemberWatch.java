@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -8,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ final class MemberWatch implements AutoCloseable {
   /** A member that does not answer within this time counts as not accepting clients. */
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
+  private static final int NO_ANSWER = 0;
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
   private static final Pattern SEPARATOR = Pattern.compile(",");
@@ -51,6 +54,14 @@ final class MemberWatch implements AutoCloseable {
   private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
   private final Set<Endpoint> admitting = new HashSet<>();
   private final Set<Endpoint> upgrading = new HashSet<>();
+  private final Set<Endpoint> silent = new HashSet<>();
+
+  /**
+   * The address that the member behind each address has reported as its own. Unlike {@link #known},
+   * it is kept when the operator's list changes.
+   */
+  private final Map<Endpoint, Endpoint> identities = new HashMap<>();
+
   private final Map<Endpoint, Thread> pollers = new ConcurrentHashMap<>();
   private volatile boolean paused;
   private KnownMembers known = KnownMembers.of(List.of());
@@ -146,6 +157,16 @@ final class MemberWatch implements AutoCloseable {
     return !upgrading.isEmpty();
   }
 
+  /** Whether the last health check of this member got no answer. */
+  boolean isSilent(Endpoint member) {
+    return silent.contains(member);
+  }
+
+  /** Whether both addresses lead to the same member, such as its host name and its IP address. */
+  boolean isSameMember(Endpoint one, Endpoint other) {
+    return identities.getOrDefault(one, one).equals(identities.getOrDefault(other, other));
+  }
+
   /** Returns the members that are currently watched. */
   List<Endpoint> watched() {
     return known.watched();
@@ -158,7 +179,13 @@ final class MemberWatch implements AutoCloseable {
     } else {
       upgrading.remove(answer.member());
     }
+    if (answer.status() == NO_ANSWER) {
+      silent.add(answer.member());
+    } else {
+      silent.remove(answer.member());
+    }
     if (answer.itself().isPresent()) {
+      identities.put(answer.member(), answer.itself().get());
       known = known.withOwnAddress(answer.member(), answer.itself().get());
     }
     if (answer.status() == OK) {
@@ -168,6 +195,7 @@ final class MemberWatch implements AutoCloseable {
               answer.members()); // Only the primary's list is certain to be up to date.
     } else {
       admitting.remove(answer.member());
+      known = known.withCandidates(answer.members());
     }
     if (!known.equals(before)) {
       updatePollers();
@@ -188,6 +216,7 @@ final class MemberWatch implements AutoCloseable {
             });
     admitting.retainAll(members);
     upgrading.retainAll(members);
+    silent.retainAll(members);
     for (Endpoint member : members) {
       pollers.computeIfAbsent(
           member, it -> Thread.ofPlatform().daemon().name("watch-" + it).start(() -> poll(it)));
@@ -215,10 +244,8 @@ final class MemberWatch implements AutoCloseable {
   }
 
   private Answer answer(Endpoint member, String request) throws InterruptedException {
-    URI uri =
-        URI.create(
-            "http://%s:%d/%s".formatted(member.hostInUri(), member.managementPort(), request));
     try {
+      URI uri = member.healthCheck(request, InetAddress::getByName);
       HttpResponse<?> response =
           http.send(
               HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), BodyHandlers.discarding());
@@ -232,8 +259,8 @@ final class MemberWatch implements AutoCloseable {
           endpoints(headers, PoolerRoutes.MEMBER).stream().findFirst(),
           endpoints(headers, PoolerRoutes.MEMBERS),
           headers.firstValue(PoolerRoutes.UPGRADE).isPresent());
-    } catch (IOException e) {
-      return new Answer(member, 0, Optional.empty(), List.of(), false);
+    } catch (IOException | IllegalArgumentException e) { // The address may not be a valid URI.
+      return new Answer(member, NO_ANSWER, Optional.empty(), List.of(), false);
     }
   }
 

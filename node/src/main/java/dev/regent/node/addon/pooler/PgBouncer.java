@@ -3,6 +3,7 @@ package dev.regent.node.addon.pooler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,12 +71,18 @@ final class PgBouncer {
   /**
    * Points PgBouncer at the route's server, and pauses or resumes it as the route requires. After a
    * failure, the next call opens a new console session and repeats all steps.
+   *
+   * @param isSameMember whether two addresses lead to the same member
    */
-  void follow(Route route, boolean upgrading) throws IOException, InterruptedException {
+  void follow(Route route, boolean upgrading, BiPredicate<Endpoint, Endpoint> isSameMember)
+      throws IOException, InterruptedException {
     try {
       Console open = console(route);
       boolean hasMoved = !route.server().equals(server);
-      boolean isNewPrimary = hasMoved && files.pointsElsewhereThan(route.server());
+      boolean isNewPrimary =
+          hasMoved
+              && (server == null || !isSameMember.test(server, route.server()))
+              && files.pointsElsewhereThan(route.server());
       if (hasMoved) {
         files.writeServer(route.server());
         ensureFilterRuns();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates PgBouncer's configuration from the files in the pooler's directory. */
@@ -57,14 +58,20 @@ final class PoolerFiles {
 
   /**
    * Writes the files that point PgBouncer at the primary. If the statement filter is enabled,
-   * PgBouncer connects through the filter.
+   * PgBouncer connects through the filter, except for databases in session mode.
    */
   void writeServer(Endpoint server) throws IOException {
     String destination = usesFilter() ? throughFilter(server) : connectionString(server);
-    Files.writeString(
-        settings.server(),
-        "; The primary is at %s\n[databases]\n* = %s\n"
-            .formatted(connectionString(server), destination));
+    StringBuilder text =
+        new StringBuilder(
+            "; The primary is at %s\n[databases]\n* = %s\n"
+                .formatted(connectionString(server), destination));
+    for (PoolEntry database : operator.databases()) {
+      text.append(
+          database.line(
+              operator.hasOnlySessions(database) ? connectionString(server) : destination));
+    }
+    Files.writeString(settings.server(), text);
     lastServer = Optional.of(server);
   }
 
@@ -74,7 +81,7 @@ final class PoolerFiles {
    * sees a different host at the next reload, and replaces its server connections.
    */
   private String throughFilter(Endpoint server) throws IOException {
-    String text = effective.filterSettings(server, version).render();
+    String text = effective.filterSettings(server, version, operator.sessionUsers()).render();
     OwnerOnly.makeFolder(settings.filter());
     Durable.write(settings.filter().resolve(FilterSettings.FILE), text);
     Path alias = settings.filter().resolve(Integer.toHexString(text.hashCode()));
@@ -102,6 +109,29 @@ final class PoolerFiles {
     return effective.settingWithoutFilter().isEmpty();
   }
 
+  /** Returns the operator's setting because of which clients share sessions without the filter. */
+  Optional<String> settingWithUnfilteredSharing() {
+    return effective.defaultsToSessions() && !operator.hasSharingEntry()
+        ? Optional.empty()
+        : effective.settingWithoutFilter();
+  }
+
+  /** Whether the operator has set a {@code server_reset_query} that Regent replaces. */
+  boolean overridesResetQuery() {
+    return overridesResetQuery(operator);
+  }
+
+  /**
+   * Any other reset query would let one client's state reach another client. The operator must
+   * therefore turn the reset off explicitly, or use only session pools.
+   */
+  private static boolean overridesResetQuery(OperatorSettings own) {
+    EffectiveSettings wanted = EffectiveSettings.of(DEFAULTS + own.main());
+    return !wanted.isResetOff()
+        && (!wanted.defaultsToSessions() || own.hasSharingEntry())
+        && !wanted.get("server_reset_query").matches("(?i)discard\\s+all\\s*;?");
+  }
+
   /** Returns the settings of the last {@link #update}. Any thread may call this. */
   EffectiveSettings effective() {
     return effective;
@@ -127,8 +157,15 @@ final class PoolerFiles {
     }
     if (!next.equals(lastChecked) || lastErrors.isEmpty()) {
       Path trial = settings.trialConfiguration();
+      String databases =
+          next.databases().stream()
+              .map(it -> it.line("host=localhost"))
+              .collect(Collectors.joining());
       Durable.write(
-          trial, configuration(next) + "listen_addr =\nunix_socket_dir =\npidfile =\nlogfile =\n");
+          trial,
+          configuration(next)
+              + "listen_addr =\nunix_socket_dir =\npidfile =\nlogfile =\n[databases]\n"
+              + databases);
       try {
         lastErrors = program.errorsIn(trial);
         lastChecked = next;
@@ -155,6 +192,7 @@ final class PoolerFiles {
         List.of(
             configuration,
             users,
+            operator.databases().toString(),
             modified("authority.crt"),
             modified("member.crt"),
             modified("member.key"));
@@ -209,6 +247,7 @@ final class PoolerFiles {
         + (version.tracksPreparedStatements() ? "max_prepared_statements = 200\n" : "")
         + encryption()
         + own.main()
+        + (overridesResetQuery(own) ? "server_reset_query = DISCARD ALL\n" : "")
         + """
         ; Regent finds the admin console by these two, so only its options --run and --port set them.
         unix_socket_dir = %s

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -33,8 +32,17 @@ public final class Proxy implements AutoCloseable {
   private final Consumer<String> log;
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Set<ProxySession> sessions = ConcurrentHashMap.newKeySet();
+  private final StandbyChoice standbyChoice = new StandbyChoice();
 
+  /** The member that last accepted clients as the primary. */
+  private Optional<Endpoint> lastPrimary = Optional.empty();
+
+  /** When {@link #lastPrimary} last accepted clients, in monotonic nanoseconds. */
+  private long admittedAt;
+
+  /** The member to which new connections are forwarded; empty while they must wait. */
   private volatile Optional<Endpoint> primary = Optional.empty();
+
   private volatile List<Endpoint> standbys = List.of();
 
   /**
@@ -43,8 +51,11 @@ public final class Proxy implements AutoCloseable {
    * @param listen a host name, an IP address, or {@code *} for all addresses
    * @param readPort the port that leads to a standby; 0 for none
    * @param maxWait how long a new connection waits for a server
+   * @param fallbackAfter how long after its last successful health check the proxy tries a primary
+   *     whose health check does not answer
    */
-  public record Settings(String listen, int port, int readPort, Duration maxWait) {}
+  public record Settings(
+      String listen, int port, int readPort, Duration maxWait, Duration fallbackAfter) {}
 
   /** Prepares a proxy without starting it. The log receives one message for each change. */
   public Proxy(MemberSource members, Settings settings, Consumer<String> log) {
@@ -70,11 +81,7 @@ public final class Proxy implements AutoCloseable {
       primaries.watch(members.read());
       long lastFileCheck = System.nanoTime();
       while (true) {
-        follow(primaries.admitting(POLL_INTERVAL));
-        routeLog.log(
-            primary
-                .map(server -> "routing clients to " + server)
-                .orElse("no primary is accepting connections: new connections are waiting"));
+        routeLog.log(follow(primaries));
         if (settings.readPort() > 0) {
           replicas.watch(primaries.watched());
           standbys = List.copyOf(replicas.admitting(Duration.ZERO));
@@ -101,12 +108,31 @@ public final class Proxy implements AutoCloseable {
    * when another member has become primary, never because a health check failed. The old primary is
    * fenced by then. The proxy closes the sessions itself, because the old primary cannot do so if
    * its machine is down.
+   *
+   * @return a description of the route, for the log
    */
-  private void follow(Set<Endpoint> admitting) {
-    Optional<Endpoint> next =
-        primary.filter(admitting::contains).or(() -> admitting.stream().findFirst());
-    primary = next;
-    next.ifPresent(server -> sessions.forEach(session -> session.closeUnlessPrimaryIs(server)));
+  private String follow(MemberWatch watch) throws InterruptedException {
+    Set<Endpoint> admitting = watch.admitting(POLL_INTERVAL);
+    if (!admitting.isEmpty()) {
+      Endpoint next = lastPrimary.filter(admitting::contains).orElse(admitting.iterator().next());
+      lastPrimary = Optional.of(next);
+      admittedAt = System.nanoTime();
+      primary = lastPrimary;
+      sessions.forEach(session -> session.closeUnlessPrimary(it -> watch.isSameMember(it, next)));
+      return "routing clients to " + next;
+    }
+    // PostgreSQL may be reachable although its health check is not. Trying it is safe, because a
+    // member that has lost its lease is fenced.
+    boolean isOverdue = System.nanoTime() - admittedAt > settings.fallbackAfter().toNanos();
+    primary = lastPrimary.filter(server -> isOverdue && watch.isSilent(server));
+    if (primary.isPresent()) {
+      return "the health check of the last known primary does not answer: trying its PostgreSQL at "
+          + primary.get();
+    }
+    return watch.watched().stream().allMatch(watch::isSilent)
+        ? "no member answers its health check, so new connections are waiting: make sure that the"
+            + " members run and that this machine can reach their status port (7626 by default)"
+        : "no primary is accepting connections: new connections are waiting";
   }
 
   private void listen(int port, boolean readOnly) throws IOException {
@@ -142,7 +168,7 @@ public final class Proxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
-        Thread.startVirtualThread(() -> serve(new ProxySession(client), readOnly));
+        Thread.startVirtualThread(() -> serve(new ProxySession(client, readOnly)));
       } catch (IOException e) { // The process may have run out of file descriptors.
         errors.log(listener.isClosed() ? "" : "cannot accept a connection: " + e.getMessage());
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -150,11 +176,11 @@ public final class Proxy implements AutoCloseable {
     }
   }
 
-  private void serve(ProxySession session, boolean readOnly) {
+  private void serve(ProxySession session) {
     sessions.add(session);
     try (session) {
       long deadline = System.nanoTime() + settings.maxWait().toNanos();
-      while (!connect(session, readOnly)) {
+      while (!connect(session)) {
         if (System.nanoTime() - deadline > 0) {
           session.reject(
               "regent proxy found no server that accepts connections: run regent status on a member");
@@ -162,7 +188,7 @@ public final class Proxy implements AutoCloseable {
         }
         Thread.sleep(RETRY_INTERVAL);
       }
-      session.forward();
+      session.forward(request -> cancelElsewhere(request, session));
     } catch (IOException | InterruptedException e) {
       // One side has disconnected. Closing the session tells the other side.
     } finally {
@@ -174,15 +200,28 @@ public final class Proxy implements AutoCloseable {
    * Connects the session to a server. The read port falls back to the primary, so that reads still
    * work when no standby is available.
    */
-  private boolean connect(ProxySession session, boolean readOnly) {
-    List<Endpoint> candidates = readOnly ? standbys : List.of();
-    if (!candidates.isEmpty()
-        && session.connect(
-            candidates.get(ThreadLocalRandom.current().nextInt(candidates.size())), false)) {
+  private boolean connect(ProxySession session) {
+    Optional<Endpoint> standby =
+        session.isReadOnly()
+            ? standbyChoice.choose(session.clientAddress(), standbys)
+            : Optional.empty();
+    if (standby.isPresent() && session.connect(standby.get(), false)) {
       return true;
     }
     Optional<Endpoint> server = primary;
     return server.isPresent() && session.connect(server.get(), true);
+  }
+
+  /**
+   * Sends a cancel request to the other servers that have sessions from the read port. The session
+   * to cancel may be older than its client's current choice of standby.
+   */
+  private void cancelElsewhere(byte[] request, ProxySession carrier) {
+    sessions.stream()
+        .filter(session -> session.isReadOnly() && !session.member().equals(carrier.member()))
+        .flatMap(session -> session.member().stream())
+        .distinct()
+        .forEach(server -> CancelRequest.send(request, server));
   }
 
   /** Closes the ports and all sessions. */

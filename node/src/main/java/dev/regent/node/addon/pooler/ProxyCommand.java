@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
     footer = {"", "Exit status: 1 the proxy cannot run, 2 wrong usage."})
 final class ProxyCommand implements Callable<Integer> {
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+  private static final Duration FALLBACK_AFTER = Duration.ofSeconds(10);
   private static final int MAX_PORT = 65_535;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -77,7 +78,7 @@ final class ProxyCommand implements Callable<Integer> {
     } catch (IllegalArgumentException | IOException e) {
       throw new ParameterException(spec.commandLine(), Failures.describe(e), e);
     }
-    Proxy.Settings settings = new Proxy.Settings(listen, port, readPort, MAX_WAIT);
+    Proxy.Settings settings = new Proxy.Settings(listen, port, readPort, MAX_WAIT, FALLBACK_AFTER);
     try (Proxy proxy = new Proxy(source, settings, line -> CommandOutput.line(spec, line))) {
       proxy.listen();
       proxy.run();

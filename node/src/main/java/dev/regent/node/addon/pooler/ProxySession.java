@@ -3,11 +3,16 @@ package dev.regent.node.addon.pooler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +33,30 @@ final class ProxySession implements AutoCloseable {
   private final Socket client;
   private volatile Socket server = new Socket();
 
-  /** The member that was primary when this session connected to it; null for a standby. */
-  private volatile @Nullable Endpoint primary;
+  private final boolean isReadOnly;
 
-  ProxySession(Socket client) {
+  /** The member to which this session is connected; null while it waits for one. */
+  private volatile @Nullable Endpoint member;
+
+  /** Whether the member was the primary when this session connected to it. */
+  private volatile boolean isOnPrimary;
+
+  ProxySession(Socket client, boolean isReadOnly) {
     this.client = client;
+    this.isReadOnly = isReadOnly;
+  }
+
+  /** Whether the client has connected to the read port. */
+  boolean isReadOnly() {
+    return isReadOnly;
+  }
+
+  InetAddress clientAddress() {
+    return client.getInetAddress();
+  }
+
+  Optional<Endpoint> member() {
+    return Optional.ofNullable(member);
   }
 
   /**
@@ -49,22 +73,34 @@ final class ProxySession implements AutoCloseable {
       return false;
     }
     server = socket;
-    primary = isPrimary ? member : null;
+    this.member = member;
+    isOnPrimary = isPrimary;
     return true;
   }
 
-  /** Copies data in both directions until the server closes the connection or one side fails. */
-  void forward() throws IOException {
+  /**
+   * Copies data in both directions until the server closes the connection or one side fails.
+   *
+   * @param onCancel is called before an unencrypted cancel request on the read port is forwarded
+   */
+  void forward(Consumer<byte[]> onCancel) throws IOException {
     Socket connected = server;
     configure(client);
     configure(connected);
-    Thread.startVirtualThread(() -> forwardRequests(connected));
+    Thread.startVirtualThread(() -> forwardRequests(connected, onCancel));
     copy(connected, client);
   }
 
-  private void forwardRequests(Socket connected) {
+  private void forwardRequests(Socket connected, Consumer<byte[]> onCancel) {
     try {
       try {
+        if (isReadOnly) {
+          byte[] first = readFirstBytes();
+          if (CancelRequest.matches(first)) {
+            onCancel.accept(first);
+          }
+          connected.getOutputStream().write(first);
+        }
         copy(client, connected);
       } finally {
         connected.shutdownOutput(); // The server's last message must still reach the client.
@@ -72,6 +108,11 @@ final class ProxySession implements AutoCloseable {
     } catch (IOException e) {
       // The server now closes its side too, which ends the session.
     }
+  }
+
+  private byte[] readFirstBytes() throws IOException {
+    byte[] buffer = new byte[BUFFER_SIZE];
+    return Arrays.copyOf(buffer, Math.max(0, client.getInputStream().read(buffer)));
   }
 
   /** Answers the client's first message with PostgreSQL's error cannot_connect_now. */
@@ -88,10 +129,9 @@ final class ProxySession implements AutoCloseable {
     }
   }
 
-  /** Closes this session if it is connected to a primary other than {@code current}. */
-  void closeUnlessPrimaryIs(Endpoint current) {
-    Endpoint own = primary;
-    if (own != null && !own.equals(current)) {
+  /** Closes this session if it is connected to a primary that is not the current one. */
+  void closeUnlessPrimary(Predicate<Endpoint> isCurrent) {
+    if (isOnPrimary && member().filter(isCurrent).isEmpty()) {
       close();
     }
   }

@@ -14,6 +14,9 @@ final class FakeMember implements AutoCloseable {
   volatile String role;
   volatile boolean upgrading;
 
+  /** Whether health checks end without an answer. */
+  volatile boolean silent;
+
   final KnownPoolers poolers = new KnownPoolers(() -> true, Duration.ofSeconds(30));
 
   private final HttpServer http;
@@ -26,6 +29,11 @@ final class FakeMember implements AutoCloseable {
     http.createContext(
         "/",
         exchange -> {
+          if (silent) {
+            exchange.close();
+            return;
+          }
+          exchange.getResponseHeaders().add(PoolerRoutes.MEMBER, address());
           String wanted =
               exchange.getRequestURI().getPath().equals("/replica") ? "standby" : "primary";
           Map<String, String> query = query(exchange.getRequestURI());

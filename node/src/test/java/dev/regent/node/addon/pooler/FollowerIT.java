@@ -211,7 +211,38 @@ class FollowerIT {
 
     await(() -> canLogIn("shop", "shop"));
     assertThat(setting("default_pool_size")).isEqualTo("7");
+    onlySessionPoolsAreExemptFromTheFilter(ini);
     theDoctorFindsAPasswordThatOnlyPooledConnectionsSurvive();
+
+    Files.writeString(ini, "server_reset_query_always = 0\n");
+    awaitLog("are not rejected");
+    assertThat(first.poolers.findings()).anyMatch(it -> it.code() == ProblemCode.POOLER_FILTER_OFF);
+  }
+
+  private void onlySessionPoolsAreExemptFromTheFilter(Path ini) throws Exception {
+    Files.writeString(ini, "[databases]\napp = pool_sise=3\n");
+    awaitLog("pool_sise");
+    Files.writeString(
+        ini,
+        """
+        default_pool_size = 5
+        [databases]
+        app = pool_size=3
+        tools = dbname=app pool_mode=session
+        [users]
+        shop = pool_mode=session
+        """);
+    await(() -> setting("default_pool_size").equals("5"));
+    try (Connection shared = connect("app", PASSWORD);
+        Connection byUser = connect("shop", "shop");
+        Connection byDatabase = connect("tools", "app", PASSWORD)) {
+      assertThatThrownBy(() -> execute(shared, "set search_path = tenant1"))
+          .hasMessageContaining("needs a session");
+      for (Connection session : List.of(byUser, byDatabase)) {
+        execute(session, "set search_path = tenant1");
+        assertThat(value(session, "show search_path")).isEqualTo("tenant1");
+      }
+    }
   }
 
   private void theDoctorFindsAPasswordThatOnlyPooledConnectionsSurvive() throws Exception {
@@ -297,8 +328,12 @@ class FollowerIT {
   }
 
   private Connection connect(String user, String password) throws SQLException {
+    return connect("app", user, password);
+  }
+
+  private Connection connect(String name, String user, String password) throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:postgresql://127.0.0.1:%d/app".formatted(settings.port()), user, password);
+        "jdbc:postgresql://127.0.0.1:%d/%s".formatted(settings.port(), name), user, password);
   }
 
   private boolean canLogIn(String user, String password) {

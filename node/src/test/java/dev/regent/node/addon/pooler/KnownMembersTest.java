@@ -30,6 +30,17 @@ class KnownMembersTest {
     assertThat(known.withReported(List.of(FIRST, THIRD)).watched()).containsExactly(FIRST, THIRD);
   }
 
+  @Test
+  void aStandbysListAddsMembersUntilThePrimaryHasReported() {
+    KnownMembers known =
+        KnownMembers.of(List.of(FIRST))
+            .withOwnAddress(FIRST, FIRST)
+            .withCandidates(List.of(SECOND, THIRD));
+    assertThat(known.watched()).containsExactly(FIRST, SECOND, THIRD);
+    assertThat(known.withReported(List.of(FIRST, SECOND)).withCandidates(List.of(THIRD)).watched())
+        .containsExactly(FIRST, SECOND);
+  }
+
   /** The host may not have been added yet, or may be down. */
   @Test
   void whoHasNeverAnsweredIsAskedFurther() {

@@ -80,11 +80,54 @@ class PoolerFilesTest {
         List.of(
             "server_reset_query_always = 0",
             "pool_mode=session",
-            "[users]\nshop = pool_mode=session",
             "server_tls_key_file = /own.key")) {
       use(line);
       assertThat(settings.server()).content().as(line).contains("* = host=10.0.7.1 port=5432\n");
     }
+  }
+
+  @Test
+  void theResetQueryCannotBeReplacedWhileSessionsAreShared() throws IOException {
+    for (String line : List.of("server_reset_query =", "server_reset_query = RESET ALL")) {
+      use(line);
+      assertThat(files.effective().get("server_reset_query")).isEqualTo("DISCARD ALL");
+      assertThat(files.overridesResetQuery()).isTrue();
+    }
+    for (String line : List.of("server_reset_query_always = 0", "pool_mode = session")) {
+      use("server_reset_query =\n" + line);
+      assertThat(files.effective().get("server_reset_query")).isEmpty();
+    }
+  }
+
+  @Test
+  void databaseEntriesFollowThePrimaryAndOnlySessionPoolsAreUnfiltered() throws IOException {
+    String databases =
+        """
+        [databases]
+        app = pool_size=50 connect_query='select 1 as host=x'
+        "my tools" = dbname=app pool_mode=session
+        other = host=elsewhere
+        """;
+    use(databases + "[users]\n\"a,b\" = pool_mode = 'session'");
+    files.writeServer(Endpoint.parse("10.0.7.2"));
+
+    assertThat(settings.server())
+        .content()
+        .contains("\napp = host='" + settings.filter(), "port=5432 pool_size=50")
+        .contains("\"my tools\" = host=10.0.7.2 port=5432 dbname=app pool_mode=session\n");
+    assertThat(settings.configuration())
+        .content()
+        .contains("other = host=elsewhere")
+        .doesNotContain("pool_size=50");
+    assertThat(settings.filter().resolve("settings")).content().contains("sessionusers=a%2Cb\n");
+    assertThat(files.settingWithUnfilteredSharing()).isEmpty();
+
+    use(databases + "[users]\nshop = pool_mode=transaction");
+    assertThat(settings.server()).content().contains("\"my tools\" = host='" + settings.filter());
+    use("pool_mode = session");
+    assertThat(files.settingWithUnfilteredSharing()).isEmpty();
+    use("pool_mode = session\n[users]\nshop = pool_mode=transaction");
+    assertThat(files.settingWithUnfilteredSharing()).contains("pool_mode = session");
   }
 
   private void use(String lines) throws IOException {

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The proxy in front of two members whose PostgreSQL ports are plain sockets. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -30,6 +33,7 @@ class ProxyTest {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
+  @TempDir Path folder;
   private ServerSocket firstServer;
   private ServerSocket secondServer;
   private FakeMember first;
@@ -45,7 +49,11 @@ class ProxyTest {
     second = new FakeMember("down", secondServer.getLocalPort());
     settings =
         new Proxy.Settings(
-            "127.0.0.1", FreePorts.choose(), FreePorts.choose(), Duration.ofMinutes(1));
+            "127.0.0.1",
+            FreePorts.choose(),
+            FreePorts.choose(),
+            Duration.ofMinutes(1),
+            Duration.ofMinutes(1));
   }
 
   @AfterEach
@@ -103,7 +111,9 @@ class ProxyTest {
   @Test
   void withoutAPrimaryADriverGetsARetryableError() throws Exception {
     first.role = "standby";
-    settings = new Proxy.Settings("127.0.0.1", settings.port(), 0, Duration.ofMillis(200));
+    settings =
+        new Proxy.Settings(
+            "127.0.0.1", settings.port(), 0, Duration.ofMillis(200), Duration.ofMinutes(1));
     start();
     String url = "jdbc:postgresql://127.0.0.1:%d/app?sslmode=disable".formatted(settings.port());
 
@@ -113,12 +123,77 @@ class ProxyTest {
             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("57P03"));
   }
 
+  @Test
+  void aCancelRequestReachesASessionThatFellBackToThePrimary() throws Exception {
+    byte[] cancel = ByteBuffer.allocate(16).putInt(16).putInt(80_877_102).putLong(42).array();
+    start();
+    try (Socket client = new Socket(LOOPBACK, settings.readPort());
+        Socket server = firstServer.accept()) {
+      assertLinked(client, server);
+      first.role = "down";
+      awaitLog("new connections are waiting");
+      second.role = "standby";
+
+      try (Socket canceller = new Socket(LOOPBACK, settings.readPort());
+          Socket atStandby = secondServer.accept()) {
+        canceller.getOutputStream().write(cancel);
+        try (Socket atPrimary = firstServer.accept()) {
+          assertThat(atPrimary.getInputStream().readNBytes(16)).isEqualTo(cancel);
+        }
+        assertThat(atStandby.getInputStream().readNBytes(16)).isEqualTo(cancel);
+      }
+    }
+  }
+
+  @Test
+  void aClientAddressKeepsItsStandbyWhileThatAcceptsClients() {
+    Endpoint one = Endpoint.parse("one");
+    Endpoint other = Endpoint.parse("other");
+    StandbyChoice choice = new StandbyChoice();
+
+    assertThat(choice.choose(LOOPBACK, List.of(one))).contains(one);
+    for (int i = 0; i < 50; i++) {
+      assertThat(choice.choose(LOOPBACK, List.of(other, one))).contains(one);
+    }
+    assertThat(choice.choose(LOOPBACK, List.of(other))).contains(other);
+  }
+
+  @Test
+  void aSessionSurvivesAnotherNameForThePrimary() throws Exception {
+    start();
+    try (Socket client = new Socket(LOOPBACK, settings.port());
+        Socket server = firstServer.accept()) {
+      assertLinked(client, server);
+
+      Files.writeString(
+          folder.resolve("members"), first.address().replace("127.0.0.1", "localhost"));
+
+      awaitLog("routing clients to localhost");
+      assertLinked(client, server);
+    }
+  }
+
+  @Test
+  void theLastKnownPrimaryIsTriedOnlyWhileItsHealthCheckDoesNotAnswer() throws Exception {
+    settings =
+        new Proxy.Settings("127.0.0.1", settings.port(), 0, settings.maxWait(), Duration.ZERO);
+    start();
+    first.silent = true;
+    awaitLog("trying its PostgreSQL");
+    try (Socket client = new Socket(LOOPBACK, settings.port());
+        Socket server = firstServer.accept()) {
+      assertLinked(client, server);
+    }
+
+    first.role = "standby";
+    first.silent = false;
+    awaitLog("no primary is accepting connections");
+  }
+
   private void start() throws IOException, InterruptedException {
+    Files.write(folder.resolve("members"), List.of(first.address(), second.address()));
     Proxy proxy =
-        new Proxy(
-            new MemberSource(List.of(first.address(), second.address()), Path.of("")),
-            settings,
-            log::add);
+        new Proxy(new MemberSource(List.of(), folder.resolve("members")), settings, log::add);
     opened.add(proxy);
     proxy.listen();
     var unused =

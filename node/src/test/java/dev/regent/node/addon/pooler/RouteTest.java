@@ -3,6 +3,7 @@ package dev.regent.node.addon.pooler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,13 @@ class RouteTest {
     assertThat(upgrading.next(Set.of(), false, NOW + minute + 1).paused()).isTrue();
     assertThat(upgrading.next(Set.of(), false, NOW + 2 * minute).paused()).isFalse();
     assertThat(upgrading.next(Set.of(SECOND), true, NOW + minute).paused()).isFalse();
+  }
+
+  @Test
+  void aHostNameWithAnUnderscoreIsPolledAtItsAddress() throws Exception {
+    Endpoint.Resolver resolver = host -> InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    assertThat(Endpoint.parse("proj_pg_1").healthCheck("pooler", resolver)).hasHost("127.0.0.1");
+    assertThat(Endpoint.parse("pg-1").healthCheck("pooler", resolver)).hasHost("pg-1");
   }
 
   @Test

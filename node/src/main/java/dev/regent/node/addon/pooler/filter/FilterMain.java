@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler.filter;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -115,13 +116,27 @@ public final class FilterMain {
       MessageRelay responses =
           new MessageRelay(server.stream().getInputStream(), Channels.newOutputStream(pooler));
       Thread.ofPlatform().daemon().start(() -> runThenClose(responses::copyResponses, pooler));
-      boolean isReplication = REPLICATION.matcher(new String(startup, ISO_8859_1)).matches();
+      boolean hasOwnSession =
+          REPLICATION.matcher(new String(startup, ISO_8859_1)).matches()
+              || settings.sessionUsers().contains(user(startup));
       runThenClose(
-          isReplication
+          hasOwnSession
               ? () -> requests.transferTo(toServer)
               : () -> new MessageRelay(requests, toServer).copyRequests(settings.allowed()),
           server);
     }
+  }
+
+  /** Returns the user in a startup packet; empty for a cancel request. */
+  private static String user(byte[] startup) {
+    String[] fields =
+        new String(startup, Integer.BYTES, startup.length - Integer.BYTES, UTF_8).split("\0", -1);
+    for (int i = 0; i + 1 < fields.length; i += 2) {
+      if (fields[i].equals("user")) {
+        return fields[i + 1];
+      }
+    }
+    return "";
   }
 
   private interface Copy {

@@ -2,10 +2,15 @@ package dev.regent.node.addon.pooler.filter;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Where the filter connects, and what it lets through. {@code regent pooler} writes these settings
@@ -15,6 +20,7 @@ import java.util.Set;
  * @param sslMode PgBouncer's {@code server_tls_sslmode}
  * @param authority PgBouncer's {@code server_tls_ca_file}; empty for the system's authorities
  * @param allowed the parameters that clients may set, in lower case
+ * @param sessionUsers the users in session mode, whose statements are not filtered
  */
 public record FilterSettings(
     String host,
@@ -22,7 +28,8 @@ public record FilterSettings(
     String sslMode,
     String authority,
     Keepalive keepalive,
-    Set<String> allowed) {
+    Set<String> allowed,
+    Set<String> sessionUsers) {
   /** The name of the settings file in the filter's directory. */
   public static final String FILE = "settings";
 
@@ -40,6 +47,7 @@ public record FilterSettings(
 
   public FilterSettings {
     allowed = Set.copyOf(allowed);
+    sessionUsers = Set.copyOf(sessionUsers);
   }
 
   static FilterSettings read(Path folder) throws IOException {
@@ -53,7 +61,11 @@ public record FilterSettings(
         file.getProperty("sslmode", ""),
         file.getProperty("authority", ""),
         new Keepalive(number(file, "keepidle"), number(file, "keepintvl"), number(file, "keepcnt")),
-        Set.of(file.getProperty("allowed", "").split(",", -1)));
+        Set.of(file.getProperty("allowed", "").split(",", -1)),
+        Stream.of(file.getProperty("sessionusers", "").split(",", -1))
+            .filter(name -> !name.isEmpty())
+            .map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
+            .collect(Collectors.toSet()));
   }
 
   private static int number(Properties file, String key) {
@@ -71,6 +83,7 @@ public record FilterSettings(
         keepintvl=%d
         keepcnt=%d
         allowed=%s
+        sessionusers=%s
         """
         .formatted(
             host,
@@ -80,6 +93,10 @@ public record FilterSettings(
             keepalive.idle(),
             keepalive.interval(),
             keepalive.count(),
-            String.join(",", allowed.stream().sorted().toList()));
+            String.join(",", allowed.stream().sorted().toList()),
+            sessionUsers.stream()
+                .sorted()
+                .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(",")));
   }
 }
