@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Finds the logical replication slots in a data directory. If there is one, PostgreSQL before
@@ -20,6 +21,9 @@ public final class LogicalSlots {
    * is 0 for a physical slot.
    */
   private static final int DATABASE_OFFSET = 80;
+
+  /** The offset of the field that is nonzero if PostgreSQL has invalidated the slot. */
+  private static final int INVALIDATED_OFFSET = 104;
 
   /** The first version in which logical slots work at {@code wal_level = replica}. */
   static final int DECODING_ON_DEMAND = 19;
@@ -41,6 +45,15 @@ public final class LogicalSlots {
 
   /** The names of the slots, sorted. */
   public static List<String> in(Path data) throws IOException {
+    return in(data, state -> true);
+  }
+
+  /** The names of the slots that PostgreSQL has not invalidated, sorted. */
+  public static List<String> validIn(Path data) throws IOException {
+    return in(data, state -> !isSet(state, INVALIDATED_OFFSET));
+  }
+
+  private static List<String> in(Path data, Predicate<byte[]> wanted) throws IOException {
     List<String> names = new ArrayList<>();
     Path folder = data.resolve("pg_replslot");
     if (!Files.isDirectory(folder)) {
@@ -48,7 +61,7 @@ public final class LogicalSlots {
     }
     try (DirectoryStream<Path> slots = Files.newDirectoryStream(folder)) {
       for (Path slot : slots) {
-        if (isLogical(slot.resolve("state"))) {
+        if (isLogical(slot.resolve("state"), wanted)) {
           names.add(slot.getFileName().toString());
         }
       }
@@ -57,13 +70,17 @@ public final class LogicalSlots {
     return names;
   }
 
-  private static boolean isLogical(Path state) throws IOException {
+  private static boolean isLogical(Path state, Predicate<byte[]> wanted) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(state);
-      return bytes.length >= DATABASE_OFFSET + Integer.BYTES
-          && ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt(DATABASE_OFFSET) != 0;
+      return isSet(bytes, DATABASE_OFFSET) && wanted.test(bytes);
     } catch (NoSuchFileException e) {
       return false; // The slot is being created or dropped right now.
     }
+  }
+
+  private static boolean isSet(byte[] state, int offset) {
+    return state.length >= offset + Integer.BYTES
+        && ByteBuffer.wrap(state).order(ByteOrder.nativeOrder()).getInt(offset) != 0;
   }
 }

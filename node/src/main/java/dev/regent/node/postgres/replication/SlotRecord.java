@@ -30,6 +30,7 @@ public final class SlotRecord {
   private static final Logger LOG = LoggerFactory.getLogger(SlotRecord.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** The setting that lists the valid logical slots. */
   private static final String ALL = "regent.logical_slots";
 
   /** The setting that lists the valid failover slots. */
@@ -47,12 +48,15 @@ public final class SlotRecord {
       select coalesce(string_agg(slot_name, ',' order by slot_name), '') from pg_replication_slots slot
         where confirmed_flush_lsn is not null and not temporary and slot_name !~ '^pg_[0-9]+_sync_'""";
 
+  private static final String INVALID =
+      "coalesce(wal_status = 'lost' or to_jsonb(slot)->>'conflicting' = 'true', false)";
+
   private static final String STATE =
       """
-      select (%1$s), (%1$s and to_jsonb(slot)->>'failover' = 'true' and wal_status <> 'lost'),
-          %2$s, %3$s, %4$s
+      select (%1$s and not %5$s), (%1$s and not %5$s and to_jsonb(slot)->>'failover' = 'true'),
+          (%1$s and %5$s), %2$s, %3$s, %4$s
         where not pg_is_in_recovery()"""
-          .formatted(PRESENT, value(ALL), value(FAILOVER), value(LOST));
+          .formatted(PRESENT, value(ALL), value(FAILOVER), value(LOST), INVALID);
 
   private final Path data;
   private final Sessions sessions;
@@ -61,8 +65,9 @@ public final class SlotRecord {
   private final Lock lock = new ReentrantLock();
 
   /**
-   * The names of the slots that existed at the promotion; null after they have been compared with
-   * the recorded names.
+   * The names of the slots that were valid at the promotion; null after they have been compared
+   * with the recorded names. This need not be stored, because every start of a primary ends with a
+   * promotion.
    */
   private final AtomicReference<@Nullable List<String>> atPromotion = new AtomicReference<>();
 
@@ -100,7 +105,7 @@ public final class SlotRecord {
    */
   public void promoted() {
     try {
-      atPromotion.set(LogicalSlots.in(data));
+      atPromotion.set(LogicalSlots.validIn(data));
     } catch (IOException e) {
       LOG.warn("cannot list the replication slots, so a lost slot may not be reported", e);
     }
@@ -108,15 +113,15 @@ public final class SlotRecord {
   }
 
   /**
-   * Updates the recorded slot names, and reports the slots that a promotion has lost. Does nothing
-   * on a standby.
+   * Updates the recorded slot names, and reports the slots that a promotion has lost or that
+   * PostgreSQL has invalidated. Does nothing on a standby.
    */
   public void update() throws SQLException, IOException, InterruptedException {
     lock.lockInterruptibly();
     try {
       for (List<String> row : session.poll(STATE, Session.Reader::texts)) {
         if (!promoting) {
-          update(row.get(0), row.get(1), new Names(row.get(2), row.get(3), row.get(4)));
+          update(row.get(0), row.get(1), row.get(2), new Names(row.get(3), row.get(4), row.get(5)));
         }
       }
     } finally {
@@ -127,13 +132,16 @@ public final class SlotRecord {
   /** The values of the three settings. */
   private record Names(String all, String failover, String lost) {}
 
-  private void update(String all, String failover, Names recorded)
+  private void update(String all, String failover, String invalid, Names recorded)
       throws SQLException, IOException {
     List<String> survivors = atPromotion.get();
     Set<String> missing = survivors == null ? new TreeSet<>() : names(recorded.all());
     if (survivors != null) {
       survivors.forEach(missing::remove);
     }
+    // An invalid slot leaves the recorded names, so it is not reported again after an
+    // acknowledgment.
+    names(invalid).stream().filter(names(recorded.all())::contains).forEach(missing::add);
     Set<String> lost = names(recorded.lost());
     lost.addAll(missing);
 
@@ -151,7 +159,7 @@ public final class SlotRecord {
     atPromotion.compareAndSet(survivors, null);
     if (!missing.isEmpty()) {
       LOG.warn(
-          "these logical replication slots were lost when the primary changed, so their consumers"
+          "these logical replication slots were lost or invalidated, so their consumers"
               + " have missed changes: {}. Run regent explain SLOT_LOST",
           String.join(", ", missing));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,6 +72,39 @@ class IdleFailoverSlotIT {
         assertThat(decodedInserts(session, "late")).isEqualTo("3");
         session.run("alter role regent reset regent.lost_slots");
       }
+      one.ask("maintenance", one.postgres.runMaintenance());
+      assertThat(findings(one)).isEmpty();
+    }
+  }
+
+  @Test
+  void anInvalidatedSlotIsReportedUntilItIsAcknowledged() throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            "wal_level",
+            "logical",
+            "max_connections",
+            "20",
+            "max_slot_wal_keep_size",
+            "1MB",
+            "wal_keep_size",
+            "0");
+    try (TestMember one = TestMember.ofVersion(17, "one", folder, settings).asFirstPrimary();
+        Session session = one.superuser()) {
+      session.run("create table public.t (n int)");
+      session.run(CREATE.formatted("cdc", true));
+      one.ask("maintenance", one.postgres.runMaintenance());
+      assertThat(LogicalSlots.validIn(one.settings.dataDirectory())).containsExactly("cdc");
+      insert(one, "select pg_switch_wal()");
+      insert(one, "select pg_switch_wal()", "checkpoint");
+      assertThat(
+              session.text("select wal_status from pg_replication_slots where slot_name = 'cdc'"))
+          .isEqualTo("lost");
+
+      one.ask("maintenance", one.postgres.runMaintenance());
+      assertThat(LogicalSlots.validIn(one.settings.dataDirectory())).isEmpty();
+      assertThat(findings(one)).extracting(Finding::code).containsExactly(ProblemCode.SLOT_LOST);
+      session.run("alter role regent reset regent.lost_slots");
       one.ask("maintenance", one.postgres.runMaintenance());
       assertThat(findings(one)).isEmpty();
     }

@@ -10,10 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds logical replication slots that were lost when the primary changed, and failover slots that
- * are not synchronized to this standby. The queries read the slot names from {@code
- * regent.lost_slots} and {@code regent.failover_slots}, two settings that the primary stores for
- * the role {@code regent}.
+ * Finds logical replication slots that were lost or invalidated, and failover slots that are not
+ * synchronized to this standby. The queries read the slot names from {@code regent.lost_slots} and
+ * {@code regent.failover_slots}, two settings that the primary stores for the role {@code regent}.
  */
 public record MissingSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
@@ -49,7 +48,7 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
       findings.add(
           Finding.warning(
               ProblemCode.SLOT_LOST,
-              "these logical replication slots were lost when the primary changed, so their"
+              "these logical replication slots were lost or invalidated, so their"
                   + " consumers have missed changes: "
                   + lost,
               "resynchronize the consumers, then acknowledge the loss on the primary: alter role"
