@@ -69,6 +69,12 @@ class RegentTest {
         .contains(
             "jdbc:postgresql://localhost:6433/app?tcpKeepAlive=true&sslResponseTimeout=35000&")
         .contains("postgresql://app@localhost:6433/app?connect_timeout=35&");
+    assertThat(run("url", "--proxy", "proxy:6434").out())
+        .contains("postgresql://app@proxy:6434/app?connect_timeout=35&");
+    assertThat(run("url", "--proxy", "proxy").status()).isEqualTo(2);
+    assertThat(run("url", "--for", "pgx").out())
+        .as("only the TCP connection is limited to one second")
+        .contains("Dialer{Timeout: time.Second, ", "ConnectTimeout = 10 * time.Second");
   }
 
   @Test

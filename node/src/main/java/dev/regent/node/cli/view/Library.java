@@ -48,14 +48,15 @@ enum Library {
       }
       %s// Keepalives detect a dead server within seconds while a query is running.
       alive := net.KeepAliveConfig{Enable: true, Idle: 2 * time.Second, Interval: time.Second, Count: 3}
-      config.ConnConfig.DialFunc = (&net.Dialer{KeepAliveConfig: alive}).DialContext
+      config.ConnConfig.DialFunc = (&net.Dialer{%sKeepAliveConfig: alive}).DialContext
       pool, err := pgxpool.NewWithConfig(ctx, config)
       """
           .formatted(
               urls.plain(),
               urls.proxied()
                   ? ""
-                  : "config.ConnConfig.ConnectTimeout = time.Second // Per server, because a dead machine does not answer.\n");
+                  : "config.ConnConfig.ConnectTimeout = 10 * time.Second // Per server, including TLS and the login.\n",
+              urls.proxied() ? "" : "Timeout: time.Second, ");
     }
   },
 
@@ -138,8 +139,8 @@ enum Library {
       // node-postgres accepts only one host. This client moves on to the next one after an error or a standby.
       const hosts = [%s]
       class Client extends pg.Client {
-        // Each server gets one second. The pool's own timeout also covers the wait for a free connection.
-        constructor(options) { super(Object.assign(Object.create(options), { connectionTimeoutMillis: 1000 })) }
+        // Each server gets ten seconds for TLS and the login. The pool's own timeout also covers the wait for a free connection.
+        constructor(options) { super(Object.assign(Object.create(options), { connectionTimeoutMillis: 10000 })) }
         connect(done) {
           const host = hosts[0]
           Object.assign(this, host)
@@ -150,6 +151,9 @@ enum Library {
           }
           super.connect(error => error ? end(error) : this.query('show transaction_read_only', (error, answer) =>
             end(error ?? (answer.rows[0].transaction_read_only === 'on' ? new Error('this server is a standby') : null))))
+          // The TCP connection gets one second. setImmediate lets a busy process notice that it has succeeded.
+          const socket = this.connection.stream
+          setTimeout(() => setImmediate(() => socket.connecting && socket.destroy(new Error('timeout expired'))), 1000).unref()
         }
       }
       const pool = new pg.Pool({
@@ -196,7 +200,7 @@ enum Library {
             port: "%s"
             database: %s
             username: %s
-            target_session_attrs: read-write
+            target_session_attrs: %s
             connect_timeout: %d
             keepalives_idle: 2
             keepalives_interval: 1
@@ -207,6 +211,7 @@ enum Library {
                   joined(urls.hosts().stream().map(Library::portOf).toList()),
                   urls.database(),
                   urls.user(),
+                  urls.proxied() ? "any" : "read-write", // The proxy's port selects the server.
                   urls.proxied() ? ConnectionUrls.PROXY_WAIT : 2)
           + (urls.userTimeoutSeconds() == 0
               ? ""

@@ -45,6 +45,16 @@ public final class UrlCommand extends ConfiguredCommand {
       To avoid that, connect through regent proxy: regent url --hosts proxy
       """;
 
+  private static final String DEFAULT_PROXY = "localhost:6433";
+
+  private static final String OTHER_PROXY_ADDRESSES =
+      """
+
+      For a standby, use the proxy's read port: regent url --proxy localhost:6434
+      For another container in the Compose network: regent url --proxy proxy:6433
+      If you have changed the proxy's ports, pass your own address to --proxy.
+      """;
+
   @Option(names = "--json", description = "Print them as JSON.")
   private boolean json;
 
@@ -55,6 +65,15 @@ public final class UrlCommand extends ConfiguredCommand {
       description =
           "inside: the members' own addresses. published: their addresses for clients outside the members' network. proxy: regent proxy on the application's machine. Default: ${DEFAULT-VALUE}")
   private Hosts where = Hosts.inside;
+
+  @Option(
+      names = "--proxy",
+      paramLabel = "HOST:PORT",
+      description =
+          "The address at which the client reaches regent proxy, if that is not "
+              + DEFAULT_PROXY
+              + ". Implies --hosts proxy.")
+  private String proxy = "";
 
   @Option(
       names = "--verify-full",
@@ -119,6 +138,13 @@ public final class UrlCommand extends ConfiguredCommand {
           "--tcp-user-timeout must be between 0 and %d seconds"
               .formatted(MAX_USER_TIMEOUT_SECONDS));
     }
+    if (!proxy.isEmpty()) {
+      if (!proxy.matches("(\\[[\\p{XDigit}:.]+]|[\\w.-]+):\\d{1,5}")) {
+        throw new ParameterException(
+            spec.commandLine(), "--proxy must be HOST:PORT, with an IPv6 address in brackets");
+      }
+      where = Hosts.proxy;
+    }
     Config config = configuration.get();
     NodeSettings settings = SettingsReader.read(config);
     List<Host> members = members(settings);
@@ -126,7 +152,7 @@ public final class UrlCommand extends ConfiguredCommand {
         switch (where) {
           case inside -> members.stream().map(Host::address).toList();
           case published -> published(members, SettingsReader.published(config));
-          case proxy -> List.of("localhost:6433");
+          case proxy -> List.of(proxy.isEmpty() ? DEFAULT_PROXY : proxy);
         };
     boolean encrypted = settings.tls().enabled();
     if (!encrypted && !authority.isEmpty()) {
@@ -143,6 +169,7 @@ public final class UrlCommand extends ConfiguredCommand {
       out.println(Json.pretty(output(urls, password)));
     } else {
       out.print(text(urls, password));
+      out.print(urls.proxied() && proxy.isEmpty() ? OTHER_PROXY_ADDRESSES : "");
     }
     out.flush();
     return ExitStatus.OK;
