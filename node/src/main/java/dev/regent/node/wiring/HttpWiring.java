@@ -140,6 +140,11 @@ final class HttpWiring {
     return node.credentials().map(HttpTls::new).map(tls -> tls::server);
   }
 
+  private CompletionStage<List<List<String>>> query(String sql) {
+    return data.map(side -> side.postgres().ask(sql))
+        .orElseGet(() -> CompletableFuture.completedStage(List.of()));
+  }
+
   private Route routes(RingWiring ring, RingRoutes pages) {
     CurrentState member = observers.state();
     CrossSiteProtection sites = new CrossSiteProtection(settings.management(), currentMembers);
@@ -149,7 +154,7 @@ final class HttpWiring {
             concat(
                 new HealthRoutes(member::observe, settings.replication().maximumLag()).routes(),
                 anyOf(addOns.collect(MemberExtension::openRoutes)),
-                PatroniRoutes.member(settings.cluster(), member::observe),
+                PatroniRoutes.member(settings.cluster(), member::observe, this::query),
                 ApiRoutes.routes(),
                 new Authorization(token(), settings.management().reading(), this::maySendCommands)
                     .before(

@@ -2,10 +2,12 @@ package dev.regent.node.http.health;
 
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
@@ -15,8 +17,10 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -35,11 +39,26 @@ public final class PatroniRoutes {
 
   private PatroniRoutes() {}
 
-  /** Describes this member, from memory. */
-  public static Route member(String cluster, Supplier<Observation> member) {
+  /**
+   * Describes this member.
+   *
+   * @param postgres runs a query; returns no rows if this member has no running PostgreSQL
+   */
+  public static Route member(
+      String cluster,
+      Supplier<Observation> member,
+      Function<String, CompletionStage<List<List<String>>>> postgres) {
+    ServerDetails details = new ServerDetails(postgres);
     return path(
         "patroni",
-        () -> get(() -> JsonResponse.of(StatusCodes.OK, document(cluster, member.get()))));
+        () ->
+            get(
+                () ->
+                    onSuccess(
+                        details.get(),
+                        values ->
+                            JsonResponse.of(
+                                StatusCodes.OK, document(cluster, member.get(), values)))));
   }
 
   /** Describes all data members. Patroni has no arbiters, so they are left out. */
@@ -63,6 +82,8 @@ public final class PatroniRoutes {
   record Node(
       @JsonUnwrapped MemberDocument member,
       @JsonInclude(Include.NON_DEFAULT) boolean pause,
+      @JsonInclude(Include.NON_DEFAULT) @JsonProperty("pending_restart") boolean pendingRestart,
+      @JsonInclude(Include.NON_EMPTY) Map<String, Object> xlog,
       Patroni patroni) {}
 
   record Cluster(
@@ -87,10 +108,13 @@ public final class PatroniRoutes {
       int timeline,
       Optional<Object> lag) {}
 
-  private static Node document(String cluster, Observation member) {
+  private static Node document(
+      String cluster, Observation member, Optional<ServerDetails.Values> details) {
     return new Node(
         MemberDocument.of(member),
         member.status().clusterState().filter(state -> state.paused()).isPresent(),
+        details.filter(ServerDetails.Values::pendingRestart).isPresent(),
+        details.map(ServerDetails.Values::xlog).orElse(Map.of()),
         new Patroni(API_VERSION, cluster, member.status().member().name()));
   }
 

@@ -9,6 +9,7 @@ import dev.regent.node.http.Observations;
 import dev.regent.node.http.Pages;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.messages.MemberStatus;
+import java.util.List;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.junit.jupiter.api.Test;
 
@@ -38,11 +39,18 @@ class PatroniRoutesTest {
   @Test
   void aMemberNamesItselfAndItsCluster() throws Exception {
     JsonNode member =
-        get(PatroniRoutes.member("orders", () -> Observations.primary(true)), "/patroni");
+        get(
+            PatroniRoutes.member(
+                "orders",
+                () -> Observations.primary(true),
+                sql -> completedStage(List.of(List.of("t", "f", "4096", "0", "f")))),
+            "/patroni");
 
     assertThat(member.path("role").asText()).isEqualTo("primary");
     assertThat(member.at("/patroni/scope").asText()).isEqualTo("orders");
     assertThat(member.at("/patroni/name").asText()).isEqualTo("p");
+    assertThat(member.path("pending_restart").asBoolean()).isTrue();
+    assertThat(member.at("/xlog/location").asLong()).isEqualTo(4096);
   }
 
   private static JsonNode cluster(MemberStatus... answers) throws Exception {

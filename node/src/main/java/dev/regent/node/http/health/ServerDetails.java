@@ -1,0 +1,76 @@
+package dev.regent.node.http.health;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Queries PostgreSQL for the keys of {@code /patroni} that the node does not keep in memory. The
+ * route needs no authentication, so all requests share at most one query per second.
+ */
+final class ServerDetails {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * PostgreSQL also sets {@code pending_restart} for settings that a restart would not change:
+   * those on the command line, and those that were added and removed again. They are left out.
+   */
+  private static final String QUERY =
+      """
+      select exists(select from pg_settings where pending_restart and source <> 'command line' and (
+            exists(select from pg_file_settings file where lower(file.name) = lower(pg_settings.name))
+            or source = 'configuration file' and setting is distinct from boot_val)),
+          pg_is_in_recovery(),
+          case when pg_is_in_recovery() then coalesce(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+            else pg_current_wal_lsn() end - '0/0',
+          coalesce(pg_last_wal_replay_lsn(), '0/0') - '0/0',
+          case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end""";
+
+  private final Function<String, CompletionStage<List<List<String>>>> postgres;
+  private CompletableFuture<Optional<Values>> last =
+      CompletableFuture.completedFuture(Optional.empty());
+  private long lastStart = System.nanoTime() - INTERVAL.toNanos();
+
+  /** The values of Patroni's keys {@code pending_restart} and {@code xlog}. */
+  record Values(boolean pendingRestart, Map<String, Object> xlog) {}
+
+  ServerDetails(Function<String, CompletionStage<List<List<String>>>> postgres) {
+    this.postgres = postgres;
+  }
+
+  /** Returns the values, or empty if PostgreSQL does not answer in time. Never fails. */
+  synchronized CompletionStage<Optional<Values>> get() {
+    if (last.isDone() && System.nanoTime() - lastStart >= INTERVAL.toNanos()) {
+      lastStart = System.nanoTime();
+      last =
+          postgres
+              .apply(QUERY)
+              .thenApply(rows -> rows.stream().findFirst().map(ServerDetails::values))
+              .exceptionally(failure -> Optional.empty())
+              .toCompletableFuture();
+    }
+    return last.copy()
+        .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static Values values(List<String> row) {
+    long location = Long.parseLong(row.get(2));
+    return new Values(
+        row.get(0).equals("t"),
+        row.get(1).equals("t")
+            ? Map.of(
+                "received_location",
+                location,
+                "replayed_location",
+                Long.parseLong(row.get(3)),
+                "paused",
+                row.get(4).equals("t"))
+            : Map.of("location", location));
+  }
+}
