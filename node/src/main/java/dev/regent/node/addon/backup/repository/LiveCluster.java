@@ -106,13 +106,16 @@ public final class LiveCluster {
             "--type=" + type,
             "--backup-standby=" + (isPrimary ? "n" : "y"),
             expires ? "--expire-auto" : "--no-expire-auto");
-    Progress files = new Progress(progress);
-    repository
-        .pgBackRest()
-        .copy(
-            arguments,
-            percent -> files.report("Copied %d %% of the files.".formatted(percent)),
-            () -> {});
+    try {
+      copy(arguments, progress);
+    } catch (BackupException e) {
+      if (!String.valueOf(e.getMessage()).contains("does not match pg_control timeline")) {
+        throw e;
+      }
+      // After a promotion, pg_control names the old timeline until the next checkpoint. The failed
+      // attempt has performed that checkpoint.
+      copy(arguments, progress);
+    }
     Backup backup = repository.stanza().backups().getLast();
     // A time counts as restorable only if the archive has a WAL record with that time or a later
     // one. Wait until the backup's first restorable time has passed, and then archive a restore
@@ -127,6 +130,17 @@ public final class LiveCluster {
       progress.accept("The backup is complete, but newer WAL is not archived: " + e.getMessage());
     }
     return backup;
+  }
+
+  private void copy(List<String> arguments, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Progress files = new Progress(progress);
+    repository
+        .pgBackRest()
+        .copy(
+            arguments,
+            percent -> files.report("Copied %d %% of the files.".formatted(percent)),
+            () -> {});
   }
 
   private List<String> withPrimary(String... arguments) {
