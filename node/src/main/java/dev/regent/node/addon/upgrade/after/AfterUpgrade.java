@@ -100,6 +100,7 @@ public final class AfterUpgrade {
   }
 
   private void updateExtensions(Session session, String database) throws SQLException, IOException {
+    session.timeout(Duration.ZERO); // An update script may rewrite large tables.
     session.run("set lock_timeout = '5s'");
     for (List<String> extension : session.ask(OUTDATED, Session.Reader::texts)) {
       String update = "alter extension %s update".formatted(extension.getFirst());

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 final class Statistics {
   private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
 
+  /** Leaves out partitioned tables, because analyzing one also analyzes all its partitions. */
   private static final String WITHOUT_STATISTICS =
-      "not exists(select from pg_statistic where starelid = pg_class.oid)";
+      "relkind <> 'p' and not exists(select from pg_statistic where starelid = pg_class.oid)";
 
   /** The SQLSTATE of an expired {@code lock_timeout}. */
   private static final String LOCKED = "55P03";

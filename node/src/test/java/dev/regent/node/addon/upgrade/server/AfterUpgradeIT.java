@@ -6,6 +6,7 @@ import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.NeedsPostgres;
+import dev.regent.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -45,6 +46,29 @@ class AfterUpgradeIT {
             .as("the default statistics target")
             .isEqualTo("101");
       }
+    }
+  }
+
+  /** Regent's sessions disable event triggers from version 17 on, so this test uses 16. */
+  @Test
+  @Slow
+  void anExtensionUpdateMayTakeLongerThanTheSessionsTimeout() throws Exception {
+    try (TestMember one = TestMember.ofVersion(16, "one", folder).asFirstPrimary();
+        Session session = one.superuser()) {
+      session.run(
+          """
+          create extension citext schema public version '1.4';
+          create function public.delay() returns event_trigger language plpgsql
+            as 'begin perform pg_sleep(11); end';
+          create event trigger delay on ddl_command_start when tag in ('ALTER EXTENSION')
+            execute function public.delay()""");
+      Path mark = Files.createFile(one.settings.dataDirectory().resolve(AfterUpgrade.MARK));
+
+      one.ask("maintenance", one.postgres.runMaintenance());
+
+      Upgrades.await("the work is complete", () -> !Files.exists(mark));
+      assertThat(session.text("select extversion from pg_extension where extname = 'citext'"))
+          .isEqualTo("1.6");
     }
   }
 }
