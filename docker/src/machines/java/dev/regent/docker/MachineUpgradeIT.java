@@ -71,6 +71,6 @@ final class MachineUpgradeIT {
     Output.measured("PostgreSQL upgraded, through the pooler: longest wait", report.outage());
     assertThat(report.errors()).as("failed or unknown writes: %s", report.json()).isZero();
     direct.finish().assertNothingLost();
-    assertThat(ARBITER.type("regent upgrade --finish")).contains("deleted");
+    assertThat(ARBITER.type("regent upgrade --finish")).contains("now deleting");
   }
 }

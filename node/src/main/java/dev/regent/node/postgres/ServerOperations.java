@@ -1,5 +1,6 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.core.values.FetchedWal;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.postgres.api.PostgresException;
@@ -105,6 +106,9 @@ final class ServerOperations {
         () -> {
           components.slotRecord.promoting();
           PromotionRecord promotion = components.promotion.under(epoch, timeline, isCurrent);
+          for (ServerExtension extension : components.extensions) {
+            extension.afterPromotion();
+          }
           components.slotRecord.promoted();
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);

@@ -40,6 +40,12 @@ public interface ServerExtension {
   default void prepareFormer() throws Exception {}
 
   /**
+   * Runs after each promotion, before clients are admitted. It delays a failover, so it must
+   * normally return at once. If this method throws, the promotion fails.
+   */
+  default void afterPromotion() throws Exception {}
+
+  /**
    * Kills the add-on's programs that work on the data directory, because the server is stopping.
    */
   default void cancel() throws Exception {}

@@ -5,7 +5,6 @@ import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
-import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
 import dev.regent.node.addon.upgrade.cli.RollbackCheck;
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeExamination;
@@ -15,11 +14,13 @@ import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.addon.upgrade.server.UpgradeCheck;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
 import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +44,7 @@ final class UpgradeExtension implements MemberExtension {
     this.member = member;
     this.me = member.settings().me().name();
     this.examination = member.server().map(this::examination);
-    this.watch =
-        member
-            .server()
-            .map(it -> new UpgradeWatch(it, formerCopy(), new RolledBackSubscriptions(me, it)));
+    this.watch = member.server().map(it -> new UpgradeWatch(me, it, formerCopy()));
   }
 
   private FormerCopy formerCopy() {
@@ -69,15 +67,22 @@ final class UpgradeExtension implements MemberExtension {
     return examination.map(UpgradeExamination::now).orElseGet(() -> UpgradeReport.none(me.name()));
   }
 
-  /**
-   * Computes the rollback report. The method is synchronized, because the check briefly locks the
-   * old data directory.
-   */
-  private synchronized RollbackReport rollbackReport() {
-    return member.server().isEmpty()
-        ? RollbackReport.ARBITER
-        : RollbackReport.of(me, ownStatus().clusterState(), formerCopy())
-            .completed(member.server().orElseThrow(), formerCopy());
+  private RollbackReport rollbackReport() {
+    if (watch.isEmpty()) {
+      return RollbackReport.ARBITER;
+    }
+    MemberStatus status = ownStatus();
+    try {
+      watch.get().markReplacedData(status); // The rollback may begin before the next refresh.
+    } catch (IOException e) {
+      return RollbackReport.impossible(
+          "the data directory cannot be written: " + Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return RollbackReport.impossible("the check was interrupted");
+    }
+    return RollbackReport.of(me, status.clusterState(), formerCopy())
+        .completed(member.server().orElseThrow(), formerCopy());
   }
 
   private MemberStatus ownStatus() {

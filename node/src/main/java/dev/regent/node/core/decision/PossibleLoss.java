@@ -51,7 +51,20 @@ public final class PossibleLoss {
   }
 
   static String beforeFetching(ClusterState last, DecisionContext context) {
-    return describe(last, ", unless the WAL archive or a running member has them", context);
+    return describe(last, ", unless the WAL archive or a running member has them", context)
+        + rollback(last, context);
+  }
+
+  /** Warns if this member still has the database from before an upgrade or a restore. */
+  private static String rollback(ClusterState last, DecisionContext context) {
+    return last.formerSystem()
+        .filter(former -> context.facts().systemId().equals(Optional.of(former.id())))
+        .map(
+            former ->
+                (". This promotion rolls back the %s: everything written since then is lost, the"
+                        + " logical replication slots are dropped, and the subscriptions are disabled")
+                    .formatted(former.precedesRestore() ? "restore" : "upgrade"))
+        .orElse("");
   }
 
   /**

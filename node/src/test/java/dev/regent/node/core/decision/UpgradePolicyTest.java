@@ -162,6 +162,19 @@ class UpgradePolicyTest {
     assertThat(after().withCurrentSystem(NEW_SYSTEM)).isEqualTo(after());
   }
 
+  @Test
+  void aForcedPromotionOfTheOldVersionSaysThatItStopsLogicalReplication() {
+    Event force =
+        new Event.CommandReceived(
+            new OperatorCommand.ForcePromotion(SLAVE, Set.of(MASTER, ARBITER), 7), 77);
+    TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), after()).later(Duration.ofSeconds(3));
+
+    slave.on(force);
+
+    assertThat(slave.effects(Effect.Reply.class).getFirst().answer().toString())
+        .contains("rolls back the upgrade", "slots are dropped", "subscriptions are disabled");
+  }
+
   /** The standby has just restarted, and is in sync but not yet back in the gossip ring. */
   @Test
   void aStandbyThatGossipHasLostIsAPassingReason() {

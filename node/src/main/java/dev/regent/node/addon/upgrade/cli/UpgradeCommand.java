@@ -271,7 +271,10 @@ public final class UpgradeCommand extends ResultCommand {
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
-    print(json ? Json.line(new Finished(true)) : "the data from before the upgrade is deleted");
+    print(
+        json
+            ? Json.line(new Finished(true))
+            : "the members are now deleting the data from before the upgrade");
     return ExitStatus.OK;
   }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * @param obstacle why the member could not take over; empty if it could
  * @param logicalSlots the logical replication slots that the rollback would drop
- * @param subscriptions the enabled subscriptions, which the rollback would disable
+ * @param subscriptions all subscriptions, because a disabled one may have run since the upgrade
  */
 public record RollbackReport(
     Optional<String> obstacle, List<String> logicalSlots, List<String> subscriptions) {
@@ -32,7 +32,7 @@ public record RollbackReport(
 
   /**
    * Returns this report with two additions: whether the old version would start, which is too slow
-   * to check regularly, and the running server's logical slots and subscriptions. Blocks briefly.
+   * to check often, and the running server's logical slots and subscriptions. Blocks briefly.
    */
   public RollbackReport completed(ServerContext server, FormerCopy files) {
     try {
@@ -43,7 +43,7 @@ public record RollbackReport(
               .toList(),
           server
               .postgres()
-              .ask("select subname from pg_subscription where subenabled")
+              .ask("select subname from pg_subscription")
               .exceptionally(unavailable -> List.of())
               .toCompletableFuture()
               .join()
@@ -81,7 +81,8 @@ public record RollbackReport(
     }
   }
 
-  private static RollbackReport impossible(String obstacle) {
+  /** The report of a member that could not take over. */
+  public static RollbackReport impossible(String obstacle) {
     return new RollbackReport(Optional.of(obstacle), List.of(), List.of());
   }
 }

@@ -2,13 +2,15 @@ package dev.regent.node.addon.upgrade.report;
 
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
-import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
+import dev.regent.node.addon.upgrade.after.RollbackMark;
+import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,19 +36,32 @@ public final class UpgradeWatch {
    */
   private static final Duration LISTING_PERIOD = Duration.ofSeconds(15);
 
+  /** How often the old version is checked, which runs programs and reads catalogs. */
+  private static final Duration STARTUP_CHECK_PERIOD = Duration.ofMinutes(1);
+
   private final FormerCopy formerCopy;
   private final RemainingWork remainingWork;
-  private final RolledBackSubscriptions subscriptions;
+  private final RolledBackReplication replication;
+  private final RollbackMark mark;
   private volatile List<Finding> findings = List.of();
   private List<Finding> remaining = List.of();
   private long listedAt;
   private boolean wasCollecting;
+  private Optional<String> startupObstacle = Optional.empty();
+  private long startupCheckedAt = System.nanoTime() - STARTUP_CHECK_PERIOD.toNanos();
 
-  public UpgradeWatch(
-      ServerContext server, FormerCopy formerCopy, RolledBackSubscriptions subscriptions) {
+  public UpgradeWatch(MemberId me, ServerContext server, FormerCopy formerCopy) {
     this.formerCopy = formerCopy;
     this.remainingWork = new RemainingWork(server);
-    this.subscriptions = subscriptions;
+    this.replication = new RolledBackReplication(me, server);
+    this.mark = new RollbackMark(me, server);
+  }
+
+  /** Marks the data directory if promoting it would be a rollback. Any thread may call this. */
+  public void markReplacedData(MemberStatus status) throws IOException, InterruptedException {
+    if (status.clusterState().isPresent()) {
+      mark.setIfReplaced(status.clusterState().get());
+    }
   }
 
   /** Returns the result of the latest refresh. Does not block. */
@@ -56,13 +71,18 @@ public final class UpgradeWatch {
 
   /** Checks the member again. Must always be called from the same thread. */
   public void refresh(MemberStatus status) throws IOException, InterruptedException {
-    List<Finding> found = new ArrayList<>(lostRollback(status).stream().toList());
+    markReplacedData(status);
+    List<Finding> found = new ArrayList<>();
+    rollbackObstacle(status).map(UpgradeWatch::lostRollback).ifPresent(found::add);
     try {
       if (status.role().equals("primary")) {
-        found.addAll(subscriptions.findings());
+        found.addAll(replication.findings());
         found.addAll(remainingWork());
       }
       findings = List.copyOf(found);
+      if (status.clusterState().isPresent()) {
+        mark.clearIfCompletedElsewhere(status.clusterState().get());
+      }
     } catch (SQLException e) {
       // The status reports separately that PostgreSQL does not answer.
       LOG.debug("cannot list the work that remains after the upgrade: {}", Failures.describe(e));
@@ -81,18 +101,30 @@ public final class UpgradeWatch {
     return remaining;
   }
 
-  private Optional<Finding> lostRollback(MemberStatus status) {
+  private Optional<String> rollbackObstacle(MemberStatus status)
+      throws IOException, InterruptedException {
     Optional<ClusterState> state = status.clusterState();
-    return state
+    if (state
         .flatMap(ClusterState::formerSystem)
         .filter(former -> !former.precedesRestore())
         .flatMap(former -> former.inSync().copyOf(status.member()))
-        .flatMap(copy -> RollbackReport.of(status.member(), state, formerCopy).obstacle())
-        .map(
-            obstacle ->
-                Finding.warning(
-                    ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
-                    "the upgrade cannot be rolled back: " + obstacle,
-                    "if you may need a rollback, fix the reported cause; otherwise run regent upgrade --finish"));
+        .isEmpty()) {
+      startupObstacle = Optional.empty();
+      return Optional.empty();
+    }
+    Optional<String> obstacle = RollbackReport.of(status.member(), state, formerCopy).obstacle();
+    if (obstacle.isEmpty()
+        && System.nanoTime() - startupCheckedAt >= STARTUP_CHECK_PERIOD.toNanos()) {
+      startupCheckedAt = System.nanoTime();
+      startupObstacle = formerCopy.startupObstacle();
+    }
+    return obstacle.or(() -> startupObstacle);
+  }
+
+  private static Finding lostRollback(String obstacle) {
+    return Finding.warning(
+        ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
+        "the upgrade cannot be rolled back: " + obstacle,
+        "if you may need a rollback, fix the reported cause; otherwise run regent upgrade --finish");
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.upgrade.server;
 
+import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.LogicalSlots;
@@ -19,15 +20,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks the data directory that was kept from before a major upgrade, and prepares it for a
  * rollback.
  */
 public final class FormerCopy {
-  private static final Logger LOG = LoggerFactory.getLogger(FormerCopy.class);
+  /**
+   * Held while {@code postgres -C} has its lock file in the kept directory. That file would hide
+   * the result of a second check, and would get in the way of a rollback.
+   */
+  private static final Object KEPT_DIRECTORY = new Object();
 
   private final Path data;
   private final Path former;
@@ -74,33 +77,33 @@ public final class FormerCopy {
         return Optional.of("the directory to which %s links is missing".formatted(broken.get()));
       }
     }
-    List<String> slots = LogicalSlots.in(copy);
-    if (copy.equals(data) && !slots.isEmpty()) {
-      // A rollback drops logical slots only when it moves the old data back from the .former
-      // directory. Here the old data is still in the data directory, so its slots would survive.
-      return Optional.of(
-          "the old data still has logical replication slots, whose consumers would skip commits:"
-              + " wait until this member has cloned the primary, or stop it and delete %s from %s"
-                  .formatted(String.join(", ", slots), data.resolve("pg_replslot")));
-    }
     return Optional.empty();
   }
 
   /**
-   * Returns why the old version would not start in the kept directory, for example because the
-   * package of a preloaded library was removed. Runs {@code postgres -C}.
+   * Returns why the old version would not start or would lack an extension, for example because a
+   * package was removed. Runs {@code postgres -C}, and reads the catalogs of every database.
    */
   public Optional<String> startupObstacle() throws IOException, InterruptedException {
-    Path version = former.resolve("PG_VERSION");
-    Optional<Path> programs =
-        Files.exists(version)
-            ? programs(Integer.parseInt(Files.readString(version).strip()))
-            : Optional.empty();
-    try {
-      if (programs.isPresent()) {
-        new OfflineSettings(new Commands(programs.get()), former).sharedMemory();
-      }
+    Path copy = Files.exists(former.resolve("PG_VERSION")) ? former : data;
+    Path version = copy.resolve("PG_VERSION");
+    if (!Files.exists(version)) {
       return Optional.empty();
+    }
+    int major = Integer.parseInt(Files.readString(version).strip());
+    Optional<Commands> commands = programs(major).map(Commands::new);
+    if (commands.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Optional<String> missing = new OldExtensions(major, commands.get(), copy).obstacle();
+      // A running server has the data directory locked, and has shown that it starts.
+      if (missing.isEmpty() && copy.equals(former)) {
+        synchronized (KEPT_DIRECTORY) {
+          new OfflineSettings(commands.get(), former).sharedMemory();
+        }
+      }
+      return missing;
     } catch (PostgresException e) {
       // A stale lock file is no obstacle, because Regent deletes it before a start.
       return Optional.of(LastLines.reason(String.valueOf(e.getMessage())))
@@ -129,16 +132,15 @@ public final class FormerCopy {
    * an error instead.
    */
   public void dropLogicalSlots() throws IOException {
-    for (String slot : logicalSlots()) {
-      Path directory = former.resolve("pg_replslot").resolve(slot);
-      // PostgreSQL drops slots the same way, and removes such a directory after a crash.
-      Path dropped = directory.resolveSibling(slot + ".tmp");
-      Durable.rename(directory, dropped);
-      Durable.deleteTree(dropped);
-      LOG.warn(
-          "the rollback dropped the logical replication slot {}: create it again, and"
-              + " resynchronize its consumer from scratch",
-          slot);
+    synchronized (KEPT_DIRECTORY) {
+      for (String slot : logicalSlots()) {
+        Path directory = former.resolve("pg_replslot").resolve(slot);
+        // PostgreSQL drops slots the same way, and removes such a directory after a crash.
+        Path dropped = directory.resolveSibling(slot + ".tmp");
+        Durable.rename(directory, dropped);
+        Durable.deleteTree(dropped);
+        RolledBackReplication.warnOfDroppedSlot(slot);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -27,6 +28,17 @@ final class OwnSubscriptions {
       select distinct format('%I in the database %I', subname, current_database())
         from pg_subscription_rel join pg_subscription on oid = srsubid
         where srsubstate not in ('i', 'r')""";
+
+  /**
+   * Selects the enabled subscriptions whose slot is in another database of this cluster. A slot of
+   * the same name in the subscription's own database belongs to replication in both directions.
+   */
+  private static final String INTERNAL =
+      """
+      select format('%I in the database %I', subname, datname)
+        from pg_subscription join pg_database on pg_database.oid = subdbid
+          join pg_replication_slots on slot_name = subslotname and datoid <> subdbid
+        where subenabled and not pg_is_in_recovery() order by 1""";
 
   private static final String DATABASES =
       """
@@ -73,6 +85,25 @@ final class OwnSubscriptions {
                 "these subscriptions are still copying tables, and cannot be migrated: "
                     + String.join(", ", names),
                 "wait until the initial copy has finished, or drop the subscriptions"));
+  }
+
+  /**
+   * Reports the subscriptions between two databases of this cluster. The upgrade stops them
+   * together with the writers, so they could not confirm the last changes.
+   */
+  static List<Finding> internal(Session session) throws SQLException {
+    List<String> names =
+        session.ask(INTERNAL, Session.Reader::texts).stream().map(List::getFirst).toList();
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            UpgradeFindings.obstacle(
+                ProblemCode.UPGRADE_SUBSCRIPTIONS,
+                "these subscriptions read from another database of this cluster, and cannot"
+                    + " confirm the last changes during an upgrade: "
+                    + String.join(", ", names),
+                "stop the writes to the publishing database, let each subscription catch up, and"
+                    + " disable it with ALTER SUBSCRIPTION; enable it again after the upgrade"));
   }
 
   /**

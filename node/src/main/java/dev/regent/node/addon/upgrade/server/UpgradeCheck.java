@@ -167,6 +167,7 @@ public final class UpgradeCheck {
     findings.addAll(UpgradeWarnings.notes(server.major(), programs.major(), server));
     findings.addAll(
         part("the subscriptions", () -> OwnSubscriptions.obstacles(new AllDatabases(sessions))));
+    findings.addAll(part("the subscriptions' slots", () -> ask(OwnSubscriptions::internal)));
     findings.addAll(
         part(
             "the logical replication slots",

@@ -5,10 +5,12 @@ import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.FirstWrite;
-import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
+import dev.regent.node.addon.upgrade.after.RollbackMark;
+import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +21,8 @@ public final class UpgradeSteps implements ServerExtension {
   private final FirstWrite firstWrite;
   private final AfterUpgrade afterUpgrade;
   private final FormerCopy formerCopy;
-  private final RolledBackSubscriptions subscriptions;
+  private final RollbackMark rollbackMark;
+  private final RolledBackReplication replication;
 
   public UpgradeSteps(MemberId me, PostgresSettings settings, ServerContext server) {
     this.server = server;
@@ -27,7 +30,8 @@ public final class UpgradeSteps implements ServerExtension {
     firstWrite = new FirstWrite(server.folder().data, server.questions());
     afterUpgrade = new AfterUpgrade(server, firstWrite);
     formerCopy = new FormerCopy(settings);
-    subscriptions = new RolledBackSubscriptions(me, server);
+    rollbackMark = new RollbackMark(me, server);
+    replication = new RolledBackReplication(me, server);
     server.ownTransactions().onBegin(firstWrite::except);
   }
 
@@ -51,7 +55,12 @@ public final class UpgradeSteps implements ServerExtension {
   @Override
   public void prepareFormer() throws IOException {
     formerCopy.dropLogicalSlots();
-    subscriptions.mark(server.folder().side.former);
+    rollbackMark.setIn(server.folder().side.former);
+  }
+
+  @Override
+  public void afterPromotion() throws IOException, SQLException {
+    replication.stopIfMarked();
   }
 
   @Override

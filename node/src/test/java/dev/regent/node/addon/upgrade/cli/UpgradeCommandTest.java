@@ -215,7 +215,9 @@ class UpgradeCommandTest {
     formerData = "\"s\"";
     onUpgrade = () -> formerData = "";
     assertThat(own.types(folder, "upgrade", "--finish"))
-        .isEqualTo(new TypedCommand(0, "the data from before the upgrade is deleted\n", ""));
+        .isEqualTo(
+            new TypedCommand(
+                0, "the members are now deleting the data from before the upgrade\n", ""));
     assertThat(orders).containsOnly("{\"order\":\"finish-upgrade\"}");
   }
 

@@ -58,7 +58,7 @@ class FormerCopyIT {
     }
   }
 
-  private static ClusterState upgradedFrom(String system, Copy copy) {
+  static ClusterState upgradedFrom(String system, Copy copy) {
     DatabaseSystem former =
         new DatabaseSystem(system, Optional.empty(), InSyncSet.of(List.of(copy), 1), List.of());
     MemberId primary = new MemberId("two");

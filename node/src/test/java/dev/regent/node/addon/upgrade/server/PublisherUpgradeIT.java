@@ -30,6 +30,20 @@ class PublisherUpgradeIT {
     try (TestMember one = TestMember.ofVersion(17, "one", folder, settings).asFirstPrimary()) {
       one.app("create table t (n int)");
       run(one, "app", "select pg_create_logical_replication_slot('cdc', 'test_decoding')");
+      run(
+          one,
+          "postgres",
+          "create subscription cdc connection 'host=%s' publication p with (connect = false)"
+              .formatted(folder));
+      run(one, "postgres", "alter subscription cdc enable");
+      assertThat(Upgrades.obstacles(one, 18, false))
+          .singleElement()
+          .asString()
+          .contains("another database of this cluster", "cdc in the database postgres");
+      run(one, "postgres", "alter subscription cdc disable");
+      try (Session session = one.superuser()) {
+        assertThat(OwnSubscriptions.internal(session)).isEmpty();
+      }
       one.ask("prepare", one.postgres.prepareUpgrade(18));
       one.app("insert into t values (1)");
 

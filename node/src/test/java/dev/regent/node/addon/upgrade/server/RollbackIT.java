@@ -2,14 +2,18 @@ package dev.regent.node.addon.upgrade.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.addon.upgrade.after.RolledBackSubscriptions;
+import dev.regent.node.addon.upgrade.after.RollbackMark;
+import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,6 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** The copy that a standby keeps for {@code regent upgrade --back}. */
 @NeedsPostgres
 class RollbackIT {
+  private static final String REPLICATION =
+      """
+      select slot_name from pg_replication_slots where slot_type = 'logical'
+        union all select subname from pg_subscription where subenabled""";
+
   @TempDir Path folder;
 
   /** A consumer that has read from the new version would ask an old slot to skip new commits. */
@@ -26,19 +35,13 @@ class RollbackIT {
     try (TestMember one =
         TestMember.ofVersion(17, "one", folder, Map.of("wal_level", "logical")).asFirstPrimary()) {
       try (Session session = one.superuser()) {
-        session.run("select pg_create_logical_replication_slot('cdc', 'test_decoding')");
+        createSlotAndSubscription(session);
         session.run("select pg_create_physical_replication_slot('backup')");
-        session.run(
-            "create subscription s connection 'host=%s' publication p with (connect = false)"
-                .formatted(folder));
-        session.run("alter subscription s enable");
+        session.run(subscription("paused"));
       }
       one.ask("stop", one.postgres.stop());
       Path data = one.settings.dataDirectory();
       FormerCopy files = new FormerCopy(one.settings);
-      assertThat(files.obstacle(ControlFile.of(data).systemId(), one.copy()).orElseThrow())
-          .as("the old copy is still the data directory")
-          .contains("would skip commits");
       Files.move(data, data.resolveSibling("data.former"));
       assertThat(files.logicalSlots()).containsExactly("cdc");
       assertThat(files.startupObstacle()).isEmpty();
@@ -52,14 +55,73 @@ class RollbackIT {
       assertThat(one.ask("slots", one.postgres.ask("select slot_name from pg_replication_slots")))
           .containsExactly(List.of("backup"));
       one.ask("promote", one.postgres.promote(new Epoch(2)));
-      RolledBackSubscriptions subscriptions =
-          new RolledBackSubscriptions(one.me, one.postgres.context());
-      assertThat(subscriptions.findings().getFirst().problem()).endsWith(": s");
+      RolledBackReplication subscriptions =
+          new RolledBackReplication(one.me, one.postgres.context());
+      assertThat(subscriptions.findings().getFirst().problem()).endsWith(": paused, s");
       try (Session session = one.superuser()) {
-        assertThat(session.isTrue("select subenabled from pg_subscription")).isFalse();
-        session.run("alter subscription s enable");
+        assertThat(session.isTrue("select bool_or(subenabled) from pg_subscription")).isFalse();
+        session.run("alter subscription s enable; alter subscription paused enable");
       }
       assertThat(subscriptions.findings()).isEmpty();
+
+      try (Session session = one.superuser()) {
+        session.run("create extension citext");
+        session.run("update pg_extension set extname = 'purged' where extname = 'citext'");
+      }
+      one.ask("stop", one.postgres.stop());
+      assertThat(files.startupObstacle().orElseThrow())
+          .contains("no longer installed for PostgreSQL 17: purged;");
     }
+  }
+
+  /** Neither member has cloned the new system, so the old data is still in the data directory. */
+  @Test
+  void promotingReplacedDataStopsLogicalReplicationOnlyOnce() throws Exception {
+    Map<String, String> logical = Map.of("wal_level", "logical");
+    try (TestMember one = TestMember.ofVersion(17, "one", folder, logical).asFirstPrimary();
+        TestMember two = TestMember.ofVersion(17, "two", folder, logical).asStandbyOf(one)) {
+      try (Session session = one.superuser()) {
+        createSlotAndSubscription(session);
+      }
+      one.ask("stop", one.postgres.stop());
+      one.ask("start", one.postgres.start());
+      String system = ControlFile.of(one.settings.dataDirectory()).systemId();
+      RollbackMark first = new RollbackMark(one.me, one.postgres.context());
+      RollbackMark second = new RollbackMark(two.me, two.postgres.context());
+      first.setIfReplaced(FormerCopyIT.upgradedFrom("1", one.copy()));
+      assertThat(first.isSet()).as("the data of the current system").isFalse();
+      ClusterState upgraded = FormerCopyIT.upgradedFrom(system, one.copy()).withSystemId("2");
+      first.setIfReplaced(upgraded);
+      second.setIfReplaced(upgraded);
+      assertThat(new FormerCopy(one.settings).obstacle(system, one.copy())).isEmpty();
+
+      PromotionRecord promotion = one.ask("promote", one.postgres.promote(new Epoch(2)));
+
+      assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).isEmpty();
+      assertThat(first.isSet()).isFalse();
+      two.ask("follow", two.postgres.follow(one.upstream()));
+      one.awaitStreaming(two);
+      second.clearIfCompletedElsewhere(upgraded.rolledBack());
+      second.clearIfCompletedElsewhere(upgraded.rolledBack());
+      assertThat(second.isSet()).as("until the promotion is recorded").isTrue();
+      ClusterState recorded = upgraded.rolledBack().withPromotion(promotion, 1);
+      Upgrades.await(
+          "the standby has removed its mark",
+          () -> {
+            second.clearIfCompletedElsewhere(recorded);
+            return !second.isSet();
+          });
+    }
+  }
+
+  private void createSlotAndSubscription(Session session) throws SQLException {
+    session.run("select pg_create_logical_replication_slot('cdc', 'test_decoding')");
+    session.run(subscription("s"));
+    session.run("alter subscription s enable");
+  }
+
+  private String subscription(String name) {
+    return "create subscription %s connection 'host=%s' publication p with (connect = false)"
+        .formatted(name, folder);
   }
 }

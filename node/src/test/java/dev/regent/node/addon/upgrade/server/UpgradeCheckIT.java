@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.postgres.Binaries;
+import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.ServerVersion;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +92,22 @@ class UpgradeCheckIT {
           .anyMatch(problem -> problem.startsWith("pg_upgrade:") && problem.contains("t.a"))
           .noneMatch(problem -> problem.contains("secret"))
           .hasSize(3);
+    }
+  }
+
+  @Test
+  void aRemovedSettingInAnAdoptedConfigurationFileIsNamed() throws Exception {
+    try (TestMember one = TestMember.ofVersion(15, "one", folder)) {
+      FormerServer.make(one, "promote_trigger_file = 'promote.now'").start().stop();
+      new AdoptionRequest(one.me, one.settings, true).mark();
+      one.ask("adopt", one.postgres.initialize());
+      one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(1)));
+
+      assertThat(check(one).run(NEXT, false, step -> {}).findings())
+          .filteredOn(finding -> finding.code() == ProblemCode.UPGRADE_SETTING_REJECTED)
+          .extracting(Finding::problem)
+          .containsExactly("PostgreSQL 18 does not recognize the setting promote_trigger_file");
     }
   }
 
