@@ -134,7 +134,7 @@ final class MisreadLines {
       return Optional.empty();
     }
     String written = parts.group(1).strip();
-    if (!written.contains("\"") || written.matches(DOUBLE_QUOTED)) {
+    if (!written.contains("\"") || written.matches("(" + DOUBLE_QUOTED + ")+")) {
       return Optional.empty();
     }
     // In "cp "%p" x" the outer quotes enclose the value, whereas in "a b" "c" they enclose words.

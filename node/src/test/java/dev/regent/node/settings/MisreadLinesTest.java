@@ -84,6 +84,7 @@ class MisreadLinesTest {
         "to = /wal, regent.postgres.settings.archive_command = \"cp %p \"${to}\"/%f\"",
         "regent.postgres.settings.archive_command = \"cp \\\"%p\\\" /wal\" // \"why\"",
         "regent.postgres.settings.archive_command = \"\"\"cp \"%p\" /wal\"\"\"",
+        "regent.postgres.secrets = \"/srv\"\"/secrets\"",
         "pekko.loglevel = INFO",
         "regent.timing.lease = 2s // why",
         "regent.hooks.failover = \"http://localhost/a#b\"",
