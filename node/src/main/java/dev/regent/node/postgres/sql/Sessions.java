@@ -35,6 +35,9 @@ import java.util.function.Supplier;
 public final class Sessions {
   public static final String APPLICATION_NAME = "regent";
 
+  /** The {@code application_name} of sessions that work in one of the users' databases. */
+  public static final String MAINTENANCE_NAME = "regent_maintenance";
+
   /** Overrides the server, database and role settings that could make a login or a query fail. */
   private static final String OPTIONS =
       "-c synchronous_commit=local -c search_path=pg_catalog -c role=none"
@@ -215,11 +218,15 @@ public final class Sessions {
     return stopping || System.nanoTime() - pausedUntil < 0;
   }
 
-  /** Opens a session with this database of the local server. */
+  /**
+   * Opens a session with this database of the local server. The session has its own {@code
+   * application_name}, so that it is not mistaken for one that has fallen back to this database.
+   */
   public Session open(String database, Duration timeout) throws SQLException {
     Properties properties = properties(timeout);
     properties.setProperty("options", superusersOptions());
     properties.setProperty(DATABASE, database);
+    properties.setProperty("ApplicationName", MAINTENANCE_NAME);
     return local(supervisor, properties);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
@@ -68,6 +69,22 @@ class RolesIT {
       }
       assertThatThrownBy(() -> boss.execute("drop role regent"))
           .hasMessageContaining("some objects depend on it");
+    }
+  }
+
+  /** For example, collecting statistics for thousands of tables after an upgrade. */
+  @Test
+  void longWorkInAUsersDatabaseIsNotTerminated() throws Exception {
+    String isOld =
+        "select backend_start < now() - interval '3 s' from pg_stat_get_activity(pg_backend_pid())";
+    Duration timeout = Duration.ofSeconds(30);
+    try (TestMember one = TestMember.primary("one", folder);
+        Session work = one.sessions().open("app", timeout)) {
+      assertThat(Polling.until(timeout, Duration.ofMillis(100), () -> work.isTrue(isOld))).isTrue();
+
+      one.ask("keep", one.postgres.runMaintenance());
+
+      assertThat(work.text("select current_database()")).isEqualTo("app");
     }
   }
 

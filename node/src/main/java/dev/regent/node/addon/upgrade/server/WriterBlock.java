@@ -6,6 +6,7 @@ import dev.regent.node.postgres.config.MainFile;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.server.HbaClientAccess;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,11 +54,13 @@ final class WriterBlock {
   private static final String TERMINATE_WRITERS =
       """
       select count(pg_terminate_backend(pid)) from pg_stat_activity
-        where datid is not null and not coalesce(client_port = -1 and application_name = 'regent', false)
+        where datid is not null
+          and not coalesce(client_port = -1 and application_name in ('%s', '%s'), false)
           and case backend_type
             when 'walsender' then backend_xid is not null
             when 'client backend' then usename not in ('replicator', 'rewind')
-            else xact_start is not null or backend_type like 'logical replication%worker' end""";
+            else xact_start is not null or backend_type like 'logical replication%%worker' end"""
+          .formatted(Sessions.APPLICATION_NAME, Sessions.MAINTENANCE_NAME);
 
   private final Path settings;
   private final MainFile files;
