@@ -114,4 +114,14 @@ public final class LegacyText {
     }
     return commits.equals(COMMITS_UNKNOWN) ? Tone.UNKNOWN : Tone.BAD;
   }
+
+  /** Whether a switchover was rejected because this standby has WAL left to replay. */
+  public static boolean namesBacklog(String rejection, String standby) {
+    return rejection.contains(standby + " has yet to replay");
+  }
+
+  /** Whether a switchover was rejected because this standby does not stream from the primary. */
+  public static boolean namesMissingStream(String rejection, String standby) {
+    return rejection.contains(standby + " does not stream from");
+  }
 }

@@ -43,7 +43,8 @@ final class ProxyCommand implements Callable<Integer> {
       names = "--folder",
       paramLabel = "FOLDER",
       defaultValue = "/etc/regent-pooler",
-      description = "The directory with the file members. Default: ${DEFAULT-VALUE}")
+      description =
+          "The directory that contains the member list, a file named members. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of("");
 
   @Option(

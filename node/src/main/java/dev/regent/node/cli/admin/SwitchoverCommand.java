@@ -10,6 +10,7 @@ import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRow.Fence;
 import dev.regent.protocol.status.PhaseCode;
@@ -178,14 +179,11 @@ public final class SwitchoverCommand extends ResultCommand {
         : client.sendWithRetries(switchover(before), CATCH_UP_TIMEOUT);
   }
 
-  /**
-   * Whether catching up removes this reason for a rejection. The text is matched because the answer
-   * has no code for the reason; released versions use the same words.
-   */
+  /** Whether catching up removes this reason for a rejection. */
   private static boolean isFixedByCatchUp(String reason, MemberRow standby) {
-    return reason.contains(standby.member() + " has yet to replay")
+    return LegacyText.namesBacklog(reason, standby.member())
         || (standby.upstream().isPresent()
-            && reason.contains(standby.member() + " does not stream from"));
+            && LegacyText.namesMissingStream(reason, standby.member()));
   }
 
   private int fail(String reason) {

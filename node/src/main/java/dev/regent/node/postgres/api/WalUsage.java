@@ -44,7 +44,8 @@ public record WalUsage(
    * A replication slot.
    *
    * @param retainedBytes how much WAL it keeps on the disk
-   * @param logical the description for the status, if this is a logical slot
+   * @param logical the slot's consumer and failover state, as the status reports them; empty for a
+   *     physical slot
    */
   public record Slot(
       String name, boolean active, long retainedBytes, Optional<MemberStatus.Slot> logical) {}

@@ -151,16 +151,17 @@ public final class Probes {
    */
   private Health askSecondSession() throws InterruptedException {
     String silence =
-        "no answer, or WAL cannot be written to disk, within " + deadline.toMillis() + " ms";
+        "the health check (a query and, on a primary, a WAL flush) did not finish within %d ms"
+            .formatted(deadline.toMillis());
     try {
       if (!secondSession.answers(deadline)) {
         return waitsForLock() && disk.acceptsWrites(deadline)
             ? new Health.Busy("its sessions wait for a lock on a system catalog")
-            : new Health.Unresponsive(silence + ", on two sessions");
+            : new Health.Unresponsive(silence + " in either of two sessions");
       }
     } catch (PostgresException e) {
       // When the disk hangs, waiting clients soon use up all connection slots.
-      return new Health.Unresponsive(silence + "; another session: " + e.getMessage());
+      return new Health.Unresponsive(silence + ", and a second session failed: " + e.getMessage());
     }
     current.close();
     current = secondSession;
