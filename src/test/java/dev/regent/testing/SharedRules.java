@@ -39,10 +39,10 @@ public final class SharedRules {
   }
 
   /** No other class sleeps, so that code waits for a condition and not for a fixed time. */
-  public static ClassesShouldConjunction sleepsOnlyIn(Class<?> sleeper) {
+  public static ClassesShouldConjunction sleepsOnlyIn(Class<?>... sleepers) {
     return noClasses()
         .that()
-        .doNotBelongToAnyOf(sleeper)
+        .doNotBelongToAnyOf(sleepers)
         .should()
         .callMethod(Thread.class, "sleep", Duration.class)
         .orShould()

@@ -19,9 +19,10 @@ class ArchitectureTest {
           .areAssignableTo(ProcessBuilder.class)
           .because("each process needs a deadline");
 
+  /** The other two classes act as an application, which pauses before it retries. */
   @ArchTest
   static final ArchRule onlyAwaitPauses =
-      SharedRules.sleepsOnlyIn(Await.class)
+      SharedRules.sleepsOnlyIn(Await.class, ClientsIT.class, PatientDataSource.class)
           .because("a test waits for what must come, not for a time in which it usually does");
 
   @ArchTest
