@@ -52,7 +52,9 @@ final class ClusterWatch {
 
   private BackupException silent() {
     return new BackupException(
-        "the node of %s does not answer: start it, and run the same command again".formatted(me()));
+        ("the node of %s does not answer: start it if it is stopped, and run the same command again."
+                + " A switch that was already requested may have taken place")
+            .formatted(me()));
   }
 
   void send(OperatorCommand command) throws BackupException, InterruptedException {
