@@ -131,7 +131,7 @@ final class UpgradeRoundTripIT {
 
   private static void upgrade(TestCluster trial, TwoWayReplication replication) throws Exception {
     replication.awaitEveryRow();
-    trial.await("the standby has copied the slot", UpgradeRoundTripIT::hasNoUncopiedSlot);
+    trial.await("the standby has copied the slot", UpgradeRoundTripIT::listsSlotAsReady);
     try (Load load = trial.write()) {
       Outcome outcome = new Operator(trial.cluster(), "arbiter").types("upgrade", "--to", "18");
       LOG.info("{}", outcome);
@@ -143,10 +143,12 @@ final class UpgradeRoundTripIT {
         "the statistics are complete", now -> !lists(now, ProblemCode.UPGRADE_NEEDS_ANALYZE));
   }
 
-  private static boolean hasNoUncopiedSlot(Status status) {
+  /** The status lists a new slot only after some seconds, so its absence proves nothing. */
+  private static boolean listsSlotAsReady(Status status) {
     return status.primary().flatMap(status::row).stream()
         .flatMap(row -> row.slots().orElse(List.of()).stream())
-        .noneMatch(slot -> slot.state().equals("not-copied-yet"));
+        .anyMatch(
+            slot -> slot.slot().equals("from_cluster") && !slot.state().equals("not-copied-yet"));
   }
 
   private static boolean lists(Status status, ProblemCode code) {
