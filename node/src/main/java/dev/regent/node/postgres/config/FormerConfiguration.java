@@ -171,6 +171,11 @@ public final class FormerConfiguration {
     return new String(Files.readAllBytes(file), BYTE_PRESERVING_CHARSET);
   }
 
+  /** Like {@link #read}, but returns an empty text if the file does not exist. */
+  static String readIfPresent(Path file) throws IOException {
+    return Files.exists(file) ? read(file) : "";
+  }
+
   /**
    * Converts text for {@link #write}, so that the text is written as UTF-8. Each character of the
    * result stands for one byte.

@@ -45,14 +45,14 @@ public final class MainFile {
   public boolean restorePrecedence() throws IOException {
     // A start, a reload and the periodic check may run at the same time.
     synchronized (MainFile.class) {
-      String overrides = read(auto);
+      String overrides = FormerConfiguration.readIfPresent(auto);
       boolean hasAutoSettings = NAME.matcher(overrides).find() && !overrides.contains(OWN_SETTINGS);
       if (hasAutoSettings) {
         // The file is written in place, because the name of its temporary file may be taken by the
         // directory that blocks ALTER SYSTEM.
         Files.writeString(auto, EMPTY_AUTO);
       }
-      String text = read(main);
+      String text = FormerConfiguration.readIfPresent(main);
       boolean isEdited = !text.endsWith(INCLUDES);
       if (isEdited) {
         FormerConfiguration.write(main, text.replace(INCLUDES, MARK) + "\n" + INCLUDES);
@@ -77,7 +77,7 @@ public final class MainFile {
 
   /** Reports the settings that were appended to {@code postgresql.conf}. */
   public List<Finding> caveats() throws IOException {
-    String text = read(main).replace(INCLUDES, MARK);
+    String text = FormerConfiguration.readIfPresent(main).replace(INCLUDES, MARK);
     // The adoption of a directory that Regent has managed before appends lines too.
     int first = text.indexOf(MARK, text.lastIndexOf(FormerConfiguration.FROM_AUTO) + 1);
     Names added =
@@ -97,9 +97,5 @@ public final class MainFile {
                     + added,
                 "move them to regent.postgres.settings in application.conf, delete them from the"
                     + " end of postgresql.conf, then run regent reload"));
-  }
-
-  private static String read(Path file) throws IOException {
-    return Files.exists(file) ? FormerConfiguration.read(file) : "";
   }
 }

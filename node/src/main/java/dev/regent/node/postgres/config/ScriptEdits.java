@@ -1,7 +1,6 @@
 package dev.regent.node.postgres.config;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,7 @@ public final class ScriptEdits {
   public ScriptEdits(Path directory) throws IOException {
     this.directory = directory;
     for (String name : KEYS.keySet()) {
-      before.put(name, read(directory.resolve(name)));
+      before.put(name, FormerConfiguration.readIfPresent(directory.resolve(name)));
     }
   }
 
@@ -34,7 +33,7 @@ public final class ScriptEdits {
     List<String> warnings = new ArrayList<>();
     for (Map.Entry<String, String> file : before.entrySet()) {
       String name = file.getKey();
-      if (!file.getValue().equals(read(directory.resolve(name)))) {
+      if (!file.getValue().equals(FormerConfiguration.readIfPresent(directory.resolve(name)))) {
         String effect =
             name.equals(FormerConfiguration.MAIN)
                 ? "Regent's own settings override that file"
@@ -45,9 +44,5 @@ public final class ScriptEdits {
       }
     }
     return warnings;
-  }
-
-  private static String read(Path file) throws IOException {
-    return Files.exists(file) ? FormerConfiguration.read(file) : "";
   }
 }

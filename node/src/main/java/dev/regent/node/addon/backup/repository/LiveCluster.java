@@ -109,7 +109,7 @@ public final class LiveCluster {
     try {
       copy(arguments, progress);
     } catch (BackupException e) {
-      if (!String.valueOf(e.getMessage()).contains("does not match pg_control timeline")) {
+      if (!PgBackRest.isTimelineMismatch(e)) {
         throw e;
       }
       // After a promotion, pg_control names the old timeline until the next checkpoint. The failed

@@ -102,6 +102,11 @@ public record PgBackRest(List<String> words) {
     return String.valueOf(failure.getMessage()).contains("archive_mode must be enabled");
   }
 
+  /** Whether a backup failed because the timelines of the WAL and of pg_control differ. */
+  static boolean isTimelineMismatch(IOException failure) {
+    return String.valueOf(failure.getMessage()).contains("does not match pg_control timeline");
+  }
+
   /** Removes timestamps and line breaks from pgBackRest's log output. */
   public static String oneLine(String log) {
     return LOG_PREFIX.matcher(log).replaceAll("").strip().replaceAll("\\s+", " ");
