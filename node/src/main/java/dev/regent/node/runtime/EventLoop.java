@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import scala.Function0;
@@ -29,9 +30,16 @@ public final class EventLoop {
 
   private static final long MAX_IDLE_NANOS = 560_000_000;
 
+  private static final Duration BURST_DURATION = Duration.ofSeconds(1);
+
+  /** One extra thread for each of a node's three ports. */
+  private static final int BURST_THREADS = 3;
+
+  private static final AtomicBoolean HAS_BURST_THREADS = new AtomicBoolean();
+
   private static final AwakeClock CLOCK = new AwakeClock(System.nanoTime());
 
-  /** The loop's threads: normally one, and more while tasks are blocking. */
+  /** The loop's threads: normally one, and more during a burst or while tasks are blocking. */
   private static final Set<Thread> THREADS = ConcurrentHashMap.newKeySet();
 
   private static final ScheduledThreadPoolExecutor POOL =
@@ -87,7 +95,6 @@ public final class EventLoop {
 
   /** Returns the total CPU time of the loop's live threads, in nanoseconds. */
   public static long processorNanos() {
-    THREADS.removeIf(thread -> !thread.isAlive());
     ThreadMXBean times = ManagementFactory.getThreadMXBean();
     return THREADS.stream()
         .mapToLong(it -> Math.max(0, times.getThreadCpuTime(it.threadId())))
@@ -123,6 +130,29 @@ public final class EventLoop {
     }
   }
 
+  /**
+   * Gives the loop extra threads for a second, unless it has them already. A heartbeat passes
+   * through a dozen actors, and on a single thread it would wait behind a burst's long tasks at
+   * each of them.
+   */
+  public static void expectBurst() {
+    if (HAS_BURST_THREADS.compareAndSet(false, true)) {
+      addThreads(BURST_THREADS);
+      later(BURST_DURATION, EventLoop::endBurst);
+    }
+  }
+
+  private static void endBurst() {
+    addThreads(-BURST_THREADS);
+    HAS_BURST_THREADS.set(false);
+  }
+
+  private static void addThreads(int count) {
+    synchronized (POOL) {
+      POOL.setCorePoolSize(POOL.getCorePoolSize() + count);
+    }
+  }
+
   /** Registers an action that runs if the current task declares that it is about to block. */
   public static void beforeBlocking(Runnable action) {
     if (Thread.currentThread() instanceof LoopThread thread) {
@@ -136,7 +166,16 @@ public final class EventLoop {
     LoopThread(Runnable task) {
       super(task, "actors");
       setDaemon(true);
+    }
+
+    @Override
+    public void run() {
       THREADS.add(this);
+      try {
+        super.run();
+      } finally {
+        THREADS.remove(this);
+      }
     }
 
     @Override
@@ -147,12 +186,6 @@ public final class EventLoop {
         return blocking.apply();
       } finally {
         addThreads(-1);
-      }
-    }
-
-    private static void addThreads(int some) {
-      synchronized (POOL) {
-        POOL.setCorePoolSize(POOL.getCorePoolSize() + some);
       }
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -17,11 +18,13 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import scala.concurrent.Await;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Tests an actor system on the single event loop thread, as a node configures it. */
+@Isolated // It counts and changes the threads of the loop, which all tests share.
 class EventLoopTest {
   private static final Duration MOMENT = Duration.ofMillis(10);
   private static final Duration LONG = Duration.ofDays(1);
@@ -97,6 +100,33 @@ class EventLoopTest {
             });
     assertThat(next()).isEqualTo("actors");
     assertThat(EventLoop.timers().getCorePoolSize()).isOne();
+  }
+
+  @Test
+  void aLongTaskOfABurstDoesNotDelayActors() throws Exception {
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    EventLoop.timers()
+        .execute(
+            () -> {
+              EventLoop.expectBurst();
+              AskPattern.ask(system, Ask::new, LONG, system.scheduler()).thenAccept(heard::add);
+              answered.join();
+            });
+    try {
+      assertThat(next()).isEqualTo("actors");
+    } finally {
+      answered.complete(null);
+    }
+
+    Cancellable poll = every(MOMENT, this::reportSingleThread);
+    assertThat(next()).isEqualTo("one thread");
+    poll.cancel();
+  }
+
+  private void reportSingleThread() {
+    if (EventLoop.timers().getCorePoolSize() == 1) {
+      heard.add("one thread");
+    }
   }
 
   @Test

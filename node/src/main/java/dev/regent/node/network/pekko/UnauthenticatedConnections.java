@@ -1,9 +1,11 @@
 package dev.regent.node.network.pekko;
 
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.OncePerMinute;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.ActorCell;
@@ -17,7 +19,8 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Limits the number of incoming connections that have not authenticated yet, because Pekko would
  * keep any number of them open forever. At the limit the oldest one is closed, so unknown clients
- * can neither exhaust memory nor lock members out.
+ * can neither exhaust memory nor lock members out. A burst of new connections gets extra threads,
+ * so that it does not delay heartbeats.
  */
 public final class UnauthenticatedConnections {
   private static final Logger LOG = LoggerFactory.getLogger(UnauthenticatedConnections.class);
@@ -28,8 +31,16 @@ public final class UnauthenticatedConnections {
    */
   private static final int MAX_UNAUTHENTICATED = 128;
 
+  /**
+   * Each new connection keeps the event loop busy for up to 10 ms. Members do not exceed this rate,
+   * but a port scanner does.
+   */
+  private static final int MAX_CALM_PER_SECOND = 16;
+
   private final Deque<Connection> connections = new ArrayDeque<>();
   private final OncePerMinute<Integer> logLimit = new OncePerMinute<>();
+  private long countedSince = System.nanoTime();
+  private int counted;
 
   /**
    * An incoming connection.
@@ -67,10 +78,22 @@ public final class UnauthenticatedConnections {
       connections.removeFirst().close();
       if (logLimit.isDue(MAX_UNAUTHENTICATED, System.nanoTime())) {
         LOG.warn(
-            "more than {} incoming connections are not authenticated: closing the" + " oldest ones",
+            "more than {} incoming connections are not authenticated: closing the oldest ones",
             MAX_UNAUTHENTICATED);
       }
     }
     connections.addLast(latest);
+    if (isBurst(System.nanoTime())) {
+      EventLoop.expectBurst();
+    }
+  }
+
+  /** Counts a new connection, and returns whether there were too many in the current second. */
+  private boolean isBurst(long now) {
+    if (now - countedSince > TimeUnit.SECONDS.toNanos(1)) {
+      countedSince = now;
+      counted = 0;
+    }
+    return ++counted > MAX_CALM_PER_SECOND;
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberList;
@@ -87,6 +88,9 @@ class ActorSystemsIT extends ControlSystems {
       assertThatExceptionOfType(SocketException.class)
           .isThrownBy(() -> strangers.getFirst().getInputStream().read())
           .withMessage("Connection reset");
+      assertThat(EventLoop.timers().getLargestPoolSize())
+          .as("threads in the burst")
+          .isGreaterThan(3);
 
       ActorSystem<String> ours = start(caller, Optional.of(certificates.member(caller, all)));
       assertThat(firstWord(attempt -> tell(ours, called, "ours"))).isEqualTo("ours");
