@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
@@ -86,6 +87,11 @@ final class Diagnostics {
             components.postmaster.runs()
                 ? components.questions.ask(query, Session.Reader::texts)
                 : List.of());
+  }
+
+  List<MemberStatus.Slot> logicalSlots() {
+    List<MemberStatus.Slot> slots = components.slotStatus.slots();
+    return slots.isEmpty() || components.postmaster.runs() ? slots : List.of();
   }
 
   CompletionStage<WalUsage> walUsage() {

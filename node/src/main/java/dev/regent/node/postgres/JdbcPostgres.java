@@ -14,6 +14,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -307,6 +308,11 @@ public final class JdbcPostgres implements Postgres {
   @Override
   public CompletionStage<List<List<String>>> ask(String query) {
     return diagnostics.ask(query);
+  }
+
+  @Override
+  public List<MemberStatus.Slot> logicalSlots() {
+    return diagnostics.logicalSlots();
   }
 
   @Override

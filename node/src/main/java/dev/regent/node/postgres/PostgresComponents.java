@@ -45,6 +45,7 @@ import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.replication.ReplicationQuery;
 import dev.regent.node.postgres.replication.SlotCopies;
 import dev.regent.node.postgres.replication.SlotRecord;
+import dev.regent.node.postgres.replication.SlotStatus;
 import dev.regent.node.postgres.replication.Slots;
 import dev.regent.node.postgres.replication.StreamCheck;
 import dev.regent.node.postgres.replication.Subscriptions;
@@ -140,6 +141,7 @@ final class PostgresComponents {
   final Shutdown shutdown;
   final Probes probes;
   final WalUsageQuery walUsage;
+  final SlotStatus slotStatus;
   final InstalledVersions versions;
   final OwnTransactions ownTransactions = new OwnTransactions();
   final List<ServerExtension> extensions = new CopyOnWriteArrayList<>();
@@ -265,6 +267,7 @@ final class PostgresComponents {
     confirmedWal = new ConfirmedWal(me, data);
     checkpoints = new Checkpoints(sessions);
     walUsage = new WalUsageQuery(questions, configuration::archivesAgain);
+    slotStatus = new SlotStatus(data, walUsage);
     probes = new Probes(postmaster, connection, sessions, data, settings.probeDeadline());
     damagedFiles = new DamagedFiles(data);
     archiveCheck = new ArchiveCheck(questions, configuration::archiveCommand);
@@ -304,6 +307,7 @@ final class PostgresComponents {
     }
     synchronousStandbys.forget();
     failoverSlots.forget();
+    slotStatus.forget();
     replication.drop();
   }
 

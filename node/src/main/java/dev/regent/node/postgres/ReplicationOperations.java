@@ -165,7 +165,8 @@ final class ReplicationOperations {
           ReplicationView seen = fed ? found.asReceiving() : found;
           ReplicationView.Remote remote = components.walReceiver.state(seen, from);
           components.streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
-          components.failoverSlots.poll(from, this::correctUpstream);
+          components.failoverSlots.poll(seen, from, this::correctUpstream);
+          components.slotStatus.poll();
           components.replayConflicts.seen(
               seen, components.configuration.settings().remote().readsArchive());
           if (from.isPresent() && seen.inRecovery()) {

@@ -220,11 +220,7 @@ record LocalDatabase(
         .starts(running.starts())
         .synchronousCommit(postgres.synchronousCommit())
         .lastBackup(lastBackup().map(Instant::toString).orElse(""))
-        .slots(
-            Optional.ofNullable(wal.get()).stream()
-                .flatMap(usage -> usage.slots().stream())
-                .flatMap(slot -> slot.logical().stream())
-                .toList())
+        .slots(postgres.logicalSlots())
         .build()
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.settingsProblem().stream().toList())

@@ -5,6 +5,7 @@ import dev.regent.node.core.values.Health;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -330,6 +331,12 @@ public interface Postgres {
    * connections until it is promoted. Pass false to withdraw the request.
    */
   void lowerLimitsAtNextStart(boolean lower);
+
+  /**
+   * Returns the logical replication slots without blocking. The result is at most a few seconds old
+   * while {@link #replication} is being polled.
+   */
+  List<MemberStatus.Slot> logicalSlots();
 
   /** Reads the state of the replication slots and the archiver. Used for reports only. */
   CompletionStage<WalUsage> walUsage();

@@ -1,11 +1,13 @@
 package dev.regent.node.postgres.replication;
 
+import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,13 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes sure that every failover slot is synchronized to this standby within seconds. Once a
- * second, the primary records the names of its slots in the database ({@link SlotRecord}), and each
- * standby compares those names with its own slots.
+ * Makes sure that every failover slot is synchronized to this standby as soon as possible. The
+ * primary records the names of its slots in the database ({@link SlotRecord}), and each standby
+ * compares those names with its own slots.
  */
 public final class FailoverSlots {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverSlots.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * The interval while WAL is being written or replayed. Creating a slot writes WAL, and so does
+   * recording its name.
+   */
+  private static final Duration ACTIVE_INTERVAL = Duration.ofMillis(200);
+
+  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
 
   /** The deadline for one synchronization. It is long, because WAL may have to be fetched first. */
   private static final Duration DEADLINE = Duration.ofMinutes(30);
@@ -55,6 +65,7 @@ public final class FailoverSlots {
   private final AtomicBoolean running = new AtomicBoolean();
 
   private volatile long lastRun = System.nanoTime() - INTERVAL.toNanos();
+  private volatile Lsn lastPosition = Lsn.ZERO;
   private volatile Optional<Failure> lastFailure = Optional.empty();
 
   /** A failed synchronization. The same attempt is not repeated before the backoff has passed. */
@@ -87,12 +98,15 @@ public final class FailoverSlots {
    * @param correctUpstream reconnects to the primary if slot synchronization must be turned on or
    *     off
    */
-  public void poll(Optional<Upstream> upstream, Runnable correctUpstream) {
+  public void poll(ReplicationView view, Optional<Upstream> upstream, Runnable correctUpstream) {
+    Lsn position = view.inRecovery() ? view.replayed() : view.lsn();
+    boolean isActive = !position.equals(lastPosition);
     if (!configuration.supportsFailoverSlots()
-        || System.nanoTime() - lastRun < INTERVAL.toNanos()
+        || System.nanoTime() - lastRun < (isActive ? ACTIVE_INTERVAL : INTERVAL).toNanos()
         || !running.compareAndSet(false, true)) {
       return;
     }
+    lastPosition = position;
     var unused =
         Calls.run("checking failover slots", DEADLINE, () -> run(upstream, correctUpstream))
             .whenComplete(
@@ -132,7 +146,7 @@ public final class FailoverSlots {
       copies.dropObstructing(primary);
       synchronization.run(primary, slots);
     } catch (Exception e) {
-      Duration doubled = before.map(Failure::backoff).orElse(INTERVAL).multipliedBy(2);
+      Duration doubled = before.map(it -> it.backoff().multipliedBy(2)).orElse(FIRST_BACKOFF);
       Duration backoff = doubled.compareTo(LONGEST_BACKOFF) < 0 ? doubled : LONGEST_BACKOFF;
       lastFailure = Optional.of(new Failure(primary, slots, System.nanoTime(), backoff));
       LOG.info(

@@ -95,6 +95,12 @@ public final class WalUsageQuery {
             .toList());
   }
 
+  List<MemberStatus.Slot> logicalSlots() throws SQLException, IOException, InterruptedException {
+    return session.poll(SLOTS, WalUsageQuery::slots).stream()
+        .flatMap(slot -> slot.logical().stream())
+        .toList();
+  }
+
   private static List<Slot> slots(ResultSet rows) throws SQLException {
     List<Slot> slots = new ArrayList<>();
     while (rows.next()) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class IdleFailoverSlotIT {
       two.asStandbyOf(one);
       insert(one, CREATE.formatted("late", true), CREATE.formatted("plain", false));
       awaitCopies(one, two);
+      awaitStatus(two, "early COPY", "late COPY");
 
       failOver(one, two, 2);
       insert(two, CREATE.formatted("plain", false));
@@ -63,6 +65,8 @@ class IdleFailoverSlotIT {
       one.ask("follow", one.postgres.follow(two.upstream()));
       insert(two, "select pg_drop_replication_slot('plain')");
       awaitCopies(two, one);
+      awaitStatus(two, "early FAILOVER", "late FAILOVER");
+      awaitStatus(one, "early COPY", "late COPY");
 
       failOver(two, one, 3);
       one.ask("maintenance", one.postgres.runMaintenance());
@@ -161,6 +165,23 @@ class IdleFailoverSlotIT {
       assertThat(copied).as("%s has copies of both slots", standby.me).isTrue();
       assertThat(findings(standby)).isEmpty();
     }
+  }
+
+  /** Waits until the member's status lists exactly these slots, each with its state. */
+  private static void awaitStatus(TestMember member, String... slots) throws Exception {
+    Supplier<List<String>> listed =
+        () ->
+            member.postgres.logicalSlots().stream()
+                .map(it -> it.name() + " " + it.state())
+                .toList();
+    Polling.until(
+        TIMEOUT,
+        POLL_INTERVAL,
+        () -> {
+          member.postgres.replication().toCompletableFuture().join();
+          return listed.get().equals(List.of(slots));
+        });
+    assertThat(listed.get()).containsExactly(slots);
   }
 
   private static void failOver(TestMember from, TestMember to, int epoch) {
