@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MachinesIT {
   private static final String VIRTUAL_ADDRESS = "10.0.7.100";
+  private static final String PROXY = "localhost:6433";
 
   /** At most ten, because the writer's report lists only ten outages. */
   private static final int KILLS = Integer.getInteger("kills", 1);
@@ -146,7 +147,39 @@ final class MachinesIT {
   void applicationsMachineHasAPoolerAsThePageSays() {
     cluster.type("applications/pgbouncer.md", "Install on an application server");
     RemoteWriter.start(WEB, FIRST, POOLER).finish().assertNothingLost();
-    RemoteWriter.start(WEB, FIRST, "localhost:6433").finish().assertNothingLost();
+    RemoteWriter.start(WEB, FIRST, PROXY).finish().assertNothingLost();
+    proxyIsAServiceThatIsRestartedAfterACrash();
+  }
+
+  private static void proxyIsAServiceThatIsRestartedAfterACrash() {
+    assertThat(proxyProperty("UnitFileState")).isEqualTo("enabled");
+    assertThat(WEB.type("stat --format=%U /proc/" + proxyProperty("MainPID")))
+        .isEqualTo("postgres\n");
+
+    WEB.type("systemctl stop regent-proxy");
+    assertThat(proxyProperty("ActiveState")).as("a stop is not a failure").isEqualTo("inactive");
+    WEB.type("systemctl start regent-proxy");
+    awaitProxy();
+
+    String crashed = proxyProperty("MainPID");
+    WEB.type("kill -KILL " + crashed);
+    cluster.await.until(
+        "systemd restarts the proxy",
+        TIMEOUT,
+        () -> !List.of("0", crashed).contains(proxyProperty("MainPID")));
+    awaitProxy();
+    RemoteWriter.start(WEB, FIRST, PROXY).finish().assertNothingLost();
+  }
+
+  private static String proxyProperty(String name) {
+    return WEB.type("systemctl show --property=%s --value regent-proxy".formatted(name)).strip();
+  }
+
+  private static void awaitProxy() {
+    cluster.await.until(
+        "the proxy listens on both ports",
+        TIMEOUT,
+        () -> WEB.type("ss -Hltn").matches("(?s)(?=.*:6433 )(?=.*:6434 ).*"));
   }
 
   /** Adds a second arbiter in a shared arbiter process, and moves it to another machine. */
