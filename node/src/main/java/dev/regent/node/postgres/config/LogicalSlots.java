@@ -50,7 +50,12 @@ public final class LogicalSlots {
 
   /** The names of the slots that PostgreSQL has not invalidated, sorted. */
   public static List<String> validIn(Path data) throws IOException {
-    return in(data, state -> !isSet(state, INVALIDATED_OFFSET));
+    return in(data, LogicalSlots::isValid);
+  }
+
+  /** Whether PostgreSQL has not invalidated the slot that has this state file. */
+  public static boolean isValid(byte[] state) {
+    return !isSet(state, INVALIDATED_OFFSET);
   }
 
   private static List<String> in(Path data, Predicate<byte[]> wanted) throws IOException {

@@ -70,7 +70,7 @@ final class FormerSlots {
     ByteBuffer state = ByteBuffer.wrap(file).order(ByteOrder.nativeOrder());
     return file.length == Layout.LENGTH
         && state.getInt(Layout.VERSION) == Layout.KNOWN_VERSION
-        && state.getInt(Layout.INVALIDATED) == 0
+        && LogicalSlots.isValid(file)
         && state.get(Layout.SYNCED) == 0
         && state.get(Layout.FAILOVER) == 1
         && !new Lsn(state.getLong(Layout.CONFIRMED_LSN_OFFSET)).isAfter(undone);
@@ -80,7 +80,6 @@ final class FormerSlots {
   private static final class Layout {
     static final int KNOWN_VERSION = 5;
     static final int VERSION = 8;
-    static final int INVALIDATED = 104;
     static final int CONFIRMED_LSN_OFFSET = 112;
     static final int SYNCED = 193;
     static final int FAILOVER = 194;

@@ -141,9 +141,48 @@ class FollowerIT {
       assertThatThrownBy(() -> execute(other, "execute mine"))
           .hasMessageContaining("does not exist");
     }
+    whatAFunctionSetsEndsWithItsTransaction();
     statementsThatNeedASessionFailAndTheConnectionStaysUsable();
     namedPreparedStatementsKeepWorking();
     aQueryCanBeCancelled();
+  }
+
+  /** The statement filter cannot see inside a function, so only the reset protects others. */
+  private void whatAFunctionSetsEndsWithItsTransaction() throws Exception {
+    String state =
+        """
+        select concat_ws(' ', pg_backend_pid(), current_user, current_setting('work_mem'),
+          nullif(current_setting('app.tenant', true), ''),
+          (select count(*) from pg_locks where locktype = 'advisory'),
+          (select count(*) from pg_listening_channels()))""";
+    try (Connection one = connect("app", PASSWORD);
+        Connection other = connect("app", PASSWORD);
+        Session superuser = database.superuser()) {
+      superuser.run("create role tenant role app");
+      execute(
+          one,
+          """
+          create function public.enter(fails bool) returns void language plpgsql as $$ begin
+            set work_mem = '77MB';
+            set role tenant;
+            perform set_config('app.tenant', 'one', false), pg_advisory_lock(2);
+            listen jobs;
+            assert not fails;
+          end $$""");
+      String clean = value(other, state);
+
+      one.setAutoCommit(false);
+      execute(one, "select public.enter(false)");
+      assertThat(value(one, state)).contains("tenant 77MB one 1");
+      one.commit();
+      assertThat(value(other, state)).isEqualTo(clean);
+
+      // A session-level lock outlasts a rollback.
+      assertThatThrownBy(() -> execute(one, "select public.enter(true)"))
+          .hasMessageContaining("assertion failed");
+      one.rollback();
+      assertThat(value(other, state)).isEqualTo(clean);
+    }
   }
 
   private void statementsThatNeedASessionFailAndTheConnectionStaysUsable() throws Exception {
@@ -151,12 +190,16 @@ class FollowerIT {
         PreparedStatement lock = one.prepareStatement("select pg_try_advisory_lock(?)")) {
       assertThatThrownBy(() -> execute(one, "set search_path = tenant1"))
           .hasMessageContaining("SET search_path needs a session")
-          .hasMessageContaining("regent proxy")
+          .hasMessageContaining("Use SET LOCAL in a transaction, or connect through regent proxy")
           .hasFieldOrPropertyWithValue("SQLState", "0A000");
       for (int i = 0; i < 7; i++) { // pgjdbc names a statement from its fifth execution on.
         assertThatThrownBy(() -> value(lock, 1))
-            .hasMessageContaining("pg_try_advisory_lock() needs a session");
+            .hasMessageContaining("pg_try_advisory_lock() needs a session")
+            .hasMessageContaining("Use pg_try_advisory_xact_lock() in a transaction");
       }
+      assertThatThrownBy(() -> execute(one, "listen jobs"))
+          .hasMessageContaining("LISTEN needs a session")
+          .hasMessageEndingWith("Connect through regent proxy.");
       execute(one, "set datestyle = 'ISO, DMY'");
       assertThat(value(one, "show datestyle")).isEqualTo("ISO, DMY");
 

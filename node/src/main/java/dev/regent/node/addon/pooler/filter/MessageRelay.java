@@ -116,8 +116,23 @@ final class MessageRelay {
     return "SERROR\0VERROR\0C0A000\0M"
         + statement
         + " needs a session, but regent pooler resets the session after every transaction\0"
-        + "HUse SET LOCAL or pg_advisory_xact_lock() in a transaction, or connect through"
-        + " regent proxy.\0\0";
+        + "H"
+        + hint(statement)
+        + "\0\0";
+  }
+
+  private static String hint(String statement) {
+    String alternative;
+    if (statement.startsWith("pg_")) {
+      alternative = statement.replace("advisory_", "advisory_xact_");
+    } else if (statement.equals("SET SESSION CHARACTERISTICS")) {
+      alternative = "SET TRANSACTION";
+    } else if (statement.startsWith("SET")) {
+      alternative = "SET LOCAL";
+    } else {
+      return "Connect through regent proxy.";
+    }
+    return "Use %s in a transaction, or connect through regent proxy.".formatted(alternative);
   }
 
   /** Reads the length of a message's content. */
