@@ -247,7 +247,12 @@ public final class JdbcPostgres implements Postgres {
 
   @Override
   public CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience) {
-    return replication.awaitCopiedSlots(successor, patience);
+    return replication.awaitCopiedSlots(successor, patience, false);
+  }
+
+  @Override
+  public CompletionStage<Void> handOverSlots(Upstream successor, Duration patience) {
+    return replication.awaitCopiedSlots(successor, patience, true);
   }
 
   @Override

@@ -44,6 +44,7 @@ import dev.regent.node.postgres.replication.Impostors;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.replication.ReplicationQuery;
 import dev.regent.node.postgres.replication.SlotCopies;
+import dev.regent.node.postgres.replication.SlotCreationPause;
 import dev.regent.node.postgres.replication.SlotRecord;
 import dev.regent.node.postgres.replication.SlotStatus;
 import dev.regent.node.postgres.replication.Slots;
@@ -128,6 +129,7 @@ final class PostgresComponents {
   final Slots slots;
   final AbandonedSlots abandonedSlots;
   final SlotCopies slotCopies;
+  final SlotCreationPause slotCreationPause;
   final SlotRecord slotRecord;
   final FailoverSlots failoverSlots;
   final Promotion promotion;
@@ -185,6 +187,7 @@ final class PostgresComponents {
     supervisor = new SupervisorRole(sessions, maintenanceSession);
     slots = new Slots(me, peers.stream().map(Upstream::member).toList(), sessions);
     slotCopies = new SlotCopies(sessions);
+    slotCreationPause = new SlotCreationPause(sessions, ownTransactions);
     abandonedSlots = new AbandonedSlots(sessions, maintenanceSession);
     RolesAndDatabases rolesAndDatabases = new RolesAndDatabases(secrets, new SingleUser(commands));
 

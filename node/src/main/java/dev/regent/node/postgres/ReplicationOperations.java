@@ -132,13 +132,19 @@ final class ReplicationOperations {
         () -> components.synchronousStandbys.setSyncStandbys(list, isCurrent));
   }
 
-  CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience) {
+  CompletionStage<Void> awaitCopiedSlots(
+      Upstream successor, Duration patience, boolean pausesCreation) {
     return Calls.run(
         "waiting for copies of replication slots on %s".formatted(successor.member()),
         patience.plus(Timeouts.SHORT),
         () -> {
+          components.slotCreationPause.end(); // An earlier handover may have been cancelled.
           components.slotRecord.update();
-          components.slotCopies.await(successor, patience);
+          if (pausesCreation && components.configuration.supportsFailoverSlots()) {
+            components.slotCopies.await(successor, patience, components.slotCreationPause);
+          } else {
+            components.slotCopies.await(successor, patience);
+          }
         });
   }
 

@@ -142,7 +142,11 @@ final class ServerOperations {
         "checkpoint",
         Timeouts.LONG,
         () -> {
-          components.checkpoints.run();
+          try {
+            components.checkpoints.run();
+          } finally {
+            components.slotCreationPause.endLater();
+          }
           components.ownSessions.end();
         });
   }

@@ -101,7 +101,8 @@ public final class ServerActuator {
               case Ended ended -> startWhenEnded(stage.ended());
               case Execute(Effect.Checkpoint(Optional<MemberId> successor, Duration patience)) -> {
                 successor
-                    .map(to -> awaitSlots(upstreams.apply(to), patience))
+                    .map(to -> postgres.handOverSlots(upstreams.apply(to), patience))
+                    .map(slots -> slots.handle((done, failure) -> hindrance(failure)))
                     .orElse(CompletableFuture.completedStage(Optional.empty()))
                     .thenCompose(this::checkpoint)
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));

@@ -248,6 +248,12 @@ public interface Postgres {
   CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience);
 
   /**
+   * Like {@link #awaitCopiedSlots}, and then keeps clients from creating logical slots. That lasts
+   * until the server stops, or until a minute after the next {@link #checkpoint}.
+   */
+  CompletionStage<Void> handOverSlots(Upstream successor, Duration patience);
+
+  /**
    * Resumes ({@code true}) or suspends ({@code false}) the subscriptions and other background
    * workers of a primary. These workers can write data, but the fence cannot block them, because
    * they run inside the server. This method returns without waiting.

@@ -113,12 +113,50 @@ public final class SlotCopies {
    * @throws PostgresException with the names of the missing slots
    */
   public void await(Upstream standby, Duration patience) throws Exception {
-    String names;
-    try (Session session = sessions.open(TIMEOUT)) {
-      names = session.text(SURVIVING + " and wal_status <> 'lost'");
+    await(patience, () -> hindrance(standby));
+  }
+
+  /**
+   * Like {@link #await(Upstream, Duration)}, but returns with the creation of slots paused, so that
+   * the standby continues to have all of them. The pause ends between two checks, because a slot
+   * that is being created must be completed before it can be synchronized.
+   */
+  public void await(Upstream standby, Duration patience, SlotCreationPause pause) throws Exception {
+    await(
+        patience,
+        () -> {
+          boolean isComplete = false;
+          try {
+            pause.begin();
+            String hindrance = hindrance(standby);
+            isComplete = hindrance.isEmpty();
+            return hindrance;
+          } finally {
+            if (!isComplete) {
+              pause.end();
+            }
+          }
+        });
+  }
+
+  private static void await(Duration patience, Callable<String> check) throws Exception {
+    long end = System.nanoTime() + patience.toNanos();
+    for (String hindrance = check.call(); !hindrance.isEmpty(); hindrance = check.call()) {
+      if (System.nanoTime() - end >= 0) {
+        throw new PostgresException(hindrance);
+      }
+      Thread.sleep(POLL_INTERVAL);
     }
-    if (names.isEmpty()) {
-      return;
+  }
+
+  /** Returns why the standby cannot take over the current slots; empty if it can. */
+  private String hindrance(Upstream standby) throws SQLException, IOException {
+    String originals;
+    try (Session session = sessions.open(TIMEOUT)) {
+      originals = session.text(SURVIVING + " and wal_status <> 'lost'");
+    }
+    if (originals.isEmpty()) {
+      return "";
     }
     String missing =
         """
@@ -126,19 +164,7 @@ public final class SlotCopies {
           where not exists(
             select from pg_replication_slots slot where slot_name = name and not temporary
               and wal_status <> 'lost' and to_jsonb(slot)->>'synced' = 'true')"""
-            .formatted(names);
-    long end = System.nanoTime() + patience.toNanos();
-    String hindrance = hindrance(standby, missing);
-    while (!hindrance.isEmpty()) {
-      if (System.nanoTime() - end >= 0) {
-        throw new PostgresException(hindrance);
-      }
-      Thread.sleep(POLL_INTERVAL);
-      hindrance = hindrance(standby, missing);
-    }
-  }
-
-  private String hindrance(Upstream standby, String missing) throws IOException {
+            .formatted(originals);
     try (Session there = sessions.forCloneChecks(standby, Sessions.APPLICATION_NAME, TIMEOUT)) {
       String names = there.text(missing);
       return names.isEmpty()

@@ -19,9 +19,11 @@ public final class OwnSessions {
   private static final Duration LIMIT = LOGIN_PAUSE.dividedBy(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
+  /** Matches this node's sessions, except the one that pauses the creation of slots. */
   private static final Pattern TITLE =
       Pattern.compile(
-          "postgres: (.*: )?%s \\S+ \\[local\\].*".formatted(HostAuthentication.SUPERVISOR));
+          "postgres: (.*: )?%s \\S+ \\[local\\](?! idle in transaction).*"
+              .formatted(HostAuthentication.SUPERVISOR));
 
   private final Sessions sessions;
   private final Postmaster postmaster;

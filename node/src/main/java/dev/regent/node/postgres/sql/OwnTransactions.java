@@ -22,14 +22,19 @@ public final class OwnTransactions {
     listeners.add(listener);
   }
 
+  /** Begins a transaction and assigns it an ID. The caller ends the transaction. */
+  public void begin(Session session) throws SQLException, IOException {
+    session.run("begin");
+    long transaction = Long.parseLong(session.text("select pg_current_xact_id()"));
+    for (Listener listener : listeners) {
+      listener.begun(transaction);
+    }
+  }
+
   /** Runs the statements in one transaction. */
   public void run(Session session, List<String> statements) throws SQLException, IOException {
-    session.run("begin");
     try {
-      long transaction = Long.parseLong(session.text("select pg_current_xact_id()"));
-      for (Listener listener : listeners) {
-        listener.begun(transaction);
-      }
+      begin(session);
       session.run(String.join(";", statements));
       session.run("commit");
     } catch (SQLException e) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
+import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,11 +64,15 @@ class LogicalSlotsIT {
         Processes.signal("STOP", pid);
         first.run(CREATE);
         assertThatThrownBy(
-                () -> one.ask("slots", one.postgres.awaitCopiedSlots(two.upstream(), SHORTLY)))
+                () -> one.ask("slots", one.postgres.handOverSlots(two.upstream(), SHORTLY)))
             .as("it is not synchronized yet")
             .hasMessageContaining("two has no copy yet of these replication slots")
             .hasMessageContaining("capture");
         Processes.signal("CONT", pid);
+        await(
+            "a rejected handover does not pause the creation of slots",
+            first,
+            "select not exists(select from pg_stat_activity where state = 'idle in transaction')");
         boolean copied =
             Polling.until(
                 TIMEOUT,
@@ -90,8 +96,34 @@ class LogicalSlotsIT {
       one.ask("follow", one.postgres.follow(two.upstream()));
       two.awaitStreaming(one);
       try (Session first = one.superuser()) {
-        await("the former primary has a copy", first, COPIED);
+        boolean copied =
+            Polling.until(
+                TIMEOUT,
+                LOOK,
+                () -> {
+                  one.postgres.replication().toCompletableFuture().join();
+                  return first.isTrue(COPIED);
+                });
+        assertThat(copied).as("the former primary has a copy").isTrue();
       }
+      aSlotCannotBeCreatedBetweenTheCheckAndTheShutdown(two, one);
+    }
+  }
+
+  private static void aSlotCannotBeCreatedBetweenTheCheckAndTheShutdown(
+      TestMember primary, TestMember successor) throws Exception {
+    try (Session client = primary.superuser();
+        Session observer = primary.superuser()) {
+      primary.ask("slots", primary.postgres.handOverSlots(successor.upstream(), TIMEOUT));
+      primary.ask("checkpoint", primary.postgres.checkpoint());
+      CompletableFuture<Void> creation =
+          Calls.run("creating", TIMEOUT, () -> client.run(CREATE.replace("capture", "late")));
+      await(
+          "the creation waits",
+          observer,
+          "select exists(select from pg_stat_activity where wait_event = 'transactionid')");
+      assertThat(primary.ask("stop", primary.postgres.stop())).as("a clean shutdown").isPresent();
+      assertThat(creation).failsWithin(TIMEOUT);
     }
   }
 
