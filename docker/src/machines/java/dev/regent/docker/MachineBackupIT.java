@@ -43,7 +43,7 @@ final class MachineBackupIT {
         () -> ARBITER.tryToType("regent status").output().contains("last verified"));
     Machine old = cluster.primary();
     Machine standby = old.equals(FIRST) ? SECOND : FIRST;
-    assertThat(standby.tryToType("regent backup").errors()).contains("run this command on " + old.name());
+    assertThat(standby.type("regent backup")).contains("is complete");
     assertThat(old.type("regent backup --type diff")).contains("is complete");
 
     MachineCluster.sql(old, "create table sale as select generate_series(1, 1000) as id");

@@ -36,7 +36,10 @@ final class ClusterRestoreIT {
     }
 
     archived.sql("insert into sale values (3)");
-    archived.succeed(standby, "restore", "--undo", "--yes");
+    Outcome undone = archived.succeed(standby, "restore", "--undo", "--yes", "--json");
+    assertThat(undone.json().path("inSync").asBoolean())
+        .as("the undo waits for a standby")
+        .isTrue();
     assertThat(archived.query(ROWS)).isEqualTo("1,2");
   }
 }

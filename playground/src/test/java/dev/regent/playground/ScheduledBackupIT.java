@@ -8,6 +8,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
+import dev.regent.protocol.FreePorts;
 import dev.regent.testing.Slow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,22 +17,28 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Enables backups on a running cluster, and uses the commands before and after a failover. */
-@OnPlayground(started = false)
+@OnPlayground(started = false, fresh = true)
 @Slow
 final class ScheduledBackupIT {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackupIT.class);
 
-  @Test
-  void oneSettingLeadsToOneVerifiedBackupFromTheStandby(TestCluster trial) throws Exception {
+  @BeforeAll
+  static void requirePgBackRest() {
     assumeTrue(
         Stream.of(System.getenv("PATH").split(":", -1))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, "pgbackrest"))),
         "SKIPPED: pgbackrest is not installed");
+  }
+
+  @Test
+  void oneSettingLeadsToOneVerifiedBackupFromTheStandby(TestCluster trial) throws Exception {
+
     Cluster cluster = trial.cluster();
     configure(cluster, "regent.timing.lease = 6s");
     ClassArchive.start(cluster, trial::redundant);
@@ -71,6 +78,38 @@ final class ScheduledBackupIT {
     assertThat(succeed(cluster, standby, "status").out())
         .contains("restorable back to", "last verified")
         .doesNotContain("BACKUP_REPOSITORY", "BACKUP_FAILED", "BACKUP_NOT_RESTORABLE");
+  }
+
+  @Test
+  void theCommandsWorkOnAStandbyIfTheRepositoryIsOnTheArbiter(TestCluster trial) throws Exception {
+    Cluster cluster = trial.cluster();
+    Path repository = cluster.folder().resolve("repository");
+    cluster.plan().account().makeFolder(repository);
+    configure(cluster, "regent.timing.lease = 6s");
+    configure(
+        cluster,
+        "regent.backup { repository = \"arbiter:%s\", port = %d, verify-interval = off }"
+            .formatted(repository, FreePorts.choose()));
+    ClassArchive.start(cluster, trial::redundant);
+    trial.await("the schedule has taken a backup", now -> logged(cluster, "is complete (") > 0);
+    Member standby = trial.standby();
+
+    Outcome backup = succeed(cluster, standby, "backup", "--type=diff");
+    assertThat(backup.err()).contains("Backing up " + trial.primary().name());
+    assertThat(backup.out()).contains("is complete");
+    assertThat(succeed(cluster, standby, "status").out())
+        .contains("Last backup:")
+        .doesNotContain("BACKUP_", "ARCHIVING_");
+    assertThat(logged(cluster, "[ARCHIVING_FAILED]") + logged(cluster, "[BACKUP_OVERDUE]"))
+        .as("warnings during the first start")
+        .isZero();
+
+    sql(trial.primary(), cluster, "create table sale as select generate_series(1, 1000) as id");
+    Instant time = Instant.now();
+    sql(trial.primary(), cluster, "drop table sale");
+    Outcome dump =
+        succeed(cluster, standby, "restore", "--time=" + time, "--table=sale", "--database=app");
+    assertThat(dump.out().lines().filter(line -> line.matches("\\d+"))).hasSize(1000);
   }
 
   private static void configure(Cluster cluster, String line) throws IOException {

@@ -28,6 +28,8 @@ public final class MemberClient<T> {
   private static final Duration CONNECT_DEADLINE = Duration.ofMillis(700);
   private static final ObjectMapper JSON = PlainJson.mapper();
   private static final int OK = 200;
+  private static final String TIMED_OUT = "no answer in time";
+  private static final String HTTP_STATUS = "it answered with HTTP status ";
 
   /** The maximum size of a response in bytes. Even several years of history are smaller. */
   public static final int MAX_RESPONSE_BYTES = 16 << 20;
@@ -67,7 +69,13 @@ public final class MemberClient<T> {
     record Received<T>(String text, T document) implements Answer<T> {}
 
     /** The member sent no usable answer. */
-    record Missing<T>(String reason) implements Answer<T> {}
+    record Missing<T>(String reason) implements Answer<T> {
+      /** Whether the request timed out, or the member is too busy to answer it now. */
+      public boolean isSlow() {
+        return reason.equals(TIMED_OUT)
+            || reason.equals(HTTP_STATUS + HttpURLConnection.HTTP_UNAVAILABLE);
+      }
+    }
   }
 
   /**
@@ -87,7 +95,7 @@ public final class MemberClient<T> {
       int status = connection.getResponseCode();
       if (status != OK) {
         connection.disconnect();
-        return new Answer.Missing<>("it answered with HTTP status " + status);
+        return new Answer.Missing<>(HTTP_STATUS + status);
       }
       try (InputStream body = connection.getInputStream()) {
         return read(BoundedText.readAll(body, MAX_RESPONSE_BYTES));
@@ -112,7 +120,7 @@ public final class MemberClient<T> {
   private static String describe(IOException failure) {
     return switch (failure) {
       case ConnectException refused -> "connection refused: Regent is not running there";
-      case SocketTimeoutException late -> "no answer in time";
+      case SocketTimeoutException late -> TIMED_OUT;
       default -> String.valueOf(failure.getMessage());
     };
   }

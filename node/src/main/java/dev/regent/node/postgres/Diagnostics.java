@@ -1,5 +1,6 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;
@@ -98,6 +99,14 @@ final class Diagnostics {
     return Calls.call(
         "reading the state of replication slots and archiving",
         Timeouts.SHORT,
-        () -> components.postmaster.runs() ? components.walUsage.ask() : WalUsage.NONE);
+        () -> components.postmaster.runs() ? described(components.walUsage.ask()) : WalUsage.NONE);
+  }
+
+  private WalUsage described(WalUsage usage) {
+    Optional<WalUsage.Archive> archive = usage.archive();
+    for (ServerExtension extension : components.extensions) {
+      archive = archive.map(extension::describe);
+    }
+    return new WalUsage(usage.slots(), archive, usage.holders(), usage.databases());
   }
 }

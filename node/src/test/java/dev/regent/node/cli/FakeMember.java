@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 
 /** An HTTP server that imitates a member. The test sets its responses. */
@@ -35,13 +36,18 @@ public final class FakeMember implements AutoCloseable {
 
   /** Sets the function that maps a request body to the response for this path. */
   public FakeMember answers(String path, int status, UnaryOperator<String> answer) {
+    return answers(path, () -> status, answer);
+  }
+
+  /** Sets a response whose HTTP status may change with each request. */
+  public FakeMember answers(String path, IntSupplier status, UnaryOperator<String> answer) {
     server.createContext(
         path,
         exchange -> {
           String asked =
               new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
           byte[] bytes = answer.apply(asked).getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(status, bytes.length);
+          exchange.sendResponseHeaders(status.getAsInt(), bytes.length);
           exchange.getResponseBody().write(bytes);
           exchange.close();
         });

@@ -36,8 +36,15 @@ public record Finding(
     ProblemCode code,
     Map<String, String> details) {
 
-  /** Fills in the fields that earlier versions do not send. */
+  /**
+   * Fills in the fields that earlier versions do not send. Also removes the final period of a
+   * quoted error message, because more text follows the problem wherever it is shown.
+   */
   public Finding {
+    problem =
+        problem.endsWith(".") && !problem.endsWith("..")
+            ? problem.substring(0, problem.length() - 1)
+            : problem;
     members = List.copyOf(members);
     remedy = text(remedy);
     meaning = text(meaning);

@@ -110,6 +110,11 @@ public record MemberRow(
     return role.equals("primary");
   }
 
+  /** Whether the member keeps data that may have commits that the primary lacks (S16). */
+  public boolean keepsDivergedData() {
+    return findings.stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED);
+  }
+
   /** The major version of its PostgreSQL; 0 if that is not known. */
   public int majorVersion() {
     return postgres()

@@ -271,6 +271,11 @@ public record ClusterState(
         Optional.empty());
   }
 
+  /** Whether a restore was undone, and no primary has been elected with the old data yet. */
+  public boolean awaitsElectionAfterUndo() {
+    return primaryCopy.filter(copy -> copy.id().equals(NO_COPY)).isPresent();
+  }
+
   /**
    * Prepares a forced promotion: returns a state whose current database system is the one with the
    * system identifier {@code id}. If {@code id} identifies the database from before an upgrade or a

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.api;
 
 import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.postgres.api.WalUsage;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,14 @@ public interface ServerExtension {
    */
   default List<Job> maintenanceJobs() {
     return List.of();
+  }
+
+  /**
+   * Corrects the state of archiving and backups that the status, the doctor and the metrics report.
+   * An add-on that manages the backups knows more about them than PostgreSQL does.
+   */
+  default WalUsage.Archive describe(WalUsage.Archive archive) {
+    return archive;
   }
 
   /**

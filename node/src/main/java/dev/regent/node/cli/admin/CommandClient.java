@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,8 @@ import java.util.function.Predicate;
 public final class CommandClient {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+  private static final String TIMED_OUT = " does not answer in time";
 
   private final NodeSettings settings;
   private final Optional<Connector> other;
@@ -69,7 +72,12 @@ public final class CommandClient {
      * The command was rejected. If {@code passing} is true, the reason is temporary and a retry may
      * succeed.
      */
-    record Declined(String reason, boolean passing) implements Outcome {}
+    record Declined(String reason, boolean passing) implements Outcome {
+      /** Whether the node did not answer in time. It may then still carry out the command. */
+      public boolean hasTimedOut() {
+        return reason.endsWith(TIMED_OUT);
+      }
+    }
   }
 
   /**
@@ -126,6 +134,8 @@ public final class CommandClient {
       return refused(
           "%s rejected the token in %s"
               .formatted(settings.me().name(), settings.management().tokenFile()));
+    } catch (SocketTimeoutException e) {
+      return refused("%s at %s".formatted(settings.me().name(), address) + TIMED_OUT);
     } catch (IOException e) {
       return refused("%s at %s does not answer".formatted(settings.me().name(), address));
     }

@@ -35,9 +35,14 @@ public final class LocalNodeClient {
     this.address = address;
   }
 
+  /** Returns the status, or the reason why there is none. Blocks for a few seconds at most. */
+  public Answer<ClusterStatus> ask() {
+    return client.ask(address).join();
+  }
+
   /** Returns the status, or empty if the node does not answer. Blocks for a few seconds at most. */
   public Optional<ClusterStatus> status() {
-    return client.ask(address).join() instanceof Answer.Received<ClusterStatus> received
+    return ask() instanceof Answer.Received<ClusterStatus> received
         ? Optional.of(received.document())
         : Optional.empty();
   }

@@ -61,6 +61,8 @@ final class StatusTable {
         .flatMap(member -> member.lastBackup().stream())
         // Just after a switchover, both the old and the new primary report a last backup.
         .max(Comparator.naturalOrder())
+        // The next line shows times in PostgreSQL's format, which regent restore also accepts.
+        .map(last -> last.replace('T', ' ').replace("Z", "+00"))
         .ifPresent(last -> text.append(line("Last backup", last)));
     status.backups().ifPresent(backups -> text.append(line("Backups", backups.text())));
     text.append('\n');

@@ -419,6 +419,8 @@ final class RejoinPolicy {
         .facts()
         .clusterState()
         .filter(m -> !m.primary().equals(context.me()))
+        // After an undo, the history names the old primary again, but its server is stopped.
+        .filter(m -> !m.awaitsElectionAfterUndo())
         .filter(m -> context.facts().witnesses().hears(m, context.now()))
         .filter(m -> !m.history().isEmpty() && m.history().getLast().primary().equals(m.primary()))
         .map(ClusterState::primary);

@@ -59,6 +59,8 @@ public record WalUsage(
    * @param backupSeconds when the last backup ended, by the clock of the primary at that time; 0 if
    *     never
    * @param gapless whether a new primary archives the WAL that the old primary had not archived yet
+   * @param awaitsBackup whether a missing backup is not a problem yet, for example because the
+   *     first one is still running
    */
   public record Archive(
       double lastSeconds,
@@ -67,7 +69,19 @@ public record WalUsage(
       boolean failing,
       long waiting,
       long backupSeconds,
-      boolean gapless) {
+      boolean gapless,
+      boolean awaitsBackup) {
+    /** Creates the state that PostgreSQL itself reports. */
+    public Archive(
+        double lastSeconds,
+        long archived,
+        long failed,
+        boolean failing,
+        long waiting,
+        long backupSeconds,
+        boolean gapless) {
+      this(lastSeconds, archived, failed, failing, waiting, backupSeconds, gapless, false);
+    }
 
     /** When the last backup ended. */
     public Optional<Instant> backup() {

@@ -61,7 +61,7 @@ class StatusTableTest {
             Primary:      p, accepts clients
             Commits:      safe, each waits for s
             If it fails:  s takes over in about 1 s; no commit is lost
-            Last backup:  2026-12-20T15:04:05Z
+            Last backup:  2026-12-20 15:04:05+00
 
             MEMBER  ROLE     STATE               EPOCH  TIMELINE  LSN        LAG  IN-SYNC  LEASE  FENCE
             p       primary  ready: leading      2      2         0/3000148  -    -        840ms  open
@@ -123,7 +123,7 @@ class StatusTableTest {
             .build();
     assertThat(new StatusTable(Statuses.status(Statuses.primary(true), former), false).render())
         .containsOnlyOnce("Last backup:")
-        .contains("Last backup:  2026-12-20T15:04:05Z");
+        .contains("Last backup:  2026-12-20 15:04:05+00");
   }
 
   @Test

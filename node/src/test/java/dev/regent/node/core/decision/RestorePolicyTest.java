@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
+import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.core.decision.state.Phase.Upgrading;
 import dev.regent.protocol.messages.Answer;
@@ -121,6 +122,21 @@ class RestorePolicyTest {
     assertThat(back.systemId()).contains(SYSTEM);
     assertThat(back.inSync().copies()).containsExactlyInAnyOrder(MASTERS, SLAVES);
     assertThat(back.primaryCopy().orElseThrow()).isNotIn(MASTERS, RESTORED_COPY);
+  }
+
+  @Test
+  void aStandbyWithoutTheOldDataWaitsForTheElectionBeforeItClones() {
+    ClusterState back = restored().phase(Primary.class).committed().rolledBack();
+    ClusterState withoutStandby = back.withInSync(InSyncSet.of(List.of(MASTERS), 1));
+    TestNode standby = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
+    standby.on(
+        TestNode.witnessed(restored().phase(Primary.class).committed()),
+        Fixtures.heartbeat(MASTER, epoch(2)));
+    standby.on(
+        new Event.Ticked(),
+        TestNode.witnessed(withoutStandby),
+        new Event.Stopped(Optional.empty()));
+    assertThat(standby.phase()).isInstanceOf(Phase.Standby.class);
   }
 
   @Test

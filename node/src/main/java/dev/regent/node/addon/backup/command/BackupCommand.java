@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
     name = "backup",
     description = {
       "Takes a backup now, or lists and tests the existing backups.",
-      "The files are read on this member, so run it on a standby to spare the primary. Backups"
+      "The files are read on this member, so run it on a standby to spare the primary. If the"
+          + " repository is on an arbiter, they are always read on the primary. Backups"
           + " outside the recovery window (regent.backup.retention) are deleted afterwards,"
           + " unless the last restore test failed."
     },
@@ -95,8 +96,7 @@ public final class BackupCommand extends RepositoryCommand {
   private Backup backUp(Repository repository) throws IOException, InterruptedException {
     String kind = type.name().toLowerCase(Locale.ROOT);
     LiveCluster cluster = LiveCluster.of(repository);
-    progress(
-        "Backing up %s to %s.".formatted(repository.settings().node().me().name(), repository));
+    progress("Backing up %s to %s.".formatted(cluster.source(), repository));
     for (boolean waits = false; ; waits = true) {
       try {
         boolean expires = repository.stanza().unresolvedFailure().isEmpty();

@@ -12,7 +12,6 @@ import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -81,10 +80,10 @@ final class WholeCluster implements Dialog {
   }
 
   int undo() throws IOException, InterruptedException {
-    MemberRow primary = ending().undo();
+    RestoreEnding.Result result = ending().undo();
     return done(
-        new Undone(true, primary.member()),
-        "%s serves clients with the data from before the restore.".formatted(primary.member()));
+        new Undone(true, result.primary(), result.inSync()),
+        "%s serves clients with the data from before the restore.".formatted(result.primary()));
   }
 
   int finish() throws IOException, InterruptedException {
@@ -122,7 +121,7 @@ final class WholeCluster implements Dialog {
       boolean inSync,
       Optional<String> newBackup) {}
 
-  record Undone(boolean undone, String primary) {}
+  record Undone(boolean undone, String primary, boolean inSync) {}
 
   record Finished(boolean finished) {}
 

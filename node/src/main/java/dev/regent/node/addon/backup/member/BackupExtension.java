@@ -4,13 +4,18 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Capacity;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
+import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
+import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
@@ -30,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Connects the backup work to a running member. */
@@ -174,12 +180,42 @@ public final class BackupExtension implements MemberExtension {
     return List.of(
         BackupRoutes.of(
             () -> DatabaseHost.of(postgres, server.port()),
-            () -> Capacity.of(postgres.dataDirectory(), installed)));
+            () -> Capacity.of(postgres.dataDirectory(), installed)),
+        new PrimaryTaskRoutes(this::runForStandby).routes());
+  }
+
+  private Optional<String> runForStandby(PrimaryTask task, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Optional<Repository> current = repository;
+    if (current.isEmpty() || !member.state().observe().serves()) {
+      throw new BackupException(
+          "this member does not accept clients, or has no backup repository: see regent status");
+    }
+    LiveCluster cluster = LiveCluster.onPrimary(current.get());
+    if (task.kind().equals(PrimaryTask.ARCHIVE)) {
+      cluster.archiveNow();
+      return Optional.empty();
+    }
+    return Optional.of(cluster.backUp(task.kind(), task.expires(), progress).label());
   }
 
   @Override
   public MemberStatus describe(MemberStatus status) {
     return settings.repository().isEmpty() ? status : report.describe(status);
+  }
+
+  @Override
+  public ServerExtension server() {
+    return new ServerExtension() {
+      @Override
+      public WalUsage.Archive describe(WalUsage.Archive archive) {
+        BackupSettings now = settings;
+        return now.repository().isEmpty()
+            ? archive
+            : report.describe(
+                archive, member.state().observe().status(), now.schedule().interval().isPresent());
+      }
+    };
   }
 
   @Override

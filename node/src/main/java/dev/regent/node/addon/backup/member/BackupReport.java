@@ -3,17 +3,22 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.repository.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.ClusterState;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,6 +28,9 @@ import java.util.function.Function;
  * metrics. No method blocks.
  */
 final class BackupReport {
+  /** How long the schedule may take for the first backup of a new database system. */
+  private static final Duration FIRST_BACKUP_GRACE = Duration.ofHours(1);
+
   private final RepositoryWatch watch;
   private final Problems problems;
 
@@ -37,12 +45,57 @@ final class BackupReport {
    */
   MemberStatus describe(MemberStatus status) {
     List<Finding> findings = new ArrayList<>(problems.all());
-    if (status.role().equals("primary")) {
+    boolean isPrimary = status.role().equals("primary");
+    if (isPrimary) {
       watch.view().filter(View::isOwn).ifPresent(view -> findings.addAll(findings(view.catalog())));
     }
     return MemberStatusBuilder.from(status.withFindings(findings))
         .backups(watch.view().map(view -> status(view.catalog())))
+        .lastBackup(lastBackup(status).filter(it -> isPrimary).map(Instant::toString).orElse(""))
         .build();
+  }
+
+  /**
+   * Replaces PostgreSQL's last backup, which any tool may have taken, by the last backup in the
+   * repository. Also hides the archiving failures and the missing backup that are normal for a new
+   * database system.
+   *
+   * @param isScheduled whether the schedule takes backups
+   */
+  Archive describe(Archive archive, MemberStatus status, boolean isScheduled) {
+    Optional<Instant> last = lastBackup(status);
+    boolean isPreparing = watch.isPreparingStanza();
+    boolean isNew =
+        systemId(status)
+            .map(id -> DatabaseSystem.createdAt(id).plus(FIRST_BACKUP_GRACE))
+            .filter(Instant.now()::isBefore)
+            .isPresent();
+    boolean awaitsFirst =
+        last.isEmpty() && isScheduled && (isNew || isPreparing) && problems.all().isEmpty();
+    // If the repository cannot be read, its backups are unknown. That has a finding of its own.
+    boolean isUnknown = watch.view().isEmpty();
+    return new Archive(
+        archive.lastSeconds(),
+        archive.archived(),
+        archive.failed(),
+        archive.failing() && !isPreparing,
+        archive.waiting(),
+        last.map(Instant::getEpochSecond).orElse(0L),
+        archive.gapless(),
+        awaitsFirst || isUnknown);
+  }
+
+  /** Returns when the last backup of the cluster's current database system ended. */
+  private Optional<Instant> lastBackup(MemberStatus status) {
+    return watch.view().stream()
+        .flatMap(view -> view.catalog().backups().stream())
+        .filter(backup -> systemId(status).equals(Optional.of(backup.system().id())))
+        .map(Backup::stop)
+        .max(Comparator.naturalOrder());
+  }
+
+  private static Optional<String> systemId(MemberStatus status) {
+    return status.clusterState().flatMap(ClusterState::systemId);
   }
 
   private static List<Finding> findings(Catalog catalog) {

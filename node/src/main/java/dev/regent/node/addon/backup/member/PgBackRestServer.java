@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby
  * connects to the pgBackRest server of the primary. If the repository is on an arbiter, all data
- * members connect to the pgBackRest server of that arbiter.
+ * members connect to the pgBackRest server of that arbiter, and run none themselves.
  */
 final class PgBackRestServer implements AutoCloseable {
   /** A server that is still running after this time is assumed to have opened its port. */
@@ -88,9 +88,9 @@ final class PgBackRestServer implements AutoCloseable {
             .repository()
             .filter(
                 location ->
-                    me.role() == Member.Role.DATA
-                        || (location instanceof Location.OnMember remote
-                            && remote.member().equals(me.name())))
+                    location instanceof Location.OnMember remote
+                        ? remote.member().equals(me.name())
+                        : me.role() == Member.Role.DATA)
             .isPresent();
   }
 

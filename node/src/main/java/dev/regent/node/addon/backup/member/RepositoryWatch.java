@@ -14,6 +14,7 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,10 @@ final class RepositoryWatch {
    */
   private static final Duration ARCHIVE_INTERVAL = Duration.ofMinutes(5);
 
-  /** How long a standby waits for the primary to create the stanza before it reports a problem. */
+  /**
+   * How long the creation or upgrade of the stanza may take to have an effect. This includes the
+   * minute that PostgreSQL waits before it retries a failed {@code archive_command}.
+   */
   private static final Duration STANZA_GRACE = Duration.ofMinutes(2);
 
   private final Problems problems;
@@ -53,6 +57,8 @@ final class RepositoryWatch {
   private List<Object> situation = List.of();
   private long listedAt;
   private long stanzaSeenAt = System.nanoTime();
+  private volatile long situationChangedAt = System.nanoTime();
+  private volatile long stanzaChangedAt = System.nanoTime() - STANZA_GRACE.toNanos();
   private volatile Optional<View> view = Optional.empty();
 
   /**
@@ -71,6 +77,19 @@ final class RepositoryWatch {
     return view;
   }
 
+  /**
+   * Whether this member is about to create or upgrade the stanza, or has just done so. {@code
+   * archive_command} is expected to fail during that time.
+   */
+  boolean isPreparingStanza() {
+    long now = System.nanoTime();
+    boolean isAhead =
+        view.filter(View::isOwn).isEmpty() && now - situationChangedAt < STANZA_GRACE.toNanos();
+    return !problems.has(Activity.READING)
+        && !problems.has(Activity.STANZA)
+        && (isAhead || now - stanzaChangedAt < STANZA_GRACE.toNanos());
+  }
+
   /** Forgets the view, because the repository has changed or is no longer configured. */
   void forget() {
     view = Optional.empty();
@@ -85,6 +104,7 @@ final class RepositoryWatch {
         List.of(repository, status.role(), status.ready(), status.copy(), status.timeline());
     if (!now.equals(situation)) {
       situation = now;
+      situationChangedAt = System.nanoTime();
       polling.reset();
     }
     if (polling.mayTry()) {
@@ -150,6 +170,7 @@ final class RepositoryWatch {
     String command = stanza.exists() ? "stanza-upgrade" : "stanza-create";
     try {
       repository.pgBackRest().run(List.of(command));
+      stanzaChangedAt = System.nanoTime();
       LOG.info("{}: the backup repository {} accepts this database", command, repository);
       problems.clear(Activity.STANZA);
       return true;
@@ -168,7 +189,8 @@ final class RepositoryWatch {
     return new Succession(
         own,
         new TakeoverMark(repository.settings().node().postgres().dataDirectory()).read(),
-        system -> status.clusterState().filter(state -> state.hasHad(system)).isPresent());
+        system -> status.clusterState().filter(state -> state.hasHad(system)).isPresent(),
+        status.clusterState().flatMap(ClusterState::formerSystem).map(it -> it.id()));
   }
 
   private static Optional<DatabaseSystem> system(Path data) throws InterruptedException {

@@ -13,8 +13,13 @@ import java.util.function.Predicate;
  *
  * @param takeover the content of the data directory's {@link TakeoverMark}
  * @param clusterHasHad whether a system identifier has ever belonged to this cluster
+ * @param former the system from before the last upgrade or restore, until that is finished
  */
-record Succession(DatabaseSystem own, Optional<String> takeover, Predicate<String> clusterHasHad) {
+record Succession(
+    DatabaseSystem own,
+    Optional<String> takeover,
+    Predicate<String> clusterHasHad,
+    Optional<String> former) {
 
   boolean mayUpgrade(Stanza stanza) {
     DatabaseSystem current = stanza.current().orElseThrow();
@@ -31,7 +36,18 @@ record Succession(DatabaseSystem own, Optional<String> takeover, Predicate<Strin
     // the stanza too. Its own database is older than the restored one, and must not take over.
     return isRelated
         && isNewerThan(current)
-        && (takeover.isPresent() || own.major() > current.major());
+        && (takeover.isPresent() || (own.major() > current.major() && wasUpgradedWithin(stanza)));
+  }
+
+  /**
+   * Whether the system from before the upgrade has used the stanza. It has not if the cluster
+   * restored a foreign backup, undid the restore, and then upgraded its own database. After the
+   * upgrade is finished, that system is unknown, so only the cluster that created the stanza
+   * qualifies.
+   */
+  private boolean wasUpgradedWithin(Stanza stanza) {
+    return clusterHasHad.test(stanza.systems().firstEntry().getValue().id())
+        || stanza.systems().values().stream().anyMatch(it -> former.equals(Optional.of(it.id())));
   }
 
   /** The upper 32 bits of a system identifier are the time at which the system was created. */

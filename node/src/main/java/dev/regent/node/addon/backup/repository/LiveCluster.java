@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Runs the pgBackRest commands that need the cluster's primary. On a standby, pgBackRest reaches
  * the primary through the primary's pgBackRest server. Every backup takes a lock on the primary, so
- * only one backup runs in the cluster at a time.
+ * only one backup runs in the cluster at a time. If the repository is on an arbiter, a standby asks
+ * the primary's node to run the commands instead.
  */
 public final class LiveCluster {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -27,7 +29,11 @@ public final class LiveCluster {
    */
   private final List<String> primary;
 
-  private LiveCluster(Repository repository, List<String> primary) {
+  /** The primary, if it must run the commands for this member. */
+  private final Optional<MemberRow> delegate;
+
+  private LiveCluster(Repository repository, List<String> primary, Optional<MemberRow> delegate) {
+    this.delegate = delegate;
     this.repository = repository;
     this.isPrimary = primary.isEmpty();
     this.primary = primary;
@@ -39,11 +45,14 @@ public final class LiveCluster {
    */
   public static LiveCluster of(Repository repository) throws BackupException {
     MemberHttp http = MemberHttp.of(repository.settings().node());
-    if (http.status(DEADLINE).ask(http.own()).join()
-        instanceof Answer.Received<ClusterStatus> answer) {
-      return of(repository, answer.document());
-    }
-    throw new BackupException("this member's node does not answer: start it first");
+    return switch (http.status(DEADLINE).ask(http.own()).join()) {
+      case Answer.Received<ClusterStatus> answer -> of(repository, answer.document());
+      case Answer.Missing<ClusterStatus> missing ->
+          throw new BackupException(
+              missing.isSlow()
+                  ? "this member's node is too slow to answer: run the command again"
+                  : "this member's node does not answer: start it first");
+    };
   }
 
   /** Finds the primary in the given status. */
@@ -58,9 +67,7 @@ public final class LiveCluster {
       return onPrimary(repository);
     }
     if (settings.isOnArbiter()) {
-      throw new BackupException(
-          "only the primary can write to a repository on the arbiter: run this command on "
-              + primary.member());
+      return new LiveCluster(repository, List.of(), Optional.of(primary));
     }
     Answer<DatabaseHost> answer =
         MemberHttp.of(settings.node())
@@ -71,7 +78,9 @@ public final class LiveCluster {
         && host.backupPort() > 0
         && settings.repository().isPresent()) {
       return new LiveCluster(
-          repository, new PgBackRestOptions(settings).ofRemoteDatabase(primary.host(), host));
+          repository,
+          new PgBackRestOptions(settings).ofRemoteDatabase(primary.host(), host),
+          Optional.empty());
     }
     throw new BackupException(
         ("the primary %s runs no pgBackRest server, which requires regent.backup.repository and"
@@ -81,7 +90,12 @@ public final class LiveCluster {
 
   /** Creates an instance for a member that is known to be the primary. */
   public static LiveCluster onPrimary(Repository repository) {
-    return new LiveCluster(repository, List.of());
+    return new LiveCluster(repository, List.of(), Optional.empty());
+  }
+
+  /** Returns the member whose files a backup reads. */
+  public String source() {
+    return delegate.map(MemberRow::member).orElse(repository.settings().node().me().name().name());
   }
 
   /**
@@ -89,17 +103,31 @@ public final class LiveCluster {
    * archived. The archive then covers all times up to this call.
    */
   public void archiveNow() throws IOException, InterruptedException {
-    repository.pgBackRest().run(withPrimary("check", "--archive-timeout=60"));
+    if (delegate.isPresent()) {
+      var unused = askPrimary(new PrimaryTask(PrimaryTask.ARCHIVE, false), line -> {});
+    } else {
+      repository.pgBackRest().run(withPrimary("check", "--archive-timeout=60"));
+    }
   }
 
   /**
-   * Takes a backup from this member's files.
+   * Takes a backup from the files of {@link #source}.
    *
    * @param type {@code full}, {@code diff} or {@code incr}
    * @param expires whether backups outside the recovery window are deleted afterwards
    */
   public Backup backUp(String type, boolean expires, Consumer<String> progress)
       throws IOException, InterruptedException {
+    if (delegate.isPresent()) {
+      Optional<String> label = askPrimary(new PrimaryTask(type, expires), progress).backup();
+      return repository.stanza().backups().stream()
+          .filter(it -> label.equals(Optional.of(it.label())))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new BackupException(
+                      "the primary has taken a backup, but this member does not find it: check that all members have the same regent.backup settings"));
+    }
     List<String> arguments =
         withPrimary(
             "backup",
@@ -130,6 +158,12 @@ public final class LiveCluster {
       progress.accept("The backup is complete, but newer WAL is not archived: " + e.getMessage());
     }
     return backup;
+  }
+
+  private PrimaryTask.State askPrimary(PrimaryTask task, Consumer<String> progress)
+      throws BackupException, InterruptedException {
+    return task.runOn(
+        delegate.orElseThrow(), MemberHttp.ofOperator(repository.settings().node()), progress);
   }
 
   private void copy(List<String> arguments, Consumer<String> progress)

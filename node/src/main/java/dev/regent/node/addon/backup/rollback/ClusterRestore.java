@@ -106,12 +106,13 @@ public final class ClusterRestore {
   }
 
   /** Checks the other members before the restore, which may take hours. */
-  private RestorePlan checked(RestorePlan plan) throws BackupException {
+  private RestorePlan checked(RestorePlan plan) throws BackupException, InterruptedException {
     var unused = requireCapacity(plan.backup().system().major(), plan.backup().bytes());
     return plan;
   }
 
-  private List<String> requireCapacity(int major, long bytes) throws BackupException {
+  private List<String> requireCapacity(int major, long bytes)
+      throws BackupException, InterruptedException {
     return new CloneCheck(major, bytes).run(CloneCheck.ask(settings, cluster.requireStatus()));
   }
 
@@ -163,14 +164,13 @@ public final class ClusterRestore {
     }
     dialog.tell("Switching to the restored database.");
     Cancellation cancellation = new Cancellation(settings);
-    cluster.send(new OperatorCommand.Restore(staged.systemId()));
+    cluster.send(
+        new OperatorCommand.Restore(staged.systemId()),
+        "The switch to the restored database was requested, and may have taken place");
     ClusterStatus after =
         cluster
             .awaitPrimary(SWITCH_TIMEOUT, any -> true)
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        "no primary accepts clients after the switch: see regent status"));
+            .orElseThrow(() -> cluster.failure("no primary accepts clients: see regent status"));
     if (!isInUse(staged, after)) {
       throw new BackupException(
           "%s. The cluster serves its previous data: run the same command again"
@@ -183,7 +183,8 @@ public final class ClusterRestore {
     dialog.tell("Switching over to %s.".formatted(cluster.me()));
     cluster.send(
         new OperatorCommand.SwitchOver(
-            Optional.of(settings.me().name()), Optional.of(new Epoch(status.recordedEpoch()))));
+            Optional.of(settings.me().name()), Optional.of(new Epoch(status.recordedEpoch()))),
+        "A switchover was requested, but the cluster still has its previous data");
     if (cluster.awaitPrimary(ELECTION_TIMEOUT, this::isPrimary).isEmpty()) {
       throw new BackupException(
           ("%s did not become the primary, and no data was changed: see regent history for the"
@@ -196,17 +197,16 @@ public final class ClusterRestore {
   }
 
   private Result complete(StagedRestore staged) throws IOException, InterruptedException {
+    cluster.reached("The cluster has switched to the restored database");
     dialog.tell(
         "Clients are served with the data as of %s. Waiting for a standby and a new backup; both"
                 .formatted(staged.formattedTime())
             + " continue if you interrupt this command.");
-    boolean inSync = cluster.awaitStandby();
-    if (!inSync) {
-      dialog.tell("No standby is in sync, so commits are only on the primary: see regent status.");
-    }
+    boolean inSync = cluster.awaitStandbyOrWarn();
     String primary = cluster.requireStatus().recordedPrimary();
     try {
-      Optional<String> backup = new FirstBackup(repository, dialog).await(staged.systemId());
+      Optional<String> backup =
+          new FirstBackup(repository, cluster, dialog).await(staged.systemId());
       return new Result(staged, primary, inSync, backup, Optional.empty());
     } catch (BackupException e) {
       String problem =

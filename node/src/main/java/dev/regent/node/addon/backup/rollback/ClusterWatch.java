@@ -1,16 +1,20 @@
 package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Sends commands through the local node, and follows their effect in the cluster's status. */
 final class ClusterWatch {
@@ -21,17 +25,25 @@ final class ClusterWatch {
   /** How long a change of primary may take. */
   static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(2);
 
-  /**
-   * How long the local node may fail to answer before the command fails. This is long enough for
-   * the node to restart.
-   */
-  private static final Duration SILENCE = Duration.ofSeconds(30);
+  private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
+
+  /** How long a busy standby may be missing from the status before it is considered down. */
+  private static final Duration STANDBY_SILENCE = Duration.ofSeconds(15);
 
   private final NodeSettings settings;
   private final LocalNodeClient node;
   private final Dialog dialog;
+  private final Duration restartTimeout;
+  private boolean hasAnswered;
+  private String state = "This run of the command has not changed the cluster";
 
   ClusterWatch(NodeSettings settings, Dialog dialog) {
+    this(settings, dialog, RESTART_TIMEOUT);
+  }
+
+  /** Creates a watch that waits this long for a node that has stopped to start again. */
+  ClusterWatch(NodeSettings settings, Dialog dialog, Duration restartTimeout) {
+    this.restartTimeout = restartTimeout;
     this.settings = settings;
     this.node = new LocalNodeClient(settings);
     this.dialog = dialog;
@@ -43,48 +55,95 @@ final class ClusterWatch {
 
   /** Returns the status; empty if this member's node does not answer. */
   Optional<ClusterStatus> status() {
-    return node.status().filter(it -> it.cluster().equals(settings.cluster()));
+    return node.status().filter(this::isOfThisCluster);
   }
 
-  ClusterStatus requireStatus() throws BackupException {
-    return status().orElseThrow(this::silent);
+  private boolean isOfThisCluster(ClusterStatus status) {
+    return status.cluster().equals(settings.cluster());
   }
 
-  private BackupException silent() {
-    return new BackupException(
-        ("the node of %s does not answer: start it if it is stopped, and run the same command again."
-                + " A switch that was already requested may have taken place")
-            .formatted(me()));
+  /** Sets the sentence with which later messages describe the state of the cluster. */
+  void reached(String state) {
+    this.state = state;
   }
 
-  void send(OperatorCommand command) throws BackupException, InterruptedException {
-    if (new CommandClient(settings).sendWithRetries(command, COMMAND_TIMEOUT)
-        instanceof CommandClient.Outcome.Declined declined) {
+  /**
+   * Returns the status. Waits without a timeout while the node is running but slow, and waits for a
+   * node that has answered before to restart.
+   */
+  ClusterStatus requireStatus() throws BackupException, InterruptedException {
+    long aliveAt = System.nanoTime();
+    Progress progress = new Progress(dialog::tell);
+    while (true) {
+      Answer<ClusterStatus> answer = node.ask();
+      if (answer instanceof Answer.Received<ClusterStatus>(String text, ClusterStatus status)
+          && isOfThisCluster(status)) {
+        hasAnswered = true;
+        return status;
+      }
+      if (answer instanceof Answer.Missing<ClusterStatus> missing && missing.isSlow()) {
+        aliveAt = System.nanoTime();
+        progress.report(
+            "Waiting for the node of %s, which is slow to answer. %s.".formatted(me(), state));
+      } else if (!hasAnswered || System.nanoTime() - aliveAt > restartTimeout.toNanos()) {
+        throw failure(
+            "the node of %s does not answer: start it if it is stopped, and run the same command again"
+                .formatted(me()));
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /** Returns an error that also describes the state of the cluster. */
+  BackupException failure(String problem) {
+    return new BackupException(problem + ". " + state);
+  }
+
+  /**
+   * Sends a command that leads to a new epoch. If the node's answer is late, the status shows
+   * whether the node has accepted the command.
+   *
+   * @param requested the state of the cluster once the node may have accepted the command
+   */
+  void send(OperatorCommand command, String requested)
+      throws BackupException, InterruptedException {
+    long epoch = requireStatus().recordedEpoch();
+    CommandClient.Outcome outcome =
+        new CommandClient(settings).sendWithRetries(command, COMMAND_TIMEOUT);
+    if (outcome instanceof CommandClient.Outcome.Declined declined && !declined.hasTimedOut()) {
       throw new BackupException(declined.reason());
     }
+    reached(requested);
+    if (outcome instanceof CommandClient.Outcome.Declined
+        && await(COMMAND_TIMEOUT, it -> it.recordedEpoch() > epoch || isSwitching(it)).isEmpty()) {
+      throw failure(
+          "the node of %s did not confirm the request: run the same command again".formatted(me()));
+    }
+  }
+
+  private static boolean isSwitching(ClusterStatus status) {
+    return status.members().stream().anyMatch(row -> row.phaseCode() == PhaseCode.UPGRADING);
   }
 
   /**
    * Waits until the status meets the condition, and reports the progress of clones meanwhile. The
-   * timeout does not expire while a member is cloning.
+   * timeout does not expire while a member is cloning, or while the node is slow to answer.
    */
   Optional<ClusterStatus> await(Duration timeout, Predicate<ClusterStatus> condition)
       throws BackupException, InterruptedException {
     long waitingSince = System.nanoTime();
-    long answeredAt = waitingSince;
     long reportedAt = waitingSince;
     while (System.nanoTime() - waitingSince < timeout.toNanos()) {
-      Optional<ClusterStatus> status = status();
-      if (status.filter(condition).isPresent()) {
-        return status;
+      long askedAt = System.nanoTime();
+      ClusterStatus status = requireStatus();
+      if (condition.test(status)) {
+        return Optional.of(status);
       }
       long now = System.nanoTime();
-      if (status.isPresent()) {
-        answeredAt = now;
-      } else if (now - answeredAt > SILENCE.toNanos()) {
-        throw silent();
+      if (now - askedAt > LocalNodeClient.DEADLINE.toNanos()) {
+        waitingSince += now - askedAt;
       }
-      Optional<MemberRow> cloning = status.flatMap(ClusterWatch::cloning);
+      Optional<MemberRow> cloning = cloning(status);
       if (cloning.isPresent() && now - reportedAt > PROGRESS_INTERVAL.toNanos()) {
         waitingSince = now;
         reportedAt = now;
@@ -114,17 +173,43 @@ final class ClusterWatch {
                 && condition.test(status));
   }
 
-  /** Waits for a synchronous standby. Does not wait if no reachable member could become one. */
+  /**
+   * Waits for a synchronous standby, and returns whether there is one. If no member that could
+   * become one answers, the wait is short.
+   */
   boolean awaitStandby() throws BackupException, InterruptedException {
-    return awaitPrimary(ELECTION_TIMEOUT, it -> !it.inSync().isEmpty() || !hasStandby(it))
+    AtomicLong seenAt = new AtomicLong(System.nanoTime());
+    return awaitPrimary(
+            ELECTION_TIMEOUT,
+            status -> {
+              if (standbys(status).anyMatch(MemberRow::reachable)) {
+                seenAt.set(System.nanoTime());
+              }
+              return !status.inSync().isEmpty()
+                  || standbys(status).findAny().isEmpty()
+                  || System.nanoTime() - seenAt.get() > STANDBY_SILENCE.toNanos();
+            })
         .filter(it -> !it.inSync().isEmpty())
         .isPresent();
   }
 
-  private static boolean hasStandby(ClusterStatus status) {
+  /** Waits for a synchronous standby after a switch or an undo, and warns if there is none. */
+  boolean awaitStandbyOrWarn() throws BackupException, InterruptedException {
+    boolean inSync = awaitStandby();
+    if (!inSync) {
+      dialog.tell("No standby is in sync, so commits are only on the primary: see regent status.");
+    }
+    return inSync;
+  }
+
+  /**
+   * Returns the members that could become synchronous standbys. The role that a member reports is
+   * ignored, because the old primary may still report its old role just after a switchover.
+   */
+  private static Stream<MemberRow> standbys(ClusterStatus status) {
     return status.members().stream()
-        .filter(row -> row.reachable() && row.postgresPort().isPresent())
-        .anyMatch(row -> !row.isPrimary() && !row.nosync() && !status.isRemote(row));
+        .filter(row -> row.postgresPort().isPresent() && !row.nosync() && !status.isRemote(row))
+        .filter(row -> !row.member().equals(status.recordedPrimary()));
   }
 
   static String systemId(ClusterStatus status) {

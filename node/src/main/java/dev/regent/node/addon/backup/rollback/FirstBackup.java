@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Stanza;
 import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +25,11 @@ final class FirstBackup {
   private static final Duration STANZA_TIMEOUT = Duration.ofMinutes(2);
 
   private final Repository repository;
+  private final ClusterWatch cluster;
   private final Dialog dialog;
 
-  FirstBackup(Repository repository, Dialog dialog) {
+  FirstBackup(Repository repository, ClusterWatch cluster, Dialog dialog) {
+    this.cluster = cluster;
     this.repository = repository;
     this.dialog = dialog;
   }
@@ -87,8 +90,12 @@ final class FirstBackup {
 
   /** Takes the backup. Returns empty if another backup is already running. */
   private Optional<Backup> backUpUnlessLocked() throws IOException, InterruptedException {
+    ClusterStatus status =
+        cluster
+            .awaitPrimary(ClusterWatch.ELECTION_TIMEOUT, any -> true)
+            .orElseThrow(() -> new BackupException("no primary accepts clients"));
     try {
-      return Optional.of(LiveCluster.of(repository).backUp("full", false, dialog::tell));
+      return Optional.of(LiveCluster.of(repository, status).backUp("full", false, dialog::tell));
     } catch (BackupException e) {
       if (PgBackRest.isLocked(e)) {
         return Optional.empty();

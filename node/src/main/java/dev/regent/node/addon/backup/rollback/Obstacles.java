@@ -2,7 +2,6 @@ package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.protocol.status.ProblemCode;
 import java.util.Optional;
 
 /**
@@ -34,8 +33,7 @@ final class Obstacles {
     }
     // A member with diverged data keeps that data (S16), so it could not follow the restore.
     return status.members().stream()
-        .filter(
-            row -> row.findings().stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED))
+        .filter(MemberRow::keepsDivergedData)
         .findFirst()
         .map(
             row ->

@@ -11,7 +11,6 @@ import dev.regent.node.postgres.directory.RestoreFolder.Founding;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -33,8 +32,15 @@ public final class RestoreEnding {
     this.cluster = new ClusterWatch(settings, dialog);
   }
 
-  /** Returns to the data from before the restore. Returns the primary that serves that data. */
-  public MemberRow undo() throws IOException, InterruptedException {
+  /**
+   * The state of the cluster after an undo.
+   *
+   * @param inSync whether a standby has the data from before the restore
+   */
+  public record Result(String primary, boolean inSync) {}
+
+  /** Returns to the data from before the restore, and then waits for a synchronous standby. */
+  public Result undo() throws IOException, InterruptedException {
     ClusterStatus before = cluster.requireStatus();
     if (!ClusterWatch.hasUnfinishedRestore(before)) {
       throw new BackupException(
@@ -53,20 +59,22 @@ public final class RestoreEnding {
       throw new BackupException("not confirmed, so the cluster was not changed: add --yes to undo");
     }
     long epoch = cluster.requireStatus().recordedEpoch();
-    cluster.send(new OperatorCommand.UndoRestore());
+    cluster.send(
+        new OperatorCommand.UndoRestore(), "The undo was requested, and may have taken place");
     ClusterStatus after =
         cluster
             .awaitPrimary(ELECTION_TIMEOUT.multipliedBy(5), it -> it.recordedEpoch() > epoch)
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        "no primary accepts clients after the undo: see regent status"));
+            .orElseThrow(() -> cluster.failure("no primary accepts clients: see regent status"));
     if (ClusterWatch.systemId(after).equals(ClusterWatch.systemId(before))) {
       throw new BackupException(
           "the undo was interrupted, and the cluster serves the restored data: run the same"
               + " command again");
     }
-    return after.servingPrimary().orElseThrow();
+    cluster.reached("The cluster has returned to the data from before the restore");
+    dialog.tell(
+        "Clients are served with the data from before the restore. Waiting for a standby, which continues if you interrupt this command.");
+    boolean inSync = cluster.awaitStandbyOrWarn();
+    return new Result(cluster.requireStatus().recordedPrimary(), inSync);
   }
 
   /** Deletes the data from before the restore. Returns false if no such data is kept. */

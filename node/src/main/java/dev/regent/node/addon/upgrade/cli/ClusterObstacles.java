@@ -47,8 +47,7 @@ final class ClusterObstacles {
               "wait until regent status shows a standby in sync"));
     }
     status.members().stream()
-        .filter(
-            row -> row.findings().stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED))
+        .filter(MemberRow::keepsDivergedData)
         .forEach(
             row ->
                 found.add(

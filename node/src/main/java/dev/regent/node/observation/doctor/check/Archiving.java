@@ -107,7 +107,8 @@ public record Archiving(
 
   private static Optional<Finding> backup(Archive archive, Duration overdue) {
     Optional<Instant> last = archive.backup();
-    return last.filter(ended -> ended.plus(overdue).isAfter(Instant.now())).isPresent()
+    return archive.awaitsBackup()
+            || last.filter(ended -> ended.plus(overdue).isAfter(Instant.now())).isPresent()
         ? Optional.empty()
         : Optional.of(
             Finding.warning(

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.repository.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
+import dev.regent.node.observation.doctor.check.Archiving;
 import dev.regent.node.observation.status.Statuses;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
@@ -16,6 +19,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +35,9 @@ class RepositoryWatchIT {
   void theStanzaFollowsOnlyARestoreAndARollbackAndTheTimeBetweenThemIsAGap() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary();
         BackedUp two = new BackedUp("two", folder)) {
-      one.backUp();
+      Instant backedUp = one.backUp().stop();
+      assertThat(reported(one).backup()).as("not the other tool's backup").contains(backedUp);
+      assertThat(findings(reported(one))).containsExactly(ProblemCode.ARCHIVING_FAILED);
       one.member.ask("stop", one.member.postgres.stop());
       two.member.asFirstPrimary();
       TakeoverMark mark = new TakeoverMark(two.member.settings.dataDirectory());
@@ -40,7 +46,10 @@ class RepositoryWatchIT {
       assertThat(problems(two, List.of())).containsExactly(ProblemCode.BACKUP_REPOSITORY_FOREIGN);
       assertThat(one.repository.stanza().systems()).hasSize(1);
 
+      assertThat(findings(reported(two)))
+          .containsExactly(ProblemCode.ARCHIVING_FAILED, ProblemCode.BACKUP_OVERDUE);
       mark.write(systemId(one));
+      assertThat(findings(reported(two))).as("the stanza was just upgraded").isEmpty();
       assertThat(problems(two, List.of())).isEmpty();
       Instant onOtherSystem = Instant.now();
       two.member.ask("kill", two.member.postgres.kill()); // It has archived no WAL segment.
@@ -63,17 +72,38 @@ class RepositoryWatchIT {
   /** Reads the repository as the primary of a cluster that has also had the given systems. */
   private static List<ProblemCode> problems(BackedUp on, List<String> earlierSystems)
       throws Exception {
+    Problems problems = new Problems();
+    assertThat(
+            new RepositoryWatch(problems).read(on.repository, primary(on, earlierSystems), false))
+        .isPresent();
+    return problems.all().stream().map(Finding::code).toList();
+  }
+
+  /** Corrects PostgreSQL's report that archiving fails, and that another tool takes backups. */
+  private static Archive reported(BackedUp on) throws Exception {
+    Problems problems = new Problems();
+    RepositoryWatch watch = new RepositoryWatch(problems);
+    MemberStatus status = primary(on, List.of());
+    assertThat(watch.read(on.repository, status, false)).isPresent();
+    long later = Instant.now().plusSeconds(60).getEpochSecond();
+    return new BackupReport(watch, problems)
+        .describe(new Archive(0, 0, 3, true, 1, later, true), status, true);
+  }
+
+  private static List<ProblemCode> findings(Archive archive) {
+    return Archiving.of(new WalUsage(List.of(), Optional.of(archive)), Duration.ofDays(8)).stream()
+        .map(Finding::code)
+        .toList();
+  }
+
+  private static MemberStatus primary(BackedUp on, List<String> earlierSystems) throws Exception {
     ClusterState state = Statuses.CLUSTER_STATE;
     for (String system : earlierSystems) {
       state = state.withCurrentSystem(system);
     }
-    MemberStatus status =
-        MemberStatusBuilder.from(Statuses.primary(true))
-            .clusterState(Optional.of(state.withCurrentSystem(systemId(on))))
-            .build();
-    Problems problems = new Problems();
-    assertThat(new RepositoryWatch(problems).read(on.repository, status, false)).isPresent();
-    return problems.all().stream().map(Finding::code).toList();
+    return MemberStatusBuilder.from(Statuses.primary(true))
+        .clusterState(Optional.of(state.withCurrentSystem(systemId(on))))
+        .build();
   }
 
   private static String systemId(BackedUp on) throws Exception {

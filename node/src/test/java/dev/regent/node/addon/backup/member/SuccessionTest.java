@@ -47,17 +47,32 @@ class SuccessionTest {
   }
 
   @Test
+  void anUpgradeTakesOverAForeignStanzaOnlyIfTheRestoreWasNotUndone() {
+    Stanza stanza = stanza(OWNER, RESTORED);
+    assertThat(upgradedFrom(RESTORED).mayUpgrade(stanza)).isTrue();
+    assertThat(upgradedFrom(EMPTY).mayUpgrade(stanza)).isFalse();
+    assertThat(plain(UPGRADED, EMPTY, RESTORED).mayUpgrade(stanza)).as("after --finish").isFalse();
+  }
+
+  @Test
   void aRestoredDatabaseDoesNotTakeAStanzaAgainThatItsOwnerTookBack() {
     assertThat(restored(RESTORED, OWNER).mayUpgrade(stanza(OWNER, RESTORED, OWNER))).isFalse();
   }
 
   private static Succession plain(DatabaseSystem own, DatabaseSystem... related) {
-    return new Succession(own, Optional.empty(), ids(related)::contains);
+    return new Succession(own, Optional.empty(), ids(related)::contains, Optional.empty());
   }
 
   private static Succession restored(
       DatabaseSystem own, DatabaseSystem takeover, DatabaseSystem... related) {
-    return new Succession(own, Optional.of(takeover.id()), ids(related)::contains);
+    return new Succession(
+        own, Optional.of(takeover.id()), ids(related)::contains, Optional.empty());
+  }
+
+  /** Returns the upgrade of a cluster that has had both its own and a restored database. */
+  private static Succession upgradedFrom(DatabaseSystem former) {
+    return new Succession(
+        UPGRADED, Optional.empty(), ids(EMPTY, RESTORED)::contains, Optional.of(former.id()));
   }
 
   private static List<String> ids(DatabaseSystem... systems) {
