@@ -1,0 +1,75 @@
+package dev.regent.node.addon.pooler.pgbouncer;
+
+import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import dev.regent.node.runtime.Unprivileged;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The installed PgBouncer program. */
+record PgBouncerProgram(Path path, PgBouncerVersion version) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  static Optional<Path> find() {
+    String directories = "/usr/sbin:/usr/bin:" + System.getenv().getOrDefault("PATH", "");
+    return Pattern.compile(File.pathSeparator)
+        .splitAsStream(directories)
+        .filter(directory -> directory.startsWith("/"))
+        .map(directory -> Path.of(directory, "pgbouncer"))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  static PgBouncerProgram at(Path path) throws IOException, InterruptedException {
+    return new PgBouncerProgram(path, PgBouncerVersion.parse(output(path, "--version")));
+  }
+
+  Process start(PoolerSettings settings) throws IOException {
+    return settings.withLog(command(path, settings.configuration().toString())).start();
+  }
+
+  /**
+   * Returns PgBouncer's errors if it rejects this configuration. PgBouncer has no option to only
+   * check a file. The file must therefore specify no address or socket to listen on, so that
+   * PgBouncer exits after reading it.
+   */
+  Optional<String> errorsIn(Path configuration) throws IOException, InterruptedException {
+    String output = output(path, configuration.toString());
+    if (!output.contains("cannot load config file") && !output.contains("TLS setup failed")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        output
+            .lines()
+            .filter(line -> line.contains(" ERROR "))
+            .map(
+                line ->
+                    line.replaceFirst(".*? ERROR ", "").replaceFirst(" in configuration \\(.*", ""))
+            .collect(Collectors.joining("; ")));
+  }
+
+  private static String output(Path path, String argument)
+      throws IOException, InterruptedException {
+    Process process = command(path, argument).redirectErrorStream(true).start();
+    try {
+      if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException("%s %s did not finish".formatted(path, argument));
+      }
+      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private static ProcessBuilder command(Path path, String argument) {
+    return new ProcessBuilder(Unprivileged.command(List.of(path.toString(), argument)));
+  }
+}

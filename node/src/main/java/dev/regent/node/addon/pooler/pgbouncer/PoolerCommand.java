@@ -1,0 +1,111 @@
+package dev.regent.node.addon.pooler.pgbouncer;
+
+import dev.regent.node.addon.pooler.polling.MemberSource;
+import dev.regent.node.cli.command.CommandOutput;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.runtime.Failures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs PgBouncer on an application server, which needs no member and no configuration. */
+@Command(
+    name = "pooler",
+    description = {
+      "Runs PgBouncer in transaction mode and points it at the primary. During a switchover, its "
+          + "clients wait briefly instead of getting errors. SET, LISTEN and session-level advisory locks fail with an error: applications that use them need regent proxy instead.",
+      "FOLDER may contain: members (one MEMBER per line), passwords/ROLE (one file per role), "
+          + "tls/authority.crt (to verify the servers), tls/member.crt and tls/member.key (for "
+          + "clients that use TLS), and pgbouncer.ini (your own PgBouncer settings)."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {"", "Exit status: 1 the pooler cannot run, 2 wrong usage."})
+public final class PoolerCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      paramLabel = "MEMBER",
+      arity = "0..*",
+      description =
+          "A data member: HOST, HOST:PORT or HOST:PORT:STATUS-PORT. Default: the lines of FOLDER/members")
+  private List<String> members = List.of();
+
+  @Option(
+      names = "--folder",
+      defaultValue = "/etc/regent-pooler",
+      description = "The configuration directory. Default: ${DEFAULT-VALUE}")
+  private Path folder = Path.of("");
+
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDRESS",
+      defaultValue = "localhost",
+      description = "The address to listen on, or * for all addresses. Default: ${DEFAULT-VALUE}")
+  private String listen = "";
+
+  @Option(
+      names = "--port",
+      defaultValue = "6432",
+      description = "The port for clients. Default: ${DEFAULT-VALUE}")
+  private int port;
+
+  @Option(
+      names = "--run",
+      paramLabel = "FOLDER",
+      defaultValue = "/run/postgresql",
+      description =
+          "The directory for the generated files and PgBouncer's Unix socket. Default: ${DEFAULT-VALUE}")
+  private Path run = Path.of("");
+
+  @Option(
+      names = "--ini",
+      paramLabel = "FILE",
+      description =
+          "A second file with PgBouncer settings, read after FOLDER/pgbouncer.ini if it exists.")
+  private @Nullable Path ini;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Optional<Path> program = Follower.findProgram();
+    if (program.isEmpty()) {
+      return ExitStatus.notDone(spec, "PgBouncer is not installed: run apt install pgbouncer");
+    }
+    MemberSource source = new MemberSource(members, folder.resolve("members"));
+    try {
+      source.read();
+    } catch (IllegalArgumentException | IOException e) {
+      throw new ParameterException(spec.commandLine(), Failures.describe(e), e);
+    }
+    PoolerSettings settings =
+        new PoolerSettings(
+            folder.toAbsolutePath(),
+            Optional.ofNullable(ini).map(Path::toAbsolutePath),
+            run.toAbsolutePath(),
+            listen,
+            port,
+            ProcessBuilder.Redirect.INHERIT);
+    try {
+      Follower follower =
+          Follower.of(program.get(), source, settings, line -> CommandOutput.line(spec, line));
+      Thread stop = new Thread(follower::stop, "stop");
+      Runtime.getRuntime().addShutdownHook(stop);
+      try {
+        follower.run();
+      } finally { // After an error, PgBouncer keeps serving its clients.
+        Runtime.getRuntime().removeShutdownHook(stop);
+      }
+      return ExitStatus.OK;
+    } catch (IOException e) {
+      return ExitStatus.notDone(spec, Failures.describe(e));
+    }
+  }
+}

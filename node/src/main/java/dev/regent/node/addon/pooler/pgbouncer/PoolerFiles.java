@@ -1,0 +1,325 @@
+package dev.regent.node.addon.pooler.pgbouncer;
+
+import dev.regent.node.addon.pooler.filter.FilterSettings;
+import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.OwnerOnly;
+import dev.regent.protocol.text.PasswordText;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Generates PgBouncer's configuration from the files in the pooler's directory. */
+final class PoolerFiles {
+  /** The password files of Regent's own roles may be in the same directory. They are skipped. */
+  private static final Set<String> INTERNAL_ROLES = Set.of("superuser", "replicator", "rewind");
+
+  private static final String DEFAULTS =
+      """
+      auth_type = scram-sha-256
+      pool_mode = transaction
+      ; Without this, the next client would inherit settings, locks and unnamed prepared statements.
+      server_reset_query = DISCARD ALL
+      server_reset_query_always = 1
+      max_client_conn = 1000
+      ignore_startup_parameters = extra_float_digits
+      log_connections = 0
+      log_disconnections = 0
+      log_stats = 0
+      ; These detect a dead server within seconds. tcp_user_timeout is not set, because it would
+      ; also disconnect a healthy peer that stops reading.
+      server_connect_timeout = 2
+      server_login_retry = 0.1
+      tcp_keepidle = 1
+      tcp_keepintvl = 1
+      tcp_keepcnt = 3
+      """;
+
+  private final PoolerSettings settings;
+  private final PgBouncerVersion version;
+  private OperatorSettings operator = OperatorSettings.NONE;
+  private boolean overridesResetQuery;
+  private OperatorSettings lastChecked = OperatorSettings.NONE;
+  private Optional<String> lastErrors = Optional.empty();
+  private List<String> written = List.of();
+  private Optional<Endpoint> lastServer = Optional.empty();
+  private volatile EffectiveSettings effective = EffectiveSettings.of("");
+
+  PoolerFiles(PoolerSettings settings, PgBouncerVersion version) {
+    this.settings = settings;
+    this.version = version;
+  }
+
+  /**
+   * Writes the files that point PgBouncer at the primary. If the statement filter is enabled,
+   * PgBouncer connects through the filter, except for databases in session mode.
+   */
+  void writeServer(Endpoint server) throws IOException {
+    String destination = usesFilter() ? throughFilter(server) : connectionString(server);
+    StringBuilder text =
+        new StringBuilder(
+            "; The primary is at %s\n[databases]\n* = %s\n"
+                .formatted(connectionString(server), destination));
+    for (PoolEntry database : operator.databases()) {
+      text.append(
+          database.line(
+              operator.hasOnlySessions(database) ? connectionString(server) : destination));
+    }
+    Files.writeString(settings.server(), text);
+    lastServer = Optional.of(server);
+  }
+
+  /**
+   * Writes the filter's settings, and returns a connection string for the filter's socket. The path
+   * in the string contains a hash of the settings. When the settings change, PgBouncer therefore
+   * sees a different host at the next reload, and replaces its server connections.
+   */
+  private String throughFilter(Endpoint server) throws IOException {
+    String text = effective.filterSettings(server, version, operator.sessionUsers()).render();
+    OwnerOnly.makeFolder(settings.filter());
+    Durable.write(settings.filter().resolve(FilterSettings.FILE), text);
+    Path alias = settings.filter().resolve(Integer.toHexString(text.hashCode()));
+    if (!Files.isSymbolicLink(alias)) {
+      Files.createSymbolicLink(alias, Path.of("."));
+    }
+    return "host='%s' port=5432".formatted(alias.toString().replace("'", "''"));
+  }
+
+  /**
+   * Whether the file from {@link #writeServer} names a different server. An earlier {@code regent
+   * pooler} process may have written the file.
+   */
+  boolean pointsElsewhereThan(Endpoint server) throws IOException {
+    return Files.exists(settings.server())
+        && !Files.readString(settings.server()).contains(" " + connectionString(server) + "\n");
+  }
+
+  private static String connectionString(Endpoint server) {
+    return "host=%s port=%d".formatted(server.host(), server.postgresPort());
+  }
+
+  /** Whether PgBouncer connects through the statement filter. */
+  boolean usesFilter() {
+    return effective.settingWithoutFilter().isEmpty();
+  }
+
+  /** Returns the operator's setting because of which clients share sessions without the filter. */
+  Optional<String> settingWithUnfilteredSharing() {
+    return effective.defaultsToSessions() && !operator.hasSharingEntry()
+        ? Optional.empty()
+        : effective.settingWithoutFilter();
+  }
+
+  /** Whether the operator has set a {@code server_reset_query} that Regent replaces. */
+  boolean overridesResetQuery() {
+    return overridesResetQuery;
+  }
+
+  /**
+   * Any other reset query would let one client's state reach another client. The operator must
+   * therefore turn the reset off explicitly, or use only session pools.
+   */
+  private static boolean needsResetOverride(OperatorSettings own) {
+    EffectiveSettings wanted = EffectiveSettings.of(DEFAULTS + own.main());
+    return !wanted.isResetOff()
+        && (!wanted.defaultsToSessions() || own.hasSharingEntry())
+        && !wanted.get("server_reset_query").matches("(?i)discard\\s+all\\s*;?");
+  }
+
+  /** Returns the settings of the last {@link #update}. Any thread may call this. */
+  EffectiveSettings effective() {
+    return effective;
+  }
+
+  OperatorSettings readOperatorSettings() throws IOException {
+    return OperatorSettings.read(settings.operatorFiles());
+  }
+
+  /** Uses these settings from the next {@link #update} on. */
+  void use(OperatorSettings next) {
+    operator = next;
+    overridesResetQuery = needsResetOverride(next);
+  }
+
+  /**
+   * Like {@link #use}, but throws if PgBouncer rejects the settings. A running PgBouncer would
+   * apply such a file only up to the invalid line, and would stop reloading passwords.
+   */
+  void useIfValid(OperatorSettings next, PgBouncerProgram program)
+      throws IOException, InterruptedException {
+    if (next.equals(operator)) {
+      return;
+    }
+    if (!next.equals(lastChecked) || lastErrors.isEmpty()) {
+      Path trial = settings.trialConfiguration();
+      String databases =
+          next.databases().stream()
+              .map(it -> it.line("host=localhost"))
+              .collect(Collectors.joining());
+      Durable.write(
+          trial,
+          configuration(next, needsResetOverride(next))
+              + "listen_addr =\nunix_socket_dir =\npidfile =\nlogfile =\n[databases]\n"
+              + databases);
+      try {
+        lastErrors = program.errorsIn(trial);
+        lastChecked = next;
+      } finally {
+        Files.delete(trial);
+      }
+    }
+    if (lastErrors.isPresent()) {
+      throw new IOException("correct your pgbouncer.ini: " + lastErrors.get());
+    }
+    use(next);
+  }
+
+  /**
+   * Writes PgBouncer's configuration and password file if their content or the certificates have
+   * changed.
+   *
+   * @return whether PgBouncer must reload, which it never does automatically
+   */
+  boolean update() throws IOException {
+    String configuration = configuration(operator, overridesResetQuery);
+    String users = users();
+    List<String> state =
+        List.of(
+            configuration,
+            users,
+            operator.databases().toString(),
+            modified("authority.crt"),
+            modified("member.crt"),
+            modified("member.key"));
+    if (state.equals(written)) {
+      return false;
+    }
+    Durable.write(settings.users(), users);
+    Durable.write(settings.configuration(), configuration);
+    effective = EffectiveSettings.of(configuration);
+    if (lastServer.isPresent()) {
+      writeServer(lastServer.get());
+    }
+    written = state;
+    return true;
+  }
+
+  boolean hasNoUsers() throws IOException {
+    return users().isEmpty();
+  }
+
+  Path passwords() {
+    return settings.folder().resolve("passwords");
+  }
+
+  private String modified(String tlsFile) {
+    try {
+      return Files.getLastModifiedTime(tls(tlsFile)).toString();
+    } catch (IOException e) {
+      return "missing";
+    }
+  }
+
+  /**
+   * Generates PgBouncer's configuration. If a setting appears twice, the last value wins. The text
+   * ends inside the section {@code [pgbouncer]}, so a caller can append further settings.
+   */
+  private String configuration(OperatorSettings own, boolean overridesReset) {
+    return """
+        ; Generated by `regent pooler`. Do not edit: put your own settings in %s.
+        %%include %s
+        %s[pgbouncer]
+        auth_file = %s
+        listen_addr = %s
+        """
+            .formatted(
+                settings.operatorFiles().getLast(),
+                settings.server(),
+                own.otherSections(),
+                settings.users(),
+                settings.listen())
+        + DEFAULTS
+        + (version.tracksPreparedStatements() ? "max_prepared_statements = 200\n" : "")
+        + encryption()
+        + own.main()
+        + (overridesReset ? "server_reset_query = DISCARD ALL\n" : "")
+        + """
+        ; Regent finds the admin console by these two, so only its options --run and --port set them.
+        unix_socket_dir = %s
+        listen_port = %d
+        """
+            .formatted(settings.run(), settings.port());
+  }
+
+  private String encryption() {
+    String toServers =
+        Files.isReadable(tls("authority.crt"))
+            ? "server_tls_sslmode = verify-full\nserver_tls_ca_file = %s\n"
+                .formatted(tls("authority.crt"))
+            : "server_tls_sslmode = require\n";
+    if (!Files.isReadable(tls("member.key"))) {
+      return toServers;
+    }
+    return toServers
+        + """
+        client_tls_sslmode = allow
+        client_tls_cert_file = %s
+        client_tls_key_file = %s
+        """
+            .formatted(tls("member.crt"), tls("member.key"));
+  }
+
+  private Path tls(String file) {
+    return settings.folder().resolve("tls").resolve(file);
+  }
+
+  private String users() throws IOException {
+    StringBuilder users = new StringBuilder();
+    readPasswords()
+        .forEach(
+            (role, password) ->
+                users.append(quoted(role)).append(' ').append(quoted(password)).append('\n'));
+    return users.toString();
+  }
+
+  /** Reads the password of each role, in the order of the names. Any thread may call this. */
+  Map<String, String> readPasswords() throws IOException {
+    Map<String, String> all = new LinkedHashMap<>();
+    if (Files.isDirectory(passwords())) {
+      for (Path file : sorted(passwords())) {
+        String role = String.valueOf(file.getFileName());
+        if (!INTERNAL_ROLES.contains(role) && !role.startsWith(".")) {
+          all.put(role, password(file));
+        }
+      }
+    }
+    return all;
+  }
+
+  private static String password(Path file) throws IOException {
+    try {
+      return PasswordText.of(Files.readString(file));
+    } catch (CharacterCodingException e) {
+      throw new IOException(file + " is not UTF-8: save it as UTF-8", e);
+    }
+  }
+
+  private static List<Path> sorted(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\"", "\"\"") + '"';
+  }
+}

@@ -1,0 +1,277 @@
+package dev.regent.node.addon.pooler.polling;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Polls one health check of every data member, each in a thread of its own. */
+public final class MemberWatch implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration STANDBY_POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** The poll interval while the pooler is paused. It is short, because clients are waiting. */
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(20);
+
+  /** A member that does not answer within this time counts as not accepting clients. */
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+  private static final int NO_ANSWER = 0;
+  private static final int OK = 200;
+  private static final int NOT_FOUND = 404;
+  private static final Pattern SEPARATOR = Pattern.compile(",");
+
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .proxy(HttpClient.Builder.NO_PROXY)
+          .connectTimeout(TIMEOUT)
+          .build();
+
+  private final Function<Boolean, String> path;
+  private final Duration interval;
+  private final Consumer<String> checkRequests;
+  private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+  private final Set<Endpoint> admitting = new HashSet<>();
+  private final Set<Endpoint> upgrading = new HashSet<>();
+  private final Set<Endpoint> silent = new HashSet<>();
+
+  /**
+   * The address that the member behind each address has reported as its own. Unlike {@link #known},
+   * it is kept when the operator's list changes.
+   */
+  private final Map<Endpoint, Endpoint> identities = new HashMap<>();
+
+  private final Map<Endpoint, Thread> pollers = new ConcurrentHashMap<>();
+  private volatile boolean paused;
+  private KnownMembers known = KnownMembers.of(List.of());
+
+  /**
+   * The result of one health check.
+   *
+   * @param status the HTTP status, or 0 if the member did not answer
+   * @param itself the member's own address, which older versions do not report
+   * @param members all data members that the member knows
+   * @param upgrading whether a major upgrade is running
+   */
+  private record Answer(
+      Endpoint member,
+      int status,
+      Optional<Endpoint> itself,
+      List<Endpoint> members,
+      boolean upgrading) {}
+
+  private MemberWatch(
+      Function<Boolean, String> path, Duration interval, Consumer<String> checkRequests) {
+    this.checkRequests = checkRequests;
+    this.path = path;
+    this.interval = interval;
+  }
+
+  /**
+   * Creates a watch that finds the primary. It also registers this pooler with the members, so that
+   * a switchover waits until the pooler has paused.
+   */
+  public static MemberWatch forPooler(DoctorReplies doctor) {
+    String name = UUID.randomUUID().toString();
+    return new MemberWatch(
+        paused ->
+            "pooler?name=%s&paused=%s%s"
+                .formatted(name, paused ? "yes" : "no", doctor.parameters()),
+        POLL_INTERVAL,
+        doctor::request);
+  }
+
+  /**
+   * Creates a watch that finds the primary. It does not register as a pooler, so a switchover does
+   * not wait for it.
+   */
+  public static MemberWatch forPrimary() {
+    return new MemberWatch(paused -> "pooler", POLL_INTERVAL, id -> {});
+  }
+
+  /** Creates a watch that finds the standbys that accept read-only clients. */
+  public static MemberWatch forStandbys() {
+    return new MemberWatch(paused -> "replica", STANDBY_POLL_INTERVAL, id -> {});
+  }
+
+  @Override
+  public void close() {
+    pollers.values().forEach(Thread::interrupt);
+  }
+
+  /**
+   * Reports to the members whether this pooler is paused. The report is sent immediately, because
+   * the primary waits for it before a switchover.
+   */
+  public void reportPaused(boolean now) {
+    paused = now;
+    pollers.values().forEach(LockSupport::unpark);
+  }
+
+  /**
+   * Starts watching these members. Once the primary reports its member list, that list is used
+   * instead.
+   */
+  public void watch(List<Endpoint> named) {
+    if (!named.equals(known.named())) {
+      known = KnownMembers.of(named);
+      updatePollers();
+    }
+  }
+
+  /** Waits up to the timeout for the next answer, and returns the members that accept clients. */
+  public Set<Endpoint> admitting(Duration timeout) throws InterruptedException {
+    Answer answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    while (answer != null) {
+      if (pollers.containsKey(answer.member())) {
+        accept(answer);
+      }
+      answer = answers.poll();
+    }
+    return admitting;
+  }
+
+  /** Whether any member reports that a major upgrade is running. */
+  public boolean isUpgrading() {
+    return !upgrading.isEmpty();
+  }
+
+  /** Whether the last health check of this member got no answer. */
+  public boolean isSilent(Endpoint member) {
+    return silent.contains(member);
+  }
+
+  /** Whether both addresses lead to the same member, such as its host name and its IP address. */
+  public boolean isSameMember(Endpoint one, Endpoint other) {
+    return identities.getOrDefault(one, one).equals(identities.getOrDefault(other, other));
+  }
+
+  /** Returns the members that are currently watched. */
+  public List<Endpoint> watched() {
+    return known.watched();
+  }
+
+  private void accept(Answer answer) {
+    KnownMembers before = known;
+    if (answer.upgrading()) {
+      upgrading.add(answer.member());
+    } else {
+      upgrading.remove(answer.member());
+    }
+    if (answer.status() == NO_ANSWER) {
+      silent.add(answer.member());
+    } else {
+      silent.remove(answer.member());
+    }
+    if (answer.itself().isPresent()) {
+      identities.put(answer.member(), answer.itself().get());
+      known = known.withOwnAddress(answer.member(), answer.itself().get());
+    }
+    if (answer.status() == OK) {
+      admitting.add(answer.member());
+      known =
+          known.withReported(
+              answer.members()); // Only the primary's list is certain to be up to date.
+    } else {
+      admitting.remove(answer.member());
+      known = known.withCandidates(answer.members());
+    }
+    if (!known.equals(before)) {
+      updatePollers();
+    }
+  }
+
+  private void updatePollers() {
+    List<Endpoint> members = known.watched();
+    pollers
+        .entrySet()
+        .removeIf(
+            each -> {
+              boolean gone = !members.contains(each.getKey());
+              if (gone) {
+                each.getValue().interrupt();
+              }
+              return gone;
+            });
+    admitting.retainAll(members);
+    upgrading.retainAll(members);
+    silent.retainAll(members);
+    for (Endpoint member : members) {
+      pollers.computeIfAbsent(
+          member, it -> Thread.ofPlatform().daemon().name("watch-" + it).start(() -> poll(it)));
+    }
+  }
+
+  private void poll(Endpoint member) {
+    try {
+      while (!Thread.interrupted()) {
+        boolean waiting = paused;
+        String request = path.apply(waiting);
+        Answer answer = answer(member, request);
+        if (answer.status() == NOT_FOUND
+            && request.startsWith("pooler")) { // Older versions do not have /pooler.
+          answer = answer(member, "primary");
+        }
+        answers.add(answer);
+        if (waiting == paused) {
+          LockSupport.parkNanos(this, (waiting ? SHORT_INTERVAL : interval).toNanos());
+        }
+      }
+    } catch (InterruptedException e) {
+      // The member is no longer watched.
+    }
+  }
+
+  private Answer answer(Endpoint member, String request) throws InterruptedException {
+    try {
+      URI uri = member.healthCheck(request, InetAddress::getByName);
+      HttpResponse<?> response =
+          http.send(
+              HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), BodyHandlers.discarding());
+      HttpHeaders headers = response.headers();
+      if (response.statusCode() == OK) {
+        checkRequests.accept(headers.firstValue(PoolerRoutes.CHECK).orElse(""));
+      }
+      return new Answer(
+          member,
+          response.statusCode(),
+          endpoints(headers, PoolerRoutes.MEMBER).stream().findFirst(),
+          endpoints(headers, PoolerRoutes.MEMBERS),
+          headers.firstValue(PoolerRoutes.UPGRADE).isPresent());
+    } catch (IOException | IllegalArgumentException e) { // The address may not be a valid URI.
+      return new Answer(member, NO_ANSWER, Optional.empty(), List.of(), false);
+    }
+  }
+
+  private static List<Endpoint> endpoints(HttpHeaders headers, String name) {
+    try {
+      return headers.firstValue(name).stream()
+          .flatMap(SEPARATOR::splitAsStream)
+          .map(Endpoint::parse)
+          .toList();
+    } catch (IllegalArgumentException e) {
+      return List.of(); // A later version may use another format.
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.regent.node.addon.pooler.polling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.http.Pages;
+import dev.regent.node.observation.status.Statuses;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class PoolerRoutesTest {
+  private volatile boolean admits = true;
+  private final List<String> seen = new CopyOnWriteArrayList<>();
+
+  @Test
+  void aPoolerHearsWhetherToPauseAndThePrimaryWhetherItHas() throws Exception {
+    PoolerRoutes routes =
+        new PoolerRoutes(
+            () -> admits,
+            () -> !admits,
+            (pooler, paused) -> seen.add(pooler + " " + paused),
+            Statuses.currentMembers(Statuses.settings(17626)),
+            new KnownPoolers(() -> true, Duration.ZERO));
+    try (Pages pages = Pages.open(routes.routes())) {
+      HttpResponse<String> answer = pages.get("/pooler?name=web-1");
+      assertThat(answer.statusCode()).isEqualTo(200);
+      assertThat(answer.headers().map())
+          .doesNotContainKey("regent-upgrade")
+          .containsEntry("regent-member", List.of("127.0.0.1:5432:17626"))
+          .containsEntry("regent-members", List.of("127.0.0.1:5432:17626, 127.0.0.2:5432:7626"));
+      assertThat(pages.get("/pooler?name=web-1&paused=no").statusCode()).isEqualTo(200);
+      admits = false;
+      assertThat(pages.get("/pooler?name=web-1&paused=yes").statusCode()).isEqualTo(503);
+      assertThat(pages.get("/pooler").headers().map()).containsKey("regent-upgrade");
+      assertThat(pages.get("/pooler?name=%0a").statusCode()).isEqualTo(503);
+    }
+    assertThat(seen).first().isEqualTo("web-1 false");
+    assertThat(seen).last().isEqualTo("web-1 true");
+    assertThat(seen).allMatch(report -> report.startsWith("web-1 "));
+  }
+}
