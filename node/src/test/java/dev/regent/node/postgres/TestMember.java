@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -236,7 +237,7 @@ public final class TestMember implements AutoCloseable {
 
   private JdbcPostgres create(PostgresSettings with, List<Upstream> peers) {
     JdbcPostgres created = new JdbcPostgres(me, with, peers);
-    created.extend(new UpgradeSteps(me, with, created.context()));
+    created.extend(new UpgradeSteps(me, with, created.context(), Optional::empty));
     return created;
   }
 

@@ -72,17 +72,30 @@ final class UpgradeExtension implements MemberExtension {
       return RollbackReport.ARBITER;
     }
     MemberStatus status = ownStatus();
-    try {
-      watch.get().markReplacedData(status); // The rollback may begin before the next refresh.
-    } catch (IOException e) {
-      return RollbackReport.impossible(
-          "the data directory cannot be written: " + Failures.describe(e));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return RollbackReport.impossible("the check was interrupted");
+    Optional<String> failure = markReplacedData(status);
+    if (failure.isPresent()) {
+      return RollbackReport.impossible(failure.get());
     }
     return RollbackReport.of(me, status.clusterState(), formerCopy())
         .completed(member.server().orElseThrow(), formerCopy());
+  }
+
+  /**
+   * Marks the data directory now, because a rollback may begin before the next refresh. Returns why
+   * that failed; empty if it succeeded or no mark is needed.
+   */
+  private Optional<String> markReplacedData(MemberStatus status) {
+    try {
+      if (watch.isPresent()) {
+        watch.get().markReplacedData(status);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of("the data directory cannot be written: " + Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.of("the check was interrupted");
+    }
   }
 
   private MemberStatus ownStatus() {
@@ -91,6 +104,11 @@ final class UpgradeExtension implements MemberExtension {
 
   @Override
   public CompletionStage<Optional<String>> objection(OperatorCommand command) {
+    if (command instanceof OperatorCommand.ForcePromotion force && force.member().equals(me)) {
+      // If the node restarts during the promotion, only the mark shows that it is a rollback.
+      return CompletableFuture.supplyAsync(
+          () -> markReplacedData(ownStatus()), Thread::startVirtualThread);
+    }
     if (!(command instanceof OperatorCommand.UndoUpgrade(boolean force))) {
       return CompletableFuture.completedStage(Optional.empty());
     }
@@ -124,6 +142,6 @@ final class UpgradeExtension implements MemberExtension {
 
   @Override
   public ServerExtension server() {
-    return new UpgradeSteps(me, member.settings().postgres(), member.server().orElseThrow());
+    return new UpgradeSteps(me, member.settings().postgres(), member.server().orElseThrow(), member.state()::beforeForcedPromotion);
   }
 }

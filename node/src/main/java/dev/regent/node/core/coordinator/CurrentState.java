@@ -2,13 +2,16 @@ package dev.regent.node.core.coordinator;
 
 import dev.regent.node.core.decision.SnapshotPolicy;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.ForcedPromotion;
 import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase.HandingOver;
+import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
+import java.util.Optional;
 
 /** The coordinator's newest state, for health checks and metrics. Thread-safe and never blocks. */
 public final class CurrentState implements Coordinator.Observer {
@@ -44,6 +47,20 @@ public final class CurrentState implements Coordinator.Observer {
   /** Whether the primary is upgrading PostgreSQL, as far as this member knows. */
   public boolean isUpgrading() {
     return state.facts().clusterState().filter(ClusterState::isUpgrading).isPresent();
+  }
+
+  /**
+   * Returns the cluster state that this member's forced promotion replaces. Returns empty unless
+   * that promotion is in progress.
+   */
+  public Optional<ClusterState> beforeForcedPromotion() {
+    State now = state;
+    return now.phase() instanceof Promoting phase && phase.clusterState().isForcedPromotionPending()
+        ? now.facts()
+            .forced()
+            .filter(it -> it.epoch().generation() == phase.clusterState().epoch().generation())
+            .map(ForcedPromotion::last)
+        : Optional.empty();
   }
 
   /**

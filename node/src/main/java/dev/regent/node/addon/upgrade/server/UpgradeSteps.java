@@ -8,11 +8,13 @@ import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Connects the steps of a major upgrade and of its rollback to a data member's PostgreSQL. */
 public final class UpgradeSteps implements ServerExtension {
@@ -23,9 +25,17 @@ public final class UpgradeSteps implements ServerExtension {
   private final FormerCopy formerCopy;
   private final RollbackMark rollbackMark;
   private final RolledBackReplication replication;
+  private final Supplier<Optional<ClusterState>> beforeForcedPromotion;
 
-  public UpgradeSteps(MemberId me, PostgresSettings settings, ServerContext server) {
+  /**
+   * Creates the steps.
+   *
+   * @param beforeForcedPromotion returns the cluster state that a forced promotion in progress
+   *     replaces; empty during any other promotion
+   */
+  public UpgradeSteps(MemberId me, PostgresSettings settings, ServerContext server, Supplier<Optional<ClusterState>> beforeForcedPromotion) {
     this.server = server;
+    this.beforeForcedPromotion = beforeForcedPromotion;
     majorUpgrade = new MajorUpgrade(me, server);
     firstWrite = new FirstWrite(server.folder().data, server.questions());
     afterUpgrade = new AfterUpgrade(server, firstWrite);
@@ -59,7 +69,12 @@ public final class UpgradeSteps implements ServerExtension {
   }
 
   @Override
-  public void afterPromotion() throws IOException, SQLException {
+  public void afterPromotion() throws IOException, SQLException, InterruptedException {
+    // This member may have learned of the upgrade too recently to have marked its data.
+    Optional<ClusterState> before = beforeForcedPromotion.get();
+    if (before.isPresent()) {
+      rollbackMark.setIfReplaced(before.get());
+    }
     replication.stopIfMarked();
   }
 

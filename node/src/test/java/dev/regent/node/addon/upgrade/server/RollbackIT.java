@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,7 +112,23 @@ class RollbackIT {
             second.clearIfCompletedElsewhere(recorded);
             return !second.isSet();
           });
+
+      // The member is promoted by force before its background job has marked the data.
+      try (Session session = one.superuser()) {
+        session.run("select pg_create_logical_replication_slot('cdc', 'test_decoding')");
+        session.run("alter subscription s enable");
+      }
+      afterForcedPromotion(one, recorded);
+      assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).as("no rollback").hasSize(2);
+      afterForcedPromotion(one, upgraded);
+      assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).isEmpty();
+      assertThat(first.isSet()).isFalse();
     }
+  }
+
+  private static void afterForcedPromotion(TestMember member, ClusterState before) throws Exception {
+    new UpgradeSteps(member.me, member.settings, member.postgres.context(), () -> Optional.of(before))
+        .afterPromotion();
   }
 
   private void createSlotAndSubscription(Session session) throws SQLException {
