@@ -142,6 +142,10 @@ final class UpgradeExtension implements MemberExtension {
 
   @Override
   public ServerExtension server() {
-    return new UpgradeSteps(me, member.settings().postgres(), member.server().orElseThrow(), member.state()::beforeForcedPromotion);
+    return new UpgradeSteps(
+        me,
+        member.settings().postgres(),
+        member.server().orElseThrow(),
+        member.state()::beforeForcedPromotion);
   }
 }

@@ -38,7 +38,8 @@ class CurrentStateTest {
 
     ClusterState forced = ((Promoting) node.phase()).clusterState();
     ClusterState recorded =
-        forced.withPromotion(new PromotionRecord(forced.epoch(), SLAVE, 3, Lsn.parse("0/7000000")), 5);
+        forced.withPromotion(
+            new PromotionRecord(forced.epoch(), SLAVE, 3, Lsn.parse("0/7000000")), 5);
     Promoting later = Promoting.begin(ClusterStateUpdate.inForce(recorded, node.now()));
     assertThat(beforeForcedPromotion(new State(node.state().facts(), later))).isEmpty();
   }

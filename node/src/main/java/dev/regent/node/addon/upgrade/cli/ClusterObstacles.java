@@ -56,11 +56,7 @@ final class ClusterObstacles {
                         "%s keeps diverged data, so it could not follow the upgrade"
                             .formatted(row.member()),
                         "save what you need, then run regent reinit " + row.member())));
-    List<String> uncopied =
-        status.servingPrimary().flatMap(MemberRow::slots).orElse(List.of()).stream()
-            .filter(slot -> slot.state().equals("not-copied-yet"))
-            .map(MemberRow.Slot::slot)
-            .toList();
+    List<String> uncopied = uncopiedSlots(status);
     if (!uncopied.isEmpty()) {
       found.add(
           obstacle(
@@ -68,8 +64,8 @@ final class ClusterObstacles {
               "no standby has a copy of these failover slots yet, so a failed upgrade would lose"
                   + " them: "
                   + String.join(", ", uncopied),
-              "keep their consumers running until regent status shows that the slots survive a"
-                  + " failover, or drop the slots"));
+              "run regent doctor, and repeat the check when regent status shows that the"
+                  + " slots survive a failover; or drop the slots"));
     }
     downtimeMillis
         .filter(millis -> millis > limit.toMillis())
@@ -83,6 +79,20 @@ final class ClusterObstacles {
                             .formatted(seconds, limit.toSeconds()),
                         "allow more downtime with --within %d".formatted(2 * seconds))));
     return found;
+  }
+
+  /**
+   * Returns the failover slots of which no in-sync standby has a copy. Returns none if no standby
+   * is in sync, because that is an obstacle of its own.
+   */
+  static List<String> uncopiedSlots(ClusterStatus status) {
+    if (status.inSync().isEmpty()) {
+      return List.of();
+    }
+    return status.servingPrimary().flatMap(MemberRow::slots).orElse(List.of()).stream()
+        .filter(slot -> slot.state().equals("not-copied-yet"))
+        .map(MemberRow.Slot::slot)
+        .toList();
   }
 
   private static Finding obstacle(ProblemCode code, String problem, String remedy) {

@@ -155,7 +155,7 @@ public final class UpgradeCommand extends ResultCommand {
     UpgradeClient client = new UpgradeClient(settings, to, this::show);
     List<Finding> findings = new ArrayList<>(client.check(data, Duration.ofSeconds(timeout)));
     // The check may have taken a long time, so the status is read again.
-    ClusterStatus now = new LocalNodeClient(settings).status().orElse(status);
+    ClusterStatus now = statusAfterSlotCopies(settings).orElse(status);
     findings.addAll(ClusterObstacles.of(now, client.outageMillis(), Duration.ofSeconds(within)));
     CheckResult result =
         new CheckResult(
@@ -171,6 +171,23 @@ public final class UpgradeCommand extends ResultCommand {
       return possible ? ExitStatus.OK : ExitStatus.FINDINGS;
     }
     return run(new UpgradeRun(settings, this::show));
+  }
+
+  /**
+   * Returns the current status. The upgrade waits up to {@code timing.handover} for the standby's
+   * copies of the failover slots, so the check waits as long before it reports a missing copy.
+   */
+  private Optional<ClusterStatus> statusAfterSlotCopies(NodeSettings settings)
+      throws InterruptedException {
+    LocalNodeClient node = new LocalNodeClient(settings);
+    Optional<ClusterStatus> status = node.status();
+    if (status.map(ClusterObstacles::uncopiedSlots).orElse(List.of()).isEmpty()) {
+      return status;
+    }
+    show("waiting for a standby to copy the failover slots");
+    return node.await(
+            settings.timing().handover(), it -> ClusterObstacles.uncopiedSlots(it).isEmpty())
+        .or(node::status);
   }
 
   private int run(UpgradeRun run) throws InterruptedException {

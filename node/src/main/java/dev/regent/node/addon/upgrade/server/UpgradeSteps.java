@@ -33,7 +33,11 @@ public final class UpgradeSteps implements ServerExtension {
    * @param beforeForcedPromotion returns the cluster state that a forced promotion in progress
    *     replaces; empty during any other promotion
    */
-  public UpgradeSteps(MemberId me, PostgresSettings settings, ServerContext server, Supplier<Optional<ClusterState>> beforeForcedPromotion) {
+  public UpgradeSteps(
+      MemberId me,
+      PostgresSettings settings,
+      ServerContext server,
+      Supplier<Optional<ClusterState>> beforeForcedPromotion) {
     this.server = server;
     this.beforeForcedPromotion = beforeForcedPromotion;
     majorUpgrade = new MajorUpgrade(me, server);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
 import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
@@ -17,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,7 @@ class UpgradeCommandTest {
   private String postgres = "18.7";
   private String formerData = "";
   private String standbyFindings = "";
+  private Supplier<String> primarySlots = () -> "";
   private FakeMember own;
   private FakeMember other;
   private FakeMember arbiter;
@@ -280,6 +285,34 @@ class UpgradeCommandTest {
         .contains("[UPGRADE_NOT_FINISHED]", "Found 1 problem");
   }
 
+  @Test
+  void theCheckWaitsForTheCopyOfAFailoverSlotAsTheUpgradeWould() {
+    reports("19.0", "19.0", Optional.empty());
+    AtomicInteger questions = new AtomicInteger();
+    primarySlots = () -> slot(questions.incrementAndGet() < 12 ? "not-copied-yet" : "survives");
+
+    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+
+    assertThat(run.out()).contains("waiting for a standby to copy", "Nothing would stop");
+    assertThat(run.status()).isZero();
+  }
+
+  @Test
+  void theCheckReportsAFailoverSlotThatIsNotCopiedInTime() {
+    reports("19.0", "19.0", Optional.empty());
+    primarySlots = () -> slot("not-copied-yet");
+    Config impatient = ConfigFactory.parseString("regent.timing.handover = 1s");
+
+    TypedCommand run = own.types(folder, impatient, "upgrade", "--to", "19", "--check");
+
+    assertThat(run.out()).contains("would lose them: cdc [UPGRADE_LOGICAL_SLOTS]");
+    assertThat(run.status()).isEqualTo(1);
+  }
+
+  private static String slot(String state) {
+    return "{\"slot\": \"cdc\", \"retainedBytes\": 0, \"state\": \"%s\"}".formatted(state);
+  }
+
   private void reports(String ofP, String ofS, Optional<Long> outage, Finding... findings) {
     own.answers("/regent/upgrade", 200, asked -> report("p", ofP, Optional.empty(), findings));
     other.answers("/regent/upgrade", 200, asked -> report("s", ofS, outage, findings));
@@ -301,7 +334,7 @@ class UpgradeCommandTest {
     return """
         {"members": [
           {"member": "p", "role": "primary", "reachable": true, "postgresPort": 5432, "postgres": "%s",
-            "host": "127.0.0.1", "managementPort": %d, "ready": true, "phase": "primary"},
+            "host": "127.0.0.1", "managementPort": %d, "ready": true, "phase": "primary", "slots": [%s]},
           {"member": "s", "role": "standby", "reachable": true, "inSync": true, "postgresPort": 5432, "postgres": "%s",
             "host": "127.0.0.1", "managementPort": %d, "findings": [%s]},
           {"member": "a", "role": "arbiter", "reachable": true, "host": "127.0.0.1", "managementPort": %d}],
@@ -310,6 +343,7 @@ class UpgradeCommandTest {
         .formatted(
             postgres,
             own.port(),
+            primarySlots.get(),
             postgres,
             other.port(),
             standbyFindings,

@@ -119,15 +119,19 @@ class RollbackIT {
         session.run("alter subscription s enable");
       }
       afterForcedPromotion(one, recorded);
-      assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).as("no rollback").hasSize(2);
+      assertThat(one.ask("replication", one.postgres.ask(REPLICATION)))
+          .as("no rollback")
+          .hasSize(2);
       afterForcedPromotion(one, upgraded);
       assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).isEmpty();
       assertThat(first.isSet()).isFalse();
     }
   }
 
-  private static void afterForcedPromotion(TestMember member, ClusterState before) throws Exception {
-    new UpgradeSteps(member.me, member.settings, member.postgres.context(), () -> Optional.of(before))
+  private static void afterForcedPromotion(TestMember member, ClusterState before)
+      throws Exception {
+    new UpgradeSteps(
+            member.me, member.settings, member.postgres.context(), () -> Optional.of(before))
         .afterPromotion();
   }
 
