@@ -131,8 +131,8 @@ public final class RemainingWork {
           Finding.warning(
               ProblemCode.UPGRADE_NEEDS_BACKUP,
               "no backup has been taken since the upgrade, so the new version cannot be restored",
-              "take a full backup; with your own pgBackRest configuration, run stanza-upgrade"
-                  + " first"));
+              "with regent.backup.repository, wait for the backup that Regent takes; otherwise take"
+                  + " a full backup (with pgBackRest, run stanza-upgrade first)"));
     }
     if (findings.isEmpty()) {
       Durable.delete(file);

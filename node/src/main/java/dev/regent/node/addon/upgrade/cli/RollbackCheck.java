@@ -108,7 +108,11 @@ public final class RollbackCheck {
     }
     return consequences()
         .filter(text -> !acceptDataLoss)
-        .map(text -> text + ". To roll back anyway, add --accept-data-loss");
+        .map(
+            text ->
+                text
+                    + ". Everything that clients have written since the upgrade is lost too."
+                    + " To roll back anyway, add --accept-data-loss");
   }
 
   /** Describes the logical replication that the rollback stops; empty if there is none. */

@@ -255,7 +255,8 @@ class UpgradeCommandTest {
         asked -> "{\"logicalSlots\": [\"new\"], \"subscriptions\": [\"orders\"]}");
 
     assertThat(own.types(folder, "upgrade", "--back").err())
-        .contains("slots cdc, new", "subscriptions orders", "--accept-data-loss");
+        .contains("slots cdc, new", "subscriptions orders", "--accept-data-loss")
+        .contains("written since the upgrade is lost");
     assertThat(orders).isEmpty();
 
     assertThat(own.types(folder, "upgrade", "--back", "--accept-data-loss").out())
