@@ -61,7 +61,7 @@ public final class StatusBuilder {
         new MemberStatus(
             rules.me(),
             role(rules, state.phase()),
-            phase.text() + attempts(facts.data().rejoinAttempts()),
+            phase.text() + attempts(rejoinAttempts(state)),
             facts.witnesses().promise(),
             facts.clusterState(),
             isReady(rules.of(facts.clusterState()), state, now),
@@ -102,7 +102,7 @@ public final class StatusBuilder {
   private static Optional<Finding> finding(Rules rules, State state, Moment now) {
     MemberId me = rules.me();
     Facts facts = state.facts();
-    RejoinAttempts attempts = facts.data().rejoinAttempts();
+    RejoinAttempts attempts = rejoinAttempts(state);
     return facts
         .data()
         .shortage()
@@ -363,6 +363,11 @@ public final class StatusBuilder {
     return phase.committed().inSync().isEmpty()
         ? "waits for a standby (replication.strict)"
         : "waits for a standby to confirm";
+  }
+
+  /** A member that was promoted by force no longer needs the clone that had failed before. */
+  private static RejoinAttempts rejoinAttempts(State state) {
+    return state.phase() instanceof Phase.Writable ? RejoinAttempts.NONE : state.facts().data().rejoinAttempts();
   }
 
   private static String attempts(RejoinAttempts it) {

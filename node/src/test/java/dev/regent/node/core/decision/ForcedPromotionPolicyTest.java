@@ -72,6 +72,14 @@ class ForcedPromotionPolicyTest {
             accepted -> assertThat(accepted.sentence()).contains("lacks no acknowledged commit"));
   }
 
+  @Test
+  void aFailedCloneIsNoLongerReportedAfterTheForcedPromotion() {
+    TestNode node = left().knows(new Event.Failed(Event.Operation.CLONE, "refused"));
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble()).contains("refused");
+    node.on(order(MASTER, ARBITER));
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble()).isEmpty();
+  }
+
   private static String accepted(TestNode node) {
     node.later(Duration.ofSeconds(3)).on(order(MASTER, ARBITER));
     return ((Answer.Accepted) answer(node)).sentence();
