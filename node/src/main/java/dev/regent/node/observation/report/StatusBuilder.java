@@ -367,7 +367,9 @@ public final class StatusBuilder {
 
   /** A member that was promoted by force no longer needs the clone that had failed before. */
   private static RejoinAttempts rejoinAttempts(State state) {
-    return state.phase() instanceof Phase.Writable ? RejoinAttempts.NONE : state.facts().data().rejoinAttempts();
+    return state.phase() instanceof Phase.Writable
+        ? RejoinAttempts.NONE
+        : state.facts().data().rejoinAttempts();
   }
 
   private static String attempts(RejoinAttempts it) {

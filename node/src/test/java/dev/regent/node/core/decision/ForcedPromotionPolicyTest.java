@@ -75,7 +75,8 @@ class ForcedPromotionPolicyTest {
   @Test
   void aFailedCloneIsNoLongerReportedAfterTheForcedPromotion() {
     TestNode node = left().knows(new Event.Failed(Event.Operation.CLONE, "refused"));
-    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble()).contains("refused");
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
+        .contains("refused");
     node.on(order(MASTER, ARBITER));
     assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble()).isEmpty();
   }

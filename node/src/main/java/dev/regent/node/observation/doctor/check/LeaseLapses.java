@@ -46,17 +46,20 @@ public record LeaseLapses(Supplier<List<Entry>> history, Supplier<Instant> clock
     Instant since = clock.get().minus(PERIOD);
     int lapses = 0;
     boolean isBlocked = false;
+    // A planned stop, such as for an upgrade, is recorded before the clients are blocked.
+    boolean hasSteppedDown = false;
     for (Entry entry : history.get()) {
       if (ROLE_CHANGES.contains(entry.kind())) {
-
         isBlocked = false;
+        hasSteppedDown |= entry.kind().equals(Change.Kind.DEMOTION.key());
       } else if (entry.kind().equals(Change.Kind.ACCESS.key())) {
         JsonNode event = PlainJson.mapper().readTree(entry.json());
         boolean isOpen = event.path("facts").path("open").asBoolean();
         if (isOpen && isBlocked && Instant.parse(event.path("at").asText()).isAfter(since)) {
           lapses++;
         }
-        isBlocked = !isOpen;
+        isBlocked = !isOpen && !hasSteppedDown;
+        hasSteppedDown &= !isOpen;
       }
     }
     return lapses < REPEATED

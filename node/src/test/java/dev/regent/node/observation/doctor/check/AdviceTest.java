@@ -88,6 +88,18 @@ class AdviceTest {
     assertThat(lapses(one, NOW)).isEmpty();
   }
 
+  @Test
+  void upgradesAreNotCountedAsLapses() throws IOException {
+    Entry upgrade = new Entry(0, "demotion", "{}");
+    Entry blocked = access(false);
+    Entry open = access(true);
+
+    assertThat(lapses(List.of(upgrade, blocked, open, upgrade, blocked, open), NOW)).isEmpty();
+    assertThat(lapses(List.of(upgrade, blocked, open, blocked, open, blocked, open), NOW))
+        .singleElement()
+        .satisfies(hint -> assertThat(hint.problem()).contains("2 times"));
+  }
+
   private static List<Finding> lapses(List<Entry> history, Instant now) throws IOException {
     return new LeaseLapses(() -> history, () -> now, Duration.ofMillis(900)).findings();
   }
