@@ -92,9 +92,13 @@ public record PgBackRest(List<String> words) {
         .collect(Collectors.joining(" "));
   }
 
-  /** Whether a command failed because another backup holds the cluster's lock. */
+  /**
+   * Whether a command failed because another backup holds the cluster's lock. On a standby,
+   * pgBackRest names the primary's lock only in a warning, and then fails with another error.
+   */
   public static boolean isLocked(IOException failure) {
-    return String.valueOf(failure.getMessage()).contains("ERROR: [050]");
+    String message = String.valueOf(failure.getMessage());
+    return message.contains("ERROR: [050]") || message.contains("[LockAcquireError]");
   }
 
   /** Whether a command failed because {@code archive_mode} is off on the primary. */

@@ -105,6 +105,16 @@ class ScheduleTest {
     assertThat(ScheduledWork.problem(new IOException("disk full"), Duration.ZERO)).isPresent();
   }
 
+  @Test
+  void aStandbyWaitsForTheBackupThatThePrimaryIsTaking() {
+    IOException locked =
+        new IOException(
+            "WARN: unable to check pg2: [LockAcquireError] raised from remote-0 tls protocol"
+                + " ERROR: [056]: unable to find primary cluster - cannot proceed");
+
+    assertThat(ScheduledWork.problem(locked, Duration.ZERO)).isEmpty();
+  }
+
   private static List<String> takers(ClusterStatus status, boolean hasTls, int dueSeconds) {
     return Stream.of("p", "s", "a")
         .filter(it -> Schedule.takesBackup(it, status, hasTls, Duration.ofSeconds(dueSeconds)))
