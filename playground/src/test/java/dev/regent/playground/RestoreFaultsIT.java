@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Restores a cluster whose members fail, lose their data, or have changed since the backup. */
@@ -116,8 +117,8 @@ final class RestoreFaultsIT {
 
     Outcome noZone = archived.run(founder, "restore", "--time", "2001-01-01 00:00", "--yes");
     assertThat(noZone.err()).contains("has no time zone");
-    founder.start();
-    founder.processes().findFirst().orElseThrow().onExit().get();
+    trial.cluster().members().forEach(Member::start);
+    founder.processes().findFirst().orElseThrow().onExit().get(3, TimeUnit.MINUTES);
     assertThat(Files.readString(founder.log())).contains("does not create an empty cluster");
     Outcome tooEarly = archived.run(founder, "restore", "--time", "2001-01-01 00:00Z", "--yes");
     assertThat(tooEarly.err()).contains("the earliest time that can be restored");

@@ -82,7 +82,13 @@ final class StartPolicy {
       phase = phase.asked(context.now());
     }
     if (!facts.witnesses().witnessed()) {
-      return phase; // S2: a member does nothing until its witness has a record.
+      // S2: a member does nothing until its witness has a record. In a new cluster, an unusable
+      // data
+      // directory keeps every witness from creating one, so this member exits with the reason.
+      Optional<String> refusal = facts.data().directory().flatMap(Directory::foreignReason);
+      return refusal.isPresent() && isUnknownToAll(phase, context.rules())
+          ? context.emit(new Effect.Exit(EXIT_REFUSED, refusal.get())).to(phase)
+          : phase;
     }
     if (context.rules().isArbiter() && !MembershipPolicy.isRemovalComplete(context)) {
       return context.log("arbiter is ready to vote").to(new Arbiter(context.now(), true));
@@ -143,6 +149,12 @@ final class StartPolicy {
                 known -> known.recorded() && known.clusterState().isEmpty() && !known.holdsData())
         && memberWithOtherConfiguration(phase, rules).isEmpty()
         && memberWithOtherDatabase(phase, directory).isEmpty();
+  }
+
+  /** Whether every other member has answered that it knows of no cluster. */
+  private static boolean isUnknownToAll(Starting phase, Rules rules) {
+    return phase.known().keySet().containsAll(rules.others())
+        && phase.known().values().stream().allMatch(known -> known.clusterState().isEmpty());
   }
 
   private static boolean isFounder(Rules rules) {

@@ -71,6 +71,16 @@ class StartPolicyTest {
   }
 
   @Test
+  void aMemberWithAnUnusableDirectoryExitsOnceAllOthersKnowOfNoCluster() {
+    TestNode node =
+        started(SLAVE).on(new Event.DirectoryFound(with(Optional.empty(), Optional.of("why"))));
+    node.answered(MASTER, known(false, false));
+    assertThat(node.effects(Effect.Exit.class)).isEmpty();
+    node.answered(ARBITER, known(false, false));
+    assertThat(node.effects()).contains(new Effect.Exit(StartPolicy.EXIT_REFUSED, "why"));
+  }
+
+  @Test
   void theOthersAreAskedAgainAndAgain() {
     TestNode node = started(SLAVE);
     assertThat(node.asked())
