@@ -181,6 +181,11 @@ public record ControlFile(
     return Math.max(checkpoint.timeline(), minimumRecoveryEnd.timeline());
   }
 
+  /** Returns the latest position in this file. Recovery must replay the WAL at least up to it. */
+  public Position reached() {
+    return minimumRecoveryEnd.isAfter(checkpoint) ? minimumRecoveryEnd : checkpoint;
+  }
+
   /** Whether the server was a primary and shut down cleanly. */
   public boolean shutDown() {
     return state == State.SHUT_DOWN;

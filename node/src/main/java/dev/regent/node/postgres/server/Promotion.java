@@ -99,7 +99,8 @@ public final class Promotion {
       throws IOException, InterruptedException {
     int next = timelines.next(reached.timeline());
 
-    timelines.reserve(next, wanted - 1);
+    // PostgreSQL would use any unreserved number below the history files of another primary.
+    timelines.reserve(reached.timeline() + 1, Math.max(next, wanted) - 1);
     renewArchiveStatus(reached);
     // Clients may write from now on, so the adoption can no longer be undone.
     new AdoptionMark(data).remove();

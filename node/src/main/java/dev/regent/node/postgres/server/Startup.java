@@ -16,7 +16,7 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.postgres.wal.RecoveryTarget;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Position;
@@ -159,9 +159,7 @@ public final class Startup {
     Durable.write(data.resolve("standby.signal"), "");
     Map<String, Integer> limits = ControlFile.of(data).limits();
     configuration.changeRuntime(data, old -> old.detached().admitting("").delayed(keptDelay(old)));
-    Timelines timelines = new Timelines(data);
-    timelines.release();
-    timelines.complete();
+    RecoveryTarget.prepare(data);
     sockets.renew();
     List<Path> administrators = socketFolders();
     try {
@@ -223,13 +221,15 @@ public final class Startup {
       }
       await(progress);
     }
+    // Missing WAL also keeps a server from accepting connections, so that is checked first.
+    Position end = server.end();
     if (!postmaster.acceptsConnections() && !lowerLimits.areInUse()) {
       LOG.warn(
           "PostgreSQL has replayed its WAL, but accepts no connections yet, because a"
               + " transaction with more than 64 subtransactions was open. It can nevertheless"
               + " stream and be promoted");
     }
-    return server.end();
+    return end;
   }
 
   private boolean waitsForWal() throws SQLException, IOException, InterruptedException {

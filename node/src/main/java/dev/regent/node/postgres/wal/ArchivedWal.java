@@ -113,8 +113,7 @@ public final class ArchivedWal {
       throws IOException, InterruptedException {
     try (Session session =
         sessions.rewind(primary, Sessions.APPLICATION_NAME + "_archive", TIMEOUT)) {
-      // Deletes unused timeline reservations, as every start of PostgreSQL does.
-      new Timelines(data).release();
+      RecoveryTarget.prepare(data);
       ControlFile control = ControlFile.of(data);
       RemoteFiles remote = new RemoteFiles(session);
       Position end = new WalTail(data, control).end();

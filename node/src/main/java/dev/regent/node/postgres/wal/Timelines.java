@@ -2,6 +2,7 @@ package dev.regent.node.postgres.wal;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -10,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Manages the timeline history files of a data directory. When it promotes, PostgreSQL uses the
@@ -52,17 +56,45 @@ public final class Timelines {
   }
 
   /**
-   * Deletes the reservations that were made for a promotion that never happened. Otherwise
-   * PostgreSQL would try to follow the highest reserved timeline at its next start, and wait for
-   * WAL that does not exist.
+   * Deletes the newest history files, down to the first one whose timeline continues the local WAL.
+   * PostgreSQL takes the newest history file as its recovery target at each start. With the empty
+   * file of a promotion that never happened, it would wait for WAL that does not exist. With the
+   * file of a timeline that branched off before the end of the local WAL, it would not start, or
+   * would ignore a part of that WAL (S16). A diverged standby fetches such a file when it connects
+   * to the primary or reads the archive.
+   *
+   * @param end the end of the local WAL
    */
-  public void release() throws IOException {
-    for (Path history : histories().descendingMap().values()) {
-      if (Files.size(history) > 0) {
-        return;
+  void release(Position end) throws IOException {
+    Map<Integer, Lsn> past = startLsns(end.timeline());
+    for (Map.Entry<Integer, Path> file : histories().descendingMap().entrySet()) {
+      String history = Files.readString(file.getValue());
+      if (!history.isEmpty()) {
+        NavigableMap<Integer, Lsn> began = startLsns(file.getKey(), history);
+        if (file.getKey() <= end.timeline()
+            || (continues(began, end) && began.entrySet().containsAll(past.entrySet()))) {
+          return;
+        }
+        // The WAL receiver has marked the file as archived. That mark must not apply to an empty
+        // file that later reserves the same number.
+        Files.deleteIfExists(
+            wal.resolve("archive_status").resolve(nameOf(file.getKey()) + ".done"));
       }
-      Durable.delete(history);
+      Durable.delete(file.getValue());
     }
+  }
+
+  /** Whether the history with these start LSNs includes all WAL up to this position. */
+  private static boolean continues(NavigableMap<Integer, Lsn> began, Position end) {
+    Map.Entry<Integer, Lsn> next = began.higherEntry(end.timeline());
+    return began.containsKey(end.timeline())
+        && (next == null || !end.lsn().isAfter(next.getValue()));
+  }
+
+  /** Whether a timeline above this one has a history file that is not empty. */
+  boolean hasHistoryAfter(int timeline) throws IOException {
+    return histories().tailMap(timeline, false).values().stream()
+        .anyMatch(file -> file.toFile().length() > 0);
   }
 
   /**
@@ -138,16 +170,15 @@ public final class Timelines {
   }
 
   /**
-   * Returns the start LSN of each timeline, up to the newest timeline that recovery can reach from
-   * the given one.
+   * Returns the start LSN of each timeline, up to the newest timeline that has local WAL and that
+   * recovery can reach from the given position.
    */
-  NavigableMap<Integer, Lsn> newest(int reached) throws IOException {
-    int newest = reached;
-    while (Files.exists(wal.resolve(nameOf(newest + 1)))) {
-      newest++;
+  NavigableMap<Integer, Lsn> newest(Position reached) throws IOException {
+    NavigableSet<Integer> later = new TreeSet<>();
+    for (int next = reached.timeline() + 1; Files.exists(wal.resolve(nameOf(next))); next++) {
+      later.add(next);
     }
-    Path file = wal.resolve(nameOf(newest));
-    return startLsns(newest, Files.exists(file) ? Files.readString(file) : "");
+    return newestWithWal(later, reached.timeline(), began -> continues(began, reached));
   }
 
   /**
@@ -160,17 +191,44 @@ public final class Timelines {
   }
 
   /**
-   * Returns the start LSN of each timeline, according to the newest history file that is not empty.
+   * Returns the start LSN of each timeline, up to the newest timeline that has local WAL.
    *
-   * @param reached the server's current timeline, which is the only one if there is no history
+   * @param reached a timeline that the server has reached; the server may be on a later one
    */
   NavigableMap<Integer, Lsn> latest(int reached) throws IOException {
-    for (Map.Entry<Integer, Path> history : histories().descendingMap().entrySet()) {
-      if (Files.size(history.getValue()) > 0) {
-        return startLsns(history.getKey(), Files.readString(history.getValue()));
+    return newestWithWal(
+        histories().navigableKeySet().tailSet(reached, false),
+        reached,
+        began -> began.containsKey(reached));
+  }
+
+  /**
+   * Returns the start LSNs of the newest of the later timelines that has a WAL segment and passes
+   * the test, or else those of the reached timeline. A history file alone does not count, because a
+   * standby also stores the history files of timelines that it cannot follow.
+   */
+  private NavigableMap<Integer, Lsn> newestWithWal(
+      NavigableSet<Integer> later, int reached, Predicate<NavigableMap<Integer, Lsn>> passes)
+      throws IOException {
+    for (int timeline : later.descendingSet()) {
+      NavigableMap<Integer, Lsn> began = startLsns(timeline, historyOf(timeline));
+      if (passes.test(began) && hasSegment(timeline)) {
+        return began;
       }
     }
-    return startLsns(reached, "");
+    return startLsns(reached, historyOf(reached));
+  }
+
+  private String historyOf(int timeline) throws IOException {
+    Path file = wal.resolve(nameOf(timeline));
+    return Files.exists(file) ? Files.readString(file) : "";
+  }
+
+  private boolean hasSegment(int timeline) throws IOException {
+    String pattern = "%08X%s".formatted(timeline, "[0-9A-F]".repeat(16));
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(wal, pattern)) {
+      return segments.iterator().hasNext();
+    }
   }
 
   /**

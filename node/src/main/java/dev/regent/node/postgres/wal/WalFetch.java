@@ -278,6 +278,8 @@ public final class WalFetch {
             Durable.rename(data.resolve(FETCHED), pathOf(segment));
             if (segment.timeline() != timeline) {
               timelines.add(segment.timeline(), target.lastKey(), targetHistory);
+              // PostgreSQL follows the fetched timeline only if no foreign history file is newer.
+              timelines.release(new Position(segment.timeline(), segment.start()));
             }
             return unchanged;
           });

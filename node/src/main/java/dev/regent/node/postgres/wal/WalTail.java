@@ -56,7 +56,7 @@ public final class WalTail {
   /** The first bytes after the header of the last record. */
   private final byte[] beginning = new byte[WalRecord.BEGINNING];
 
-  private final int timeline;
+  private final Position reached;
   private NavigableMap<Integer, Lsn> began = new TreeMap<>();
   private @Nullable WalSegment open;
   private @Nullable FileChannel channel;
@@ -77,7 +77,7 @@ public final class WalTail {
     blockSize = control.blockSize();
     segmentSize = control.segmentSize();
     page = ByteBuffer.allocate(blockSize).order(ByteOrder.nativeOrder());
-    timeline = control.timeline();
+    reached = control.reached();
     checkpoint = control.checkpoint().lsn().value();
   }
 
@@ -93,7 +93,7 @@ public final class WalTail {
    *     read again
    */
   public Position end(Lsn known) throws IOException {
-    began = timelines.newest(timeline);
+    began = timelines.newest(reached);
     try {
       next = startBefore(known.value());
       last = 0;
@@ -113,7 +113,7 @@ public final class WalTail {
    * @param from the beginning of a record
    */
   public Optional<Lsn> read(Lsn from, Predicate<WalRecord> passes) throws IOException {
-    began = timelines.newest(timeline);
+    began = timelines.newest(reached);
     byte[] header = new byte[RECORD_HEADER];
     try {
       next = from.value();

@@ -152,6 +152,14 @@ class RejoinAttemptsTest {
   }
 
   @Test
+  void anErrorFromBeforeTheStopIsNotBlamedForAFailedStart() {
+    TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER);
+    node.on(said(true), new Event.Exited()).passes(Duration.ofSeconds(2), MASTER_HEARTBEATS);
+    node.on(new Event.Failed(Operation.START, "the port is in use"));
+    assertThat(status(node).trouble()).isEqualTo("PostgreSQL does not start: the port is in use");
+  }
+
+  @Test
   void aCloneThatDoesNotStartEitherIsNotMadeAgain() {
     TestNode node = withoutData().on(MASTER_HEARTBEATS);
     node.on(new Event.DirectoryMade(directory(Fixtures.SLAVES)));

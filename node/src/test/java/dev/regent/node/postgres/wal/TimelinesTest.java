@@ -3,6 +3,7 @@ package dev.regent.node.postgres.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TimelinesTest {
   @TempDir Path data;
@@ -32,16 +35,48 @@ class TimelinesTest {
     timelines.reserve(6, 11);
     assertThat(histories()).hasSize(10).contains("0000000B.history");
 
-    timelines.release();
+    timelines.release(new Position(1, Lsn.parse("0/3000000")));
 
     assertThat(histories())
         .containsExactly(
             "00000002.history", "00000003.history", "00000004.history", "00000005.history");
   }
 
+  /** The local WAL ends at 0/4000000 on timeline 2, which began at 0/3000000. */
+  @ParameterizedTest
+  @CsvSource({
+    "1 0/3000000;2 0/4000000, true",
+    "1 0/3000000;2 0/5000000, true",
+    "1 0/3000000;2 0/3800000, false",
+    "1 0/2000000;2 0/5000000, false",
+    "1 0/5000000,             false"
+  })
+  void s16ALaterHistoryStaysOnlyIfItContinuesTheLocalWal(String history, boolean stays)
+      throws IOException {
+    Files.writeString(wal.resolve("00000002.history"), "1\t0/3000000\n");
+    timelines.reserve(3, 5);
+    Files.writeString(wal.resolve("00000004.history"), history.replace(';', '\n'));
+
+    timelines.release(new Position(2, Lsn.parse("0/4000000")));
+
+    assertThat(histories()).contains("00000002.history").hasSize(stays ? 3 : 1);
+  }
+
+  /** Timelines 2 and 3 both branch off from timeline 1, on which pg_control still is. */
+  @Test
+  void s16OnlyATimelineWithSegmentsCountsAsTheLocalOne() throws IOException {
+    Files.writeString(wal.resolve("00000002.history"), "1\t0/3000000\n");
+    Files.createFile(wal.resolve("000000020000000000000003"));
+    Files.writeString(wal.resolve("00000003.history"), "1\t0/2800000\n");
+    timelines.reserve(4, 5);
+
+    assertThat(timelines.newest(new Position(1, Lsn.parse("0/2000000")))).containsOnlyKeys(1, 2);
+    assertThat(timelines.latest(1)).containsOnlyKeys(1, 2);
+  }
+
   @Test
   void withoutAnyHistoryThereIsNothingToGiveBack() throws IOException {
-    timelines.release();
+    timelines.release(new Position(1, Lsn.parse("0/3000000")));
     timelines.reserve(2, 1);
     assertThat(histories()).isEmpty();
   }

@@ -249,10 +249,9 @@ public record Facts(
       case Event.Promoted e -> with(promoted(e));
       case Event.SyncStandbysSet e -> with(data.withSyncStandbys(Optional.of(e.list())));
       case Event.Failed e -> with(failed(e, now));
-      case Event.Exited e ->
-          with(data.withSyncStandbys(Optional.empty())).with(health.seenExiting(now));
+      case Event.Exited e -> with(stopped()).with(health.seenExiting(now));
       case Event.Killed e -> with(health.seenKilled());
-      case Event.Stopped e -> with(data.withSyncStandbys(Optional.empty())).with(health.ended());
+      case Event.Stopped e -> with(stopped()).with(health.ended());
       case Event.ProcessFailed e ->
           with(data.withRejoinAttempts(data.rejoinAttempts().withError(e.failure())));
       case Event.DiskSpaceSeen e -> with(data.shortage(e.shortage(), now));
@@ -369,6 +368,11 @@ public record Facts(
             ? data.source().filter(it -> it.epoch().equals(epoch)).flatMap(Source::completeAt)
             : Optional.of(now);
     return next.receivesOf(new Source(epoch, end, completeAt));
+  }
+
+  private Data stopped() {
+    return data.withSyncStandbys(Optional.empty())
+        .withRejoinAttempts(data.rejoinAttempts().stopped());
   }
 
   private Data failed(Event.Failed event, Moment now) {

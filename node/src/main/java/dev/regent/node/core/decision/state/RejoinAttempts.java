@@ -120,6 +120,14 @@ public record RejoinAttempts(
     return withLastError(Optional.of(newest));
   }
 
+  /**
+   * Forgets the error of a server that has stopped, so that the error is not mistaken for the cause
+   * of a later failed start. The error of a failed start is kept.
+   */
+  public RejoinAttempts stopped() {
+    return failedStarts == 0 ? withLastError(Optional.empty()) : this;
+  }
+
   public RejoinAttempts started() {
     return RejoinAttemptsBuilder.from(this).failedStarts(0).lastError(Optional.empty()).build();
   }
