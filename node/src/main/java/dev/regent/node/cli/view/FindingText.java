@@ -34,7 +34,12 @@ public final class FindingText {
   public static String of(Finding finding) {
     String where = finding.members().isEmpty() ? "" : String.join(", ", finding.members()) + ": ";
     String since =
-        finding.forMillis().map(millis -> ", for %d s".formatted(millis / 1000)).orElse("");
+        finding
+            .forMillis()
+            .map(millis -> millis / 1000)
+            .filter(seconds -> seconds > 0)
+            .map(", for %d s"::formatted)
+            .orElse("");
     String means = finding.meaning().isEmpty() ? "" : "; " + finding.meaning();
     String todo =
         Stream.concat(Stream.of(finding.remedy()), finding.command().stream())

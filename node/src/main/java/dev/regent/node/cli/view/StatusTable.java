@@ -3,6 +3,7 @@ package dev.regent.node.cli.view;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.values.Epoch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -148,7 +149,7 @@ final class StatusTable {
         // The role of an unreachable member is unknown: it may be the primary.
         member.reachable() ? member.role() : NONE,
         state(member),
-        shown(member.epoch()),
+        shown(member.epoch().map(Epoch::new)),
         shown(member.timeline()),
         shown(member.lsn()),
         primary ? NONE : member.lagBytes().map(Bytes::format).orElse(NONE),
@@ -188,9 +189,9 @@ final class StatusTable {
                     + " voters would remain, only the primary votes")
                 .formatted(String.join(", ", witnesses), witnesses.size() == 1 ? "s" : "")
             : "";
-    return "cluster state %d.%d: primary %s, timeline %d, system identifier %s%s%s"
+    return "cluster state %s.%d: primary %s, timeline %d, system identifier %s%s%s"
         .formatted(
-            state.epoch(),
+            new Epoch(state.epoch()),
             state.revision(),
             state.primary(),
             state.timeline(),

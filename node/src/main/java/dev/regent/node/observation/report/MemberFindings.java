@@ -53,8 +53,11 @@ public final class MemberFindings {
             ProblemCode.DATA_DIVERGED,
             "keeps its data and does not follow the primary: " + reason,
             "this member may have the only copy of acknowledged commits",
-            "save the rows that you need, then discard this copy")
-        .withCommand("regent reinit " + member);
+            ("first read this member's data with pg_dump; then either copy the missing rows to the"
+                    + " primary, or make this member the primary. Run regent reinit %s only when"
+                    + " you no longer need this data, because that command deletes it")
+                .formatted(member))
+        .withCommand("regent explain " + ProblemCode.DATA_DIVERGED);
   }
 
   static Finding waitingForOtherSite(List<MemberId> silent) {

@@ -26,6 +26,7 @@ record NoPrimary(ClusterStatus status) {
                     .or(() -> withoutQuorum(state))
                     .or(this::upgrading)
                     .or(this::blocked)
+                    .or(() -> brieflySilent(state))
                     .or(() -> paused(state))
                     .or(() -> withoutCandidate(state))
                     .or(() -> withoutHealthyCandidate(state))
@@ -139,6 +140,25 @@ record NoPrimary(ClusterStatus status) {
                     "%s is primary but %s".formatted(row.member(), row.phase()),
                     "clients can connect as soon as that condition is met",
                     UnreachableTime.start(status)));
+  }
+
+  /**
+   * Reports a primary that has only just stopped answering, while no in-sync standby can tell
+   * whether it has failed. A healthy primary on a busy machine may miss a status request.
+   */
+  private Optional<Finding> brieflySilent(RecordedState state) {
+    if (status.members().stream().anyMatch(row -> row.reachable() && row.inSync())) {
+      return Optional.empty();
+    }
+    return status
+        .member(state.primary())
+        .filter(row -> !row.reachable() && !UnreachableTime.isLong(row))
+        .map(
+            row ->
+                unknown(
+                    ProblemCode.PRIMARY_UNREACHABLE,
+                    "%s has not answered %s in time".formatted(row.member(), status.answeredBy()),
+                    "run regent status again in a few seconds"));
   }
 
   private static Optional<Finding> paused(RecordedState state) {

@@ -14,6 +14,7 @@ import dev.regent.protocol.status.ClusterStatusBuilder;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StatusTableTest {
@@ -72,6 +73,20 @@ class StatusTableTest {
             fence nftables: clients of this host
             as seen by p
             """);
+  }
+
+  @Test
+  void anEpochAfterAForcedPromotionIsShownWithItsGeneration() {
+    ClusterStatus one = Statuses.status(Statuses.primary(true));
+    List<MemberRow> members =
+        one.members().stream()
+            .map(row -> MemberRowBuilder.from(row).epoch(Optional.of(518_803_000_001L)).build())
+            .toList();
+
+    assertThat(
+            new StatusTable(ClusterStatusBuilder.from(one).members(members).build(), false)
+                .render())
+        .contains(" 518803:1 ");
   }
 
   @Test

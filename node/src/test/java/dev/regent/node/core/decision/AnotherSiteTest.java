@@ -23,6 +23,7 @@ import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.Standbys;
 import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
@@ -249,6 +250,8 @@ class AnotherSiteTest {
     assertThat(asksForVotes(node)).isFalse();
     assertThat(SiteRestartPolicy.awaited(node.rules(), node.state(), node.now()))
         .containsExactly(THIRD);
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
+        .isEqualTo("waits for an answer from pg-third in another site");
     node.answered(new MemberId(from), knowing(STATE).heardPrimary(heard));
     assertThat(asksForVotes(node)).isEqualTo(elects);
   }

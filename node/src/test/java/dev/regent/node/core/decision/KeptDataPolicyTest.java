@@ -18,6 +18,7 @@ import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Lsn;
@@ -108,6 +109,10 @@ class KeptDataPolicyTest {
         .isEmpty();
     assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
         .contains("16777216 bytes after timeline 3 began", "pg-master was re-elected");
+    Finding advice = StatusBuilder.of(node.rules(), node.state(), node.now()).findings().getFirst();
+    assertThat(advice.remedy())
+        .containsSubsequence("pg_dump", "make this member the primary", "regent reinit pg-slave");
+    assertThat(advice.command()).contains("regent explain DATA_DIVERGED");
   }
 
   @Test

@@ -153,6 +153,26 @@ class DiagnosisTest {
     assertThat(why.remedy()).isEqualTo("start p, t");
   }
 
+  /** The old primary is still rejoining after a switchover, so no standby is in sync. */
+  @ParameterizedTest
+  @CsvSource({"0, PRIMARY_UNREACHABLE, UNKNOWN", "10, NO_ELIGIBLE_CANDIDATE, BAD"})
+  void oneMissedAnswerIsNoOutage(int seconds, ProblemCode code, ClusterStatus.Tone tone) {
+    MemberRow rejoining = MemberRowBuilder.from(waiting("s")).inSync(false).build();
+    ClusterStatus status =
+        status(
+            "p",
+            List.of(),
+            0,
+            List.of("p", "s", "a"),
+            silent(primary("p"), seconds),
+            rejoining,
+            arbiter("a"));
+
+    Finding why = new Diagnosis(status).findings().getFirst();
+    assertThat(why.code()).isEqualTo(code);
+    assertThat(why.tone()).isEqualTo(tone);
+  }
+
   private static MemberRow waiting(String name) {
     return MemberRowBuilder.from(standby(name, "has no primary to follow")).ready(false).build();
   }
