@@ -113,7 +113,7 @@ public final class PromoteCommand extends ResultCommand {
     LocalNodeClient node = new LocalNodeClient(settings);
     Optional<ClusterStatus> before = node.status();
     if (before.isEmpty()) {
-      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+      return nodeDoesNotAnswer(settings);
     }
     if (site != null) {
       Site chosen = new Site(site);

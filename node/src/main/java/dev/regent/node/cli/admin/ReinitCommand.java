@@ -76,7 +76,7 @@ public final class ReinitCommand extends ResultCommand {
     LocalNodeClient node = new LocalNodeClient(settings);
     Optional<ClusterStatus> status = node.status();
     if (status.isEmpty()) {
-      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+      return nodeDoesNotAnswer(settings);
     }
     Optional<String> before = status.get().member(name).map(row -> row.copy().orElse(""));
     if (before.isEmpty()) {

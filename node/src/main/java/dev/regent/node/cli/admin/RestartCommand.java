@@ -70,7 +70,7 @@ public final class RestartCommand extends ResultCommand {
     CommandClient commandClient = new CommandClient(settings);
     Optional<ClusterStatus> told = node.status();
     if (told.isEmpty()) {
-      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+      return nodeDoesNotAnswer(settings);
     }
     List<MemberRow> due = new ArrayList<>(withDatabase(told.get()));
     if (name != null) {

@@ -51,6 +51,11 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
     CommandOutput.line(spec, line);
   }
 
+  /** Reports that the local node has not answered, and returns the exit status. */
+  protected int nodeDoesNotAnswer(NodeSettings settings) {
+    return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+  }
+
   /** Prints why the command failed, and returns the exit status. */
   protected int notDone(String reason) {
     return ExitStatus.notDone(spec, reason);

@@ -14,6 +14,7 @@ import dev.regent.node.core.decision.state.Phase.Standby;
 import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -117,10 +118,14 @@ final class RejoinPolicy {
    * data directory belongs to that history.
    */
   static Optional<ClusterState> stateOfFormerSystem(Facts facts, ClusterState clusterState) {
+    return formerSystemHere(facts, clusterState).map(former -> clusterState.rolledBack());
+  }
+
+  /** The database system from before the last upgrade or restore, if this member still runs it. */
+  static Optional<DatabaseSystem> formerSystemHere(Facts facts, ClusterState clusterState) {
     return clusterState
         .formerSystem()
-        .filter(former -> facts.systemId().equals(Optional.of(former.id())))
-        .map(former -> clusterState.rolledBack());
+        .filter(former -> facts.systemId().equals(Optional.of(former.id())));
   }
 
   /**

@@ -130,8 +130,17 @@ public final class ArchiveCommand {
             .map(ArchiveCommand::capturing);
     return Stream.of(idempotent(own, ArchiveCommand::capturing), of(own), capturingOnly)
         .flatMap(Optional::stream)
-        .filter(command -> majorVersion > 15 || expandedLength(command) <= LONGEST_ON_15)
+        .filter(command -> fits(command, majorVersion))
         .findFirst();
+  }
+
+  /** Whether the wrapper that {@link #forServer} chooses makes archiving idempotent. */
+  static boolean isIdempotent(Map<String, String> own, int majorVersion) {
+    return of(own).filter(command -> fits(command, majorVersion)).isPresent();
+  }
+
+  private static boolean fits(String command, int majorVersion) {
+    return majorVersion > 15 || expandedLength(command) <= LONGEST_ON_15;
   }
 
   private static int expandedLength(String command) {

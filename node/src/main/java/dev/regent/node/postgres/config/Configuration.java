@@ -6,6 +6,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -84,6 +85,9 @@ public final class Configuration {
    * {@code max_connections} or related limit than its primary.
    */
   private volatile boolean withoutHotStandby;
+
+  /** The major version for which the files were last generated. */
+  private volatile int serverVersion = KnownVersions.NEWEST;
 
   private volatile List<Upstream> peers;
   private volatile String socketDirectories = "";
@@ -202,6 +206,7 @@ public final class Configuration {
       Path directory, int majorVersion, Map<String, Integer> limits, boolean lowerLimits)
       throws IOException {
     withoutHotStandby = lowerLimits;
+    serverVersion = majorVersion;
     FormerConfiguration former = new FormerConfiguration(directory);
     copiesSlots =
         ServerSettings.copiesSlots(
@@ -485,7 +490,7 @@ public final class Configuration {
 
   /** Whether archiving is idempotent: archiving the same file a second time succeeds. */
   public boolean archivesAgain() {
-    return ArchiveCommand.of(settings.own()).isPresent();
+    return ArchiveCommand.isIdempotent(settings.own(), serverVersion);
   }
 
   /** The operator's {@code archive_command}; empty if there is none. */

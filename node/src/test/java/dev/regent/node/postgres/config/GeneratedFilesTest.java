@@ -341,7 +341,9 @@ class GeneratedFilesTest {
   private static String archiving(int version, int length) {
     Map<String, String> own =
         Map.of("archive_command", "x".repeat(length) + " %p", "restore_command", "get %f %p");
-    return ServerSettings.render(ME, settings(own), version, place(Map.of(), Map.of()));
+    String text = ServerSettings.render(ME, settings(own), version, place(Map.of(), Map.of()));
+    assertThat(ArchiveCommand.isIdempotent(own, version)).isEqualTo(text.contains("regent_fetch"));
+    return text;
   }
 
   @Test

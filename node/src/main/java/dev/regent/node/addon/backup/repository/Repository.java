@@ -44,7 +44,7 @@ public final class Repository {
   private final PgBackRest pgBackRest;
   private final String stanza;
   private final BackupSettings settings;
-  private final FetchedWal wal;
+  private final PgBackRestWalArchive wal;
 
   private Repository(
       String description, List<String> words, String stanza, BackupSettings settings) {
@@ -52,7 +52,7 @@ public final class Repository {
     this.pgBackRest = new PgBackRest(words);
     this.stanza = stanza;
     this.settings = settings;
-    this.wal = new FetchedWal(pgBackRest, settings.folder());
+    this.wal = new PgBackRestWalArchive(pgBackRest, settings.folder());
   }
 
   /**

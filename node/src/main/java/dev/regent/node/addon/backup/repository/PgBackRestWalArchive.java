@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads WAL with {@code pgbackrest archive-get}. Results are cached, because WAL never changes. */
-final class FetchedWal implements WalArchive {
+final class PgBackRestWalArchive implements WalArchive {
   private static final int MAX_CACHED = 10_000;
   private static final int ANY_SEGMENT_SIZE = 16 << 20;
 
@@ -20,7 +20,7 @@ final class FetchedWal implements WalArchive {
   private final Map<List<Object>, String> histories = new ConcurrentHashMap<>();
   private final Map<List<Object>, SegmentSummary> summaries = new ConcurrentHashMap<>();
 
-  FetchedWal(PgBackRest pgBackRest, Path folder) {
+  PgBackRestWalArchive(PgBackRest pgBackRest, Path folder) {
     this.pgBackRest = pgBackRest;
     this.folder = folder;
   }
