@@ -369,8 +369,8 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
-  public void catchUp() {
-    replication.catchUp();
+  public void catchUp(boolean wanted) {
+    replication.catchUp(wanted);
   }
 
   @Override

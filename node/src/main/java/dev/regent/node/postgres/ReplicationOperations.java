@@ -195,8 +195,8 @@ final class ReplicationOperations {
     }
   }
 
-  void catchUp() {
-    components.walReceiver.catchUp();
+  void catchUp(boolean wanted) {
+    components.walReceiver.catchUp(wanted);
     correctUpstream();
   }
 

@@ -110,6 +110,8 @@ final class ServerOperations {
             extension.afterPromotion();
           }
           components.slotRecord.promoted();
+          // The delay must apply again if this server soon becomes a standby again.
+          components.walReceiver.catchUp(false);
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);
           return promotion;

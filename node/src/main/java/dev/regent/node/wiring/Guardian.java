@@ -238,7 +238,8 @@ final class Guardian {
         case Effect.Exit end -> exit.complete(end);
         case Effect.ReadSettings(long replyId) ->
             settingsReload.tell(new SettingsReload.Read(replyId));
-        case Effect.CatchUp catchUp -> data.ifPresent(side -> side.postgres().catchUp());
+        case Effect.CatchUp(boolean wanted) ->
+            data.ifPresent(side -> side.postgres().catchUp(wanted));
         case Effect.ToAddOn request ->
             pendingReplies.answer(request.replyId(), addOns.answer(request));
         case Effect.SetMembers(MemberList memberList) -> {

@@ -167,7 +167,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
     if (command instanceof OperatorCommand.Reinitialize again) {
       return askNamed(again.member(), command);
     }
-    if (command instanceof OperatorCommand.CatchUp(MemberId member)) {
+    if (command instanceof OperatorCommand.CatchUp(MemberId member, boolean cancel)) {
       return askNamed(member, command);
     }
     if (command instanceof OperatorCommand.CheckUpgrade check) {

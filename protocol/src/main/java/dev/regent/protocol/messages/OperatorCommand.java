@@ -106,8 +106,17 @@ public sealed interface OperatorCommand {
    */
   record Reinitialize(MemberId member, boolean force) implements OperatorCommand {}
 
-  /** Makes a delayed standby replay all pending WAL now, so that it can become the primary. */
-  record CatchUp(MemberId member) implements OperatorCommand {}
+  /**
+   * Makes a delayed standby replay all pending WAL now, so that it can become the primary.
+   *
+   * @param cancel whether the standby instead returns to its configured delay and upstream, because
+   *     the switchover has failed. Earlier versions of Regent ignore this field
+   */
+  record CatchUp(MemberId member, boolean cancel) implements OperatorCommand {
+    public CatchUp(MemberId member) {
+      this(member, false);
+    }
+  }
 
   /**
    * Makes a member check for obstacles to an upgrade to this PostgreSQL major version.

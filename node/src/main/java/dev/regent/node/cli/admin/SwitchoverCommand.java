@@ -10,7 +10,6 @@ import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRow.Fence;
 import dev.regent.protocol.status.PhaseCode;
@@ -51,12 +50,6 @@ public final class SwitchoverCommand extends ResultCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * How long a switchover to a delayed standby is retried. That standby must first replay its
-   * backlog of WAL. The primary keeps accepting clients in the meantime.
-   */
-  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
-
-  /**
    * The delay before the first status request, about as long as a switchover takes. Earlier
    * requests would compete with the switchover for CPU.
    */
@@ -92,8 +85,8 @@ public final class SwitchoverCommand extends ResultCommand {
       description = "How long to wait for the new primary. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
-  /** What this command has changed even if it fails, as text that follows the error message. */
-  private String sideEffect = "";
+  /** The chosen standby, if it has to catch up before it can take over. */
+  private Optional<DelayedSuccessor> delayed = Optional.empty();
 
   /** The primary and its epoch. */
   private record PrimaryTerm(String primary, long epoch) {}
@@ -118,7 +111,7 @@ public final class SwitchoverCommand extends ResultCommand {
     Optional<ClusterStatus> status = node.status();
     Optional<PrimaryTerm> before = status.map(SwitchoverCommand::promotion);
     if (before.isEmpty()) {
-      return notDone("%s does not answer: is its node running?".formatted(settings.me().name()));
+      return nodeDoesNotAnswer(settings);
     }
     if (site != null) {
       Site chosen = new Site(site);
@@ -129,16 +122,17 @@ public final class SwitchoverCommand extends ResultCommand {
     }
     CommandClient client = new CommandClient(settings);
     Cancellation cancellation = new Cancellation(settings);
-    Optional<MemberRow> delayed =
+    delayed =
         Optional.ofNullable(to)
             .flatMap(status.get()::member)
-            .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent());
+            .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent())
+            .map(row -> new DelayedSuccessor(row, client));
     CommandClient.Outcome outcome =
         delayed.isPresent()
-            ? requestWithCatchUp(client, before.get(), delayed.get())
+            ? delayed.get().request(switchover(before.get()), this::say)
             : client.sendWithRetries(switchover(before.get()), TIMEOUT);
     return switch (outcome) {
-      case CommandClient.Outcome.Declined declined -> fail(declined.reason());
+      case CommandClient.Outcome.Declined declined -> fail(declined.reason(), node);
       case CommandClient.Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
         yield await(node, before.get(), cancellation);
@@ -146,48 +140,8 @@ public final class SwitchoverCommand extends ResultCommand {
     };
   }
 
-  /**
-   * Switches over to a standby that first has to replay its backlog of WAL.
-   *
-   * <p>Catching up ends the standby's apply delay, and the replay cannot be undone. The standby is
-   * therefore told to catch up only if the primary accepts the switchover, or has no objection
-   * other than the standby's backlog or upstream.
-   */
-  private CommandClient.Outcome requestWithCatchUp(
-      CommandClient client, PrimaryTerm before, MemberRow standby) throws InterruptedException {
-    CommandClient.Outcome first =
-        client.sendWithRetries(
-            switchover(before), TIMEOUT, reason -> !isFixedByCatchUp(reason, standby));
-    if (first instanceof CommandClient.Outcome.Declined declined
-        && !isFixedByCatchUp(declined.reason(), standby)) {
-      return first;
-    }
-    CommandClient.Outcome catchUp =
-        client.sendWithRetries(
-            new OperatorCommand.CatchUp(Usage.member(spec, standby.member())), TIMEOUT);
-    if (catchUp instanceof CommandClient.Outcome.Declined) {
-      return first instanceof CommandClient.Outcome.Accepted ? first : catchUp;
-    }
-    if (standby.replayDelayMillis().isPresent()) {
-      sideEffect =
-          ". %s was told to replay its delayed WAL, and its delay is suspended for 15 minutes"
-              .formatted(standby.member());
-    }
-    say("waiting for %s to receive and replay all WAL".formatted(standby.member()));
-    return first instanceof CommandClient.Outcome.Accepted
-        ? first
-        : client.sendWithRetries(switchover(before), CATCH_UP_TIMEOUT);
-  }
-
-  /** Whether catching up removes this reason for a rejection. */
-  private static boolean isFixedByCatchUp(String reason, MemberRow standby) {
-    return LegacyText.namesBacklog(reason, standby.member())
-        || (standby.upstream().isPresent()
-            && LegacyText.namesMissingStream(reason, standby.member()));
-  }
-
-  private int fail(String reason) {
-    return notDone(reason + sideEffect);
+  private int fail(String reason, LocalNodeClient node) throws InterruptedException {
+    return notDone(reason + (delayed.isPresent() ? delayed.get().restore(node) : ""));
   }
 
   private OperatorCommand switchover(PrimaryTerm before) {
@@ -207,7 +161,8 @@ public final class SwitchoverCommand extends ResultCommand {
       return fail(
           ("accepted, but no new primary accepts clients after %d s: run regent"
                   + " status to see why")
-              .formatted(timeout));
+              .formatted(timeout),
+          node);
     }
     if (promotion(told.get()).epoch() <= before.epoch()) {
       return fail(
@@ -215,9 +170,10 @@ public final class SwitchoverCommand extends ResultCommand {
               .reason()
               .orElse(
                   "the switchover was cancelled: see the log of %s for the reason"
-                      .formatted(before.primary())));
+                      .formatted(before.primary())),
+          node);
     }
-    int result = printResult(told.get(), before);
+    int result = printResult(told.get(), before, node);
     boolean changedSite =
         told.get().member(before.primary()).filter(told.get()::isRemote).isPresent();
     return result == ExitStatus.OK && changedSite ? awaitVoters(node) : result;
@@ -247,7 +203,8 @@ public final class SwitchoverCommand extends ResultCommand {
             .isPresent();
   }
 
-  private int printResult(ClusterStatus status, PrimaryTerm before) {
+  private int printResult(ClusterStatus status, PrimaryTerm before, LocalNodeClient node)
+      throws InterruptedException {
     PrimaryTerm after = promotion(status);
     Optional<Long> outage = outage(status, before.primary(), after.primary());
     PrintWriter out = spec.commandLine().getOut();
@@ -255,10 +212,10 @@ public final class SwitchoverCommand extends ResultCommand {
       out.println(Json.line(new Output(before.primary(), after.primary(), after.epoch(), outage)));
     } else {
       out.println(
-          "%s is now primary (epoch %d); clients were blocked for %s"
+          "%s is now primary (epoch %s); clients were blocked for %s"
               .formatted(
                   after.primary(),
-                  after.epoch(),
+                  new Epoch(after.epoch()),
                   outage
                       .map(millis -> String.format(Locale.ROOT, "%.2f s", millis / 1000.0))
                       .orElse("an unknown time")));
@@ -268,10 +225,13 @@ public final class SwitchoverCommand extends ResultCommand {
       return fail(
           ("no standby took over, and %s is primary again: see the members' logs for"
                   + " the reason")
-              .formatted(after.primary()));
+              .formatted(after.primary()),
+          node);
     }
     boolean asRequested = to == null || to.equals(after.primary());
-    return asRequested ? ExitStatus.OK : fail("a member other than %s took over".formatted(to));
+    return asRequested
+        ? ExitStatus.OK
+        : fail("a member other than %s took over".formatted(to), node);
   }
 
   /**

@@ -66,7 +66,8 @@ final class CommandPolicy {
               context);
       case OperatorCommand.Reinitialize command ->
           reinitialize(phase, command, event.replyId(), context);
-      case OperatorCommand.CatchUp command -> catchUp(phase, event.replyId(), context);
+      case OperatorCommand.CatchUp command ->
+          catchUp(phase, !command.cancel(), event.replyId(), context);
       case OperatorCommand.CheckUpgrade command ->
           checkUpgrade(phase, command, event.replyId(), context);
       case OperatorCommand.Upgrade command ->
@@ -158,11 +159,12 @@ final class CommandPolicy {
     return HandoverPolicy.switchOver(primary, target.get(), context.accept(replyId, sentence));
   }
 
-  private static Phase catchUp(Phase phase, long replyId, DecisionContext context) {
+  private static Phase catchUp(Phase phase, boolean wanted, long replyId, DecisionContext context) {
+    String action = wanted ? "is replaying its delayed WAL" : "returns to its delay and upstream";
     return phase instanceof Standby
         ? context
-            .accept(replyId, "%s is replaying its delayed WAL".formatted(context.me()))
-            .emit(new Effect.CatchUp())
+            .accept(replyId, context.me() + " " + action)
+            .emit(new Effect.CatchUp(wanted))
             .to(phase)
         : context.decline(replyId, "%s is not a standby".formatted(context.me()), false).to(phase);
   }

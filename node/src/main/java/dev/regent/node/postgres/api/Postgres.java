@@ -199,8 +199,10 @@ public interface Postgres {
   /**
    * Suspends the configured replay delay for a few minutes, and streams directly from the primary.
    * Does not block.
+   *
+   * @param wanted false to return to the configured delay and upstream at once
    */
-  void catchUp();
+  void catchUp(boolean wanted);
 
   /**
    * Stops receiving WAL (S5), and returns the end of the received WAL. Waits until the WAL receiver

@@ -247,9 +247,13 @@ public final class WalReceiver {
     return remote(primary).delay();
   }
 
-  /** Suspends the replay delay for some minutes, so that this server can become the primary. */
-  public void catchUp() {
-    caughtUpAt = System.nanoTime();
+  /**
+   * Suspends the replay delay for some minutes, so that this server can become the primary.
+   *
+   * @param wanted false to end the suspension
+   */
+  public void catchUp(boolean wanted) {
+    caughtUpAt = System.nanoTime() - (wanted ? 0 : CATCH_UP_TIMEOUT.toNanos());
   }
 
   /** Whether {@link #holdBack} would change something. */

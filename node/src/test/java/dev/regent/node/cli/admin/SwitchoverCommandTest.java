@@ -62,11 +62,13 @@ class SwitchoverCommandTest {
   }
 
   @Test
-  void aSwitchoverThatFailsAfterTheReplaySaysThatTheDelayHasEnded() throws Exception {
+  void aSwitchoverThatFailsAfterTheReplayRestoresTheDelay() throws Exception {
     TypedCommand run =
         rejected("s has yet to replay 100659200 bytes: clients would wait for it", "--to", "s");
-    assertThat(commands.get(1)).contains("catch-up");
-    assertThat(run.err()).contains(PAUSED, "s was told to replay its delayed WAL");
+    assertThat(commands.get(1)).contains("catch-up", "\"cancel\":false");
+    assertThat(commands.getLast()).contains("catch-up", "\"cancel\":true");
+    assertThat(run.err())
+        .contains(PAUSED, "s was told to replay its delayed WAL, and its delay applies again");
   }
 
   @Test

@@ -44,9 +44,12 @@ class RemoteUpstreamIT {
       one.app("insert into t values (1)");
       await(() -> rows(three).equals("1"));
 
-      three.postgres.catchUp();
+      three.postgres.catchUp(true);
       await(() -> isSentBy(one, three) && look(three).receiving());
       assertThat(look(three).remote().upstream()).isEmpty();
+
+      three.postgres.catchUp(false);
+      await(() -> isSentBy(two, three));
     }
   }
 

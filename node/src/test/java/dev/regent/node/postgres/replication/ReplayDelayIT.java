@@ -66,8 +66,10 @@ class ReplayDelayIT {
       assertThat(rows(two)).as("after a restart").isEqualTo("0");
 
       one.app("insert into t values (1)");
-      two.postgres.catchUp();
+      two.postgres.catchUp(true);
       await(() -> !isDelayed(two) && rows(two).equals("2"));
+      two.postgres.catchUp(false);
+      await(() -> isDelayed(two));
       two.ask("follow as before", two.postgres.follow(one.upstream()));
       assertThat(isDelayed(two)).isFalse();
     }

@@ -47,11 +47,8 @@ public sealed interface Effect {
   /** Starts the checks for a major upgrade, and tells the operator whether they have started. */
   record CheckUpgrade(long replyId, int version, boolean rehearse) implements ToAddOn {}
 
-  /**
-   * Makes a delayed standby ignore its configured replay delay for some minutes, so that it replays
-   * all pending WAL.
-   */
-  record CatchUp() implements ToActuator {}
+  /** Suspends a standby's replay delay if {@code wanted} is true, and otherwise restores it. */
+  record CatchUp(boolean wanted) implements ToActuator {}
 
   /**
    * Makes this member's witness write to disk that the member has detached from the old primary for
