@@ -118,6 +118,11 @@ final class ForcedPromotionPolicy {
           "%s is already the primary; you can force its promotion only if it has lost its majority"
               .formatted(context.me()));
     }
+    if (phase instanceof Phase.Rejoining) {
+      return Optional.of(
+          "%s is being cloned or rewound: try again when regent status shows that this has ended"
+              .formatted(context.me()));
+    }
     if (standby(phase).filter(it -> it.server() == ServerState.RUNNING).isEmpty()) {
       return Optional.of(
           "%s is not a standby with a running PostgreSQL: see regent status"
