@@ -39,21 +39,27 @@ public final class HistoryClient {
   private final ObjectMapper json = PlainJson.mapper();
   private final MemberHttp members;
   private final Map<String, String> addresses;
+  private final Duration deadline;
 
   /** Creates a client for all members that the configuration or the local node knows. */
   public HistoryClient(NodeSettings settings) {
-    this(MemberHttp.of(settings), MemberAddresses.known(settings));
+    this(MemberHttp.of(settings), MemberAddresses.known(settings), DEADLINE);
   }
 
-  /** Creates a client for these addresses, keyed by member name. */
-  HistoryClient(MemberHttp members, Map<String, String> addresses) {
+  /**
+   * Creates a client for these addresses, keyed by member name.
+   *
+   * @param deadline how long {@link #read} waits for a member
+   */
+  HistoryClient(MemberHttp members, Map<String, String> addresses, Duration deadline) {
     this.members = members;
     this.addresses = addresses;
+    this.deadline = deadline;
   }
 
   /** Reads and merges all histories. Blocks for at most a few seconds. */
   public TimeLine read() {
-    MemberClient<JsonNode> client = members.client("history", DEADLINE, JsonNode.class);
+    MemberClient<JsonNode> client = members.client("history", deadline, JsonNode.class);
     Map<String, CompletableFuture<Answer<JsonNode>>> answers = new LinkedHashMap<>();
     addresses.forEach((member, address) -> answers.put(member, client.ask(address)));
     List<JsonNode> entries = new ArrayList<>();

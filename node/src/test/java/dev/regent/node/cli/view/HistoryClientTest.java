@@ -52,7 +52,8 @@ class HistoryClientTest {
                   Map.of(
                       "pg-1", "127.0.0.1:" + first.port(),
                       "pg-2", "127.0.0.1:" + second.port(),
-                      "pg-3", "127.0.0.1:1")));
+                      "pg-3", "127.0.0.1:1")),
+              Duration.ofMinutes(1));
 
       TimeLine all = client.read();
 
