@@ -83,8 +83,8 @@ final class StartPolicy {
     }
     if (!facts.witnesses().witnessed()) {
       // S2: a member does nothing until its witness has a record. In a new cluster, an unusable
-      // data
-      // directory keeps every witness from creating one, so this member exits with the reason.
+      // data directory keeps every witness from creating one, so this member exits with the
+      // reason.
       Optional<String> refusal = facts.data().directory().flatMap(Directory::foreignReason);
       return refusal.isPresent() && isUnknownToAll(phase, context.rules())
           ? context.emit(new Effect.Exit(EXIT_REFUSED, refusal.get())).to(phase)

@@ -196,7 +196,8 @@ public final class BackupExtension implements MemberExtension {
       cluster.archiveNow();
       return Optional.empty();
     }
-    return Optional.of(cluster.backUp(task.kind(), task.expires(), progress).label());
+    boolean expires = task.expires() && current.get().stanza().unresolvedFailure().isEmpty();
+    return Optional.of(cluster.backUp(task.kind(), expires, progress).label());
   }
 
   @Override

@@ -84,7 +84,8 @@ final class ClusterWatch {
       if (answer instanceof Answer.Missing<ClusterStatus> missing && missing.isSlow()) {
         aliveAt = System.nanoTime();
         progress.report(
-            "Waiting for the node of %s, which is slow to answer. %s.".formatted(me(), state));
+            "Waiting for the node of %s, which is slow to answer (see its log if this continues). %s."
+                .formatted(me(), state));
       } else if (!hasAnswered || System.nanoTime() - aliveAt > restartTimeout.toNanos()) {
         throw failure(
             "the node of %s does not answer: start it if it is stopped, and run the same command again"
