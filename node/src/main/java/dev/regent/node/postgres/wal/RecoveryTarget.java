@@ -24,7 +24,7 @@ public final class RecoveryTarget {
       end = new Position(newestWithWal, Lsn.ZERO);
     }
     // The WAL is read only if necessary, because reading it delays the start.
-    if (timelines.hasHistoryAfter(newestWithWal)) {
+    if (!timelines.historiesAfter(newestWithWal).isEmpty()) {
       Position tail = new WalTail(data, control).end();
       end = tail.isAfter(end) ? tail : end;
     }

@@ -91,10 +91,14 @@ public final class Timelines {
         && (next == null || !end.lsn().isAfter(next.getValue()));
   }
 
-  /** Whether a timeline above this one has a history file that is not empty. */
-  boolean hasHistoryAfter(int timeline) throws IOException {
-    return histories().tailMap(timeline, false).values().stream()
-        .anyMatch(file -> file.toFile().length() > 0);
+  /** Returns the contents of the history files above this timeline, except for empty ones. */
+  NavigableMap<Integer, String> historiesAfter(int timeline) throws IOException {
+    NavigableMap<Integer, String> contents = new TreeMap<>();
+    for (int later : histories().tailMap(timeline, false).keySet()) {
+      contents.put(later, historyOf(later));
+    }
+    contents.values().removeIf(String::isEmpty);
+    return contents;
   }
 
   /**

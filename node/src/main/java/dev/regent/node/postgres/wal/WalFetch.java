@@ -140,7 +140,10 @@ public final class WalFetch {
     FetchedWal fetchAll() throws Exception {
       Position before = end;
       NavigableMap<Integer, String> histories = readHistories();
-      chooseTarget(histories);
+      // The running server may already have a local history file as its recovery target.
+      NavigableMap<Integer, String> candidates = timelines.historiesAfter(timeline);
+      candidates.putAll(histories);
+      chooseTarget(candidates);
       long number = WalSegment.at(timeline, end.lsn(), control.segmentSize()).number();
       while (hasSpace() && fetch(number)) {
         number++;

@@ -66,6 +66,26 @@ class ForeignHistoryIT {
     }
   }
 
+  /** PostgreSQL never returns from a newer recovery target to an older one. */
+  @Test
+  void noWalIsFetchedFromATimelineThatALocalHistoryFileSupersedes() throws Exception {
+    try (TestMember source = TestMember.primary("one", folder);
+        TestMember standby = TestMember.member("two", folder).asStandbyOf(source)) {
+      Position end = standby.ask("detach", standby.postgres.detach());
+      source.ask("kill", source.postgres.kill());
+      source.ask("start", source.postgres.start());
+      source.ask("promote", source.postgres.promote(new Epoch(2), 3));
+      // Timeline 5 branches off at the same position as timeline 3, and no member has its WAL.
+      Files.copy(history(source, 3), history(standby, 5));
+
+      Position fetched =
+          standby.ask("fetch", standby.postgres.fetchWal(List.of(source.upstream()))).end();
+
+      assertThat(fetched.timeline()).isEqualTo(end.timeline());
+      assertThat(history(standby, 5)).isNotEmptyFile();
+    }
+  }
+
   /** Starts the server after it has stopped, and checks that its rows can be read. */
   private static Position restart(TestMember member, CompletionStage<?> stopping) throws Exception {
     member.ask("stop", stopping);
