@@ -64,6 +64,24 @@ final class FormerServer {
     run("mv", data + ".aside", data.toString());
   }
 
+  /** Copies the stopped member's data directory and witness record, like a disk snapshot. */
+  void takeSnapshot() throws Exception {
+    for (Path folder : disks()) {
+      run("cp", "-a", folder.toString(), folder + ".snapshot");
+    }
+  }
+
+  void restoreSnapshot() throws Exception {
+    for (Path folder : disks()) {
+      run("rm", "-r", folder.toString());
+      run("mv", folder + ".snapshot", folder.toString());
+    }
+  }
+
+  private List<Path> disks() {
+    return List.of(data, data.resolveSibling("witness"));
+  }
+
   /** Copies the data of another one that does not run, as an administrator does to save a clone. */
   void copyFrom(FormerServer other) throws Exception {
     run("cp", "-a", other.data.toString(), data.toString());

@@ -2,10 +2,18 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.SnapshotCheck;
+import dev.regent.node.core.decision.state.SnapshotCheckBuilder;
 import dev.regent.node.core.decision.state.State;
+import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.simulation.member.Environment.Core;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Position;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -47,6 +55,36 @@ final class AlteredSnapshotChecks {
               new State(
                   facts.withSnapshotCheck(facts.snapshotCheck().withPassed(true)), state.phase());
           return core.decide(rules, trusting, event, now);
+        };
+  }
+
+  /** A restored member assumes that the members that have not answered have no WAL. */
+  static List<Event> silentMembersHaveNoWal(Rules rules, Transition decided, Event event) {
+    SnapshotCheck check = decided.next().facts().snapshotCheck();
+    Answer.Known nothing =
+        new Answer.Known(true, false, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0)
+            .withWal(Optional.of(Position.NONE), false);
+    return rules.data().stream()
+        .filter(
+            it -> check.restored() && !it.equals(rules.me()) && !check.reports().containsKey(it))
+        .<Event>map(it -> new Event.Answered(0, it, nothing))
+        .toList();
+  }
+
+  /** A restarted standby becomes a candidate without fetching the WAL of other members. */
+  static UnaryOperator<Core> standbyNeverFetching() {
+    return core ->
+        (rules, state, event, now) -> {
+          Facts facts = state.facts();
+          if (facts.snapshotCheck().passed() || !facts.isNamed()) {
+            return core.decide(rules, state, event, now);
+          }
+          SnapshotCheck postponed =
+              SnapshotCheckBuilder.from(facts.snapshotCheck())
+                  .retryAt(Optional.of(new Moment(now).plus(Duration.ofMillis(1))))
+                  .build();
+          return core.decide(
+              rules, new State(facts.withSnapshotCheck(postponed), state.phase()), event, now);
         };
   }
 

@@ -117,6 +117,11 @@ enum Clause {
       core(lying(AlteredSnapshotChecks::primaryDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
   S16_A_RESTARTED_STANDBY_COMPARES(
       core(lying(AlteredSnapshotChecks::standbyDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
+  S16_A_RESTORED_MEMBER_WAITS_FOR_SILENT_ONES(
+      core(forging(AlteredSnapshotChecks::silentMembersHaveNoWal)),
+      Scenario.SNAPSHOT_OF_EARLIER_EPOCH),
+  S16_A_RESTARTED_STANDBY_FETCHES(
+      core(AlteredSnapshotChecks.standbyNeverFetching()), Scenario.SNAPSHOT_OF_ONE_STANDBY),
   S16_A_RESTARTED_STANDBY_PROVES_NOTHING(
       core(AlteredSnapshotChecks.trustingAfterAStart()), Scenario.SNAPSHOT_OF_STANDBY),
   S16_A_RESTARTED_VOTER_PROVES_NOTHING(

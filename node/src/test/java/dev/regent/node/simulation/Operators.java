@@ -1,6 +1,7 @@
 package dev.regent.node.simulation;
 
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
 import dev.regent.node.core.witness.SimulatedWitness;
@@ -115,6 +116,11 @@ final class Operators {
         || world.members().stream().anyMatch(it -> it.server().serves())) {
       return;
     }
+    // A forced promotion would hide a promotion that hangs.
+    if (world.members().stream().anyMatch(Operators::isPromoting)) {
+      scheduler.after(Scheduler.SECOND, this::forceIfNobodyServes);
+      return;
+    }
     Member best =
         world.members().stream()
             .filter(it -> it.server().hasDirectory())
@@ -125,6 +131,11 @@ final class Operators {
     scheduler.after(2 * Scheduler.SECOND, () -> force(best));
     scheduler.after(4 * Scheduler.SECOND, () -> others.forEach(world::bootIfDown));
     scheduler.after(10 * Scheduler.SECOND, this::forceIfNobodyServes);
+  }
+
+  private static boolean isPromoting(Member member) {
+    Node node = member.node();
+    return node != null && member.isUp() && node.state().phase() instanceof Phase.Promoting;
   }
 
   void restart(Member standby) {

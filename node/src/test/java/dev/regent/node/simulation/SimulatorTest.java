@@ -54,11 +54,13 @@ class SimulatorTest {
     assertThat(play(seed)).isEqualTo(first);
   }
 
-  /** A system property can select one scenario for all seeds. */
+  /** A system property can list scenarios, separated by commas, which the seeds play in turn. */
   private static SimulationSettings setting(long seed) {
-    return SCENARIO == null
-        ? SimulationSettings.of(seed)
-        : SimulationSettings.of(seed, Scenario.valueOf(SCENARIO));
+    if (SCENARIO == null) {
+      return SimulationSettings.of(seed);
+    }
+    String[] names = SCENARIO.split(",", -1);
+    return SimulationSettings.of(seed, Scenario.valueOf(names[Math.floorMod(seed, names.length)]));
   }
 
   private static Simulation.Result play(long seed) {

@@ -1,8 +1,10 @@
 package dev.regent.node.simulation;
 
+import dev.regent.node.core.decision.SnapshotPolicy;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.SnapshotCheck;
 import dev.regent.node.core.decision.state.Transition;
 import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Clock;
@@ -12,6 +14,7 @@ import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.node.simulation.engine.Trace;
 import dev.regent.node.simulation.invariants.History;
 import dev.regent.node.simulation.invariants.Overview;
+import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.member.Environment;
 import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.member.Node;
@@ -239,6 +242,9 @@ final class World implements Environment, Overview, Watch {
                 facts.commits().orElse(node.member().rules().commits()).asynchronous());
       }
     }
+    if (!setting.scenario().revertsDisks()) {
+      expectNotRestored(node.member(), transition.next().facts());
+    }
     faults.onDecision(node.member(), transition);
     pooler.decided(node.member(), transition);
     trace(
@@ -252,6 +258,19 @@ final class World implements Environment, Overview, Watch {
                         .map(effect -> "\n                        " + effect)
                         .reduce("", String::concat),
                     transition.next().phase()));
+  }
+
+  /** S16: a restored member waits for all data members, which no ordinary fault may require. */
+  private static void expectNotRestored(Member member, Facts facts) {
+    SnapshotCheck check = facts.snapshotCheck();
+    boolean waits =
+        SnapshotPolicy.problem(member.rules(), facts).isPresent()
+            && member.server().hasDirectory()
+            && member.server().directory().written().position().equals(check.reached());
+    if (check.restored() || waits) {
+      throw new Violation(
+          "RestoredWithoutCause", "%s: %s, %s".formatted(member.me(), check, facts.clusterState()));
+    }
   }
 
   @Override

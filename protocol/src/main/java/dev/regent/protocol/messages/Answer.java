@@ -126,7 +126,8 @@ public sealed interface Answer {
    *     versions before 0.4.0 do not send this
    * @param walEnd how far its WAL reaches, if its PostgreSQL is in recovery (S16). The position is
    *     the end of a complete WAL record, and may be slightly before the actual end of the WAL. It
-   *     is empty if unknown, and versions before 0.4.0 do not send it
+   *     is {@link Position#NONE} if the member has no data directory. It is empty if unknown, and
+   *     versions before 0.4.0 do not send it
    * @param starting whether its PostgreSQL is starting, so that {@code walEnd} will soon be known
    */
   @RecordBuilder

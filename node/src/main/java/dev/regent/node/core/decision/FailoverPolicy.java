@@ -131,14 +131,18 @@ public final class FailoverPolicy {
   /**
    * Returns the cluster state that supersedes this primary's own state, if such a state is known.
    * The newer state usually names another member as primary. It can also name this member, if this
-   * member was restored from a snapshot and has forgotten its later epochs.
+   * member was restored from a snapshot and has forgotten its later epochs or revisions.
    */
   private static Optional<ClusterState> successorOf(ClusterState own, DecisionContext context) {
     return context
         .facts()
         .clusterState()
         .filter(newest -> newest.isNewerThan(own))
-        .filter(newest -> newest.epoch().isAfter(own.epoch()) || isRival(newest, own));
+        .filter(
+            newest ->
+                newest.epoch().isAfter(own.epoch())
+                    || context.facts().snapshotCheck().restored()
+                    || isRival(newest, own));
   }
 
   /**

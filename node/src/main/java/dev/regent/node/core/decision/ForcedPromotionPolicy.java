@@ -152,14 +152,18 @@ final class ForcedPromotionPolicy {
     }
     Set<MemberId> on = context.rules().members();
     on.removeAll(off);
+    boolean outdated = SnapshotPolicy.problem(context.rules(), context.facts()).isPresent();
     long holders =
         last.inSync().copies().stream().filter(copy -> on.contains(copy.member())).count();
+    // An outdated standby is not a candidate, but it still detaches for another in-sync standby.
+    boolean withoutCandidate = outdated && holders == 1 && context.facts().isNamedIn(last);
     boolean electable =
         // The old primary can be re-elected only if it is this member. Any other old primary is
         // powered off, as checked above.
-        (PrimaryCopy.isHere(last, context)
-                && SnapshotPolicy.problem(context.facts(), context.me()).isEmpty())
-            || (!last.inSync().isEmpty() && holders >= last.inSync().votersNeeded());
+        (PrimaryCopy.isHere(last, context) && !outdated)
+            || (!last.inSync().isEmpty()
+                && holders >= last.inSync().votersNeeded()
+                && !withoutCandidate);
     return last.voters().hasMajority(on) && electable
         ? Optional.of(
             ("%s were not listed in --off: they are a majority of %s, and can elect a"

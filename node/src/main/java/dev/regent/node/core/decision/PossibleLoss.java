@@ -103,7 +103,7 @@ public final class PossibleLoss {
     Optional<Copy> mine = context.facts().copy().filter(set::contains);
     boolean wasPrimary =
         PrimaryCopy.isHere(last, context)
-            && SnapshotPolicy.problem(context.facts(), context.me()).isEmpty();
+            && SnapshotPolicy.problem(context.rules(), context.facts()).isEmpty();
     boolean whole = wasPrimary || (set.votersNeeded() == 1 && mine.isPresent());
     String has = "its WAL ends at %s".formatted(data.position());
     // A snapshot keeps the copy id, so the id proves nothing after a restart (S16).

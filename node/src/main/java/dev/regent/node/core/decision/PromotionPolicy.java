@@ -14,6 +14,8 @@ import dev.regent.node.core.decision.state.Phase.DemotionReason;
 import dev.regent.node.core.decision.state.Phase.Promoting;
 import dev.regent.node.core.decision.state.Phase.PromotionStep;
 import dev.regent.node.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -167,6 +169,15 @@ final class PromotionPolicy {
       return renewed(
           phase.withRenewal(phase.renewal().map(votes -> votes.answered(answer, context))),
           context);
+    }
+    if (answer.round() == phase.update().round()
+        && answer.answer() instanceof Answer.Refused no
+        && (no.reason() == Refusal.OUTDATED || no.reason() == Refusal.RESIGNED)) {
+      // S16: the witness will never accept this revision, so repeating it would not help.
+      context.warn(
+          "giving up epoch %s: the witness record of %s shows that the epoch has already been used",
+          phase.clusterState().epoch(), answer.from());
+      return DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
     }
     Optional<ClusterStateUpdate> recorded = phase.update().answered(answer, context);
     if (recorded.isEmpty()) {

@@ -1,10 +1,12 @@
 package dev.regent.node.core.decision;
 
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
 import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.SnapshotCheck;
 import dev.regent.node.core.decision.state.SnapshotCheck.Report;
 import dev.regent.node.core.decision.state.Standbys;
@@ -24,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives priority to the data directory with the most WAL if members may have been restored from
@@ -31,35 +34,78 @@ import java.util.Optional;
  *
  * <p>A member whose {@link SnapshotCheck} has not passed compares its WAL with that of the
  * reachable members before it becomes a candidate. A standby that has been streaming has passed the
- * check, so an ordinary failover never waits here.
+ * check, so an ordinary failover never waits here. A member that is known to have been restored
+ * also waits for the data members that do not answer.
  */
 public final class SnapshotPolicy {
   /** How soon a member that has answered without a WAL position is asked again. */
   private static final Duration FOLLOW_UP = Duration.ofMillis(100);
 
+  /**
+   * How long a member waits for another member whose PostgreSQL is starting, as a multiple of
+   * {@code replication.patience}.
+   */
+  private static final int START_TIMEOUTS = 6;
+
   private SnapshotPolicy() {}
 
   /** Updates this member's {@code SnapshotCheck} from the event. */
   static void learn(State before, Event event, DecisionContext context) {
+    boolean holdsData = !context.rules().isArbiter();
     SnapshotCheck check =
         context
             .facts()
             .snapshotCheck()
             .learn(event, before.facts().data().source().map(Facts.Source::end), context.now());
+    if (before.phase() instanceof Phase.Writable) {
+      // The member has won its election, or an operator has accepted the loss.
+      check = check.withRestored(false);
+    }
     if (before.phase() instanceof Phase.Primary) {
       check = check.withPassed(true);
-    } else if (!check.passed()
-        && !context.rules().isArbiter()
+    }
+    if (holdsData
+        && SnapshotEvidence.hasForgottenState(
+            before.facts(), event, context.facts(), context.me())) {
+      check = check.withPassed(false).withRestored(true);
+    }
+    if (!check.passed()
+        && holdsData
         && event instanceof Event.Answered(long round, MemberId from, Answer answer)
-        && !from.equals(context.me())
-        && context.rules().data().contains(from)) {
-      check = check.answered(from, answer, context.now());
+        && !from.equals(context.me())) {
+      check = check.contacted(context.now());
+      if (context.rules().data().contains(from)) {
+        check = check.answered(from, answer, context.now());
+      }
     }
     context.recordSnapshotCheck(check);
+    // While PostgreSQL is starting, the known position may be in the middle of the local WAL.
+    boolean replayed =
+        before.phase() instanceof Phase.InRecovery standby
+            && (standby.isRunning() || event instanceof Event.Started);
+    if (!check.passed() && replayed && hasLostWal(context)) {
+      context.recordSnapshotCheck(check.withRestored(true));
+    }
+  }
+
+  private static boolean hasLostWal(DecisionContext context) {
+    Facts facts = context.facts();
+    return facts
+        .clusterState()
+        .filter(
+            state ->
+                SnapshotEvidence.primaryLacksWal(state, facts, context.me())
+                    || (wasLastPrimary(state, facts, context.me())
+                        && !ahead(state, facts.snapshotCheck()).isEmpty()))
+        .isPresent();
   }
 
   /** Adds this member's WAL position to its answer to an inquiry. */
   public static Answer.Known describe(Answer.Known known, State state) {
+    if (state.phase() instanceof Phase.Standby standby
+        && standby.server() == Phase.ServerState.ABSENT) {
+      return known.withWal(Optional.of(Position.NONE), false);
+    }
     Position reached = state.facts().snapshotCheck().reached();
     boolean running = state.phase() instanceof Phase.InRecovery standby && standby.isRunning();
     boolean starting =
@@ -74,11 +120,14 @@ public final class SnapshotPolicy {
   static boolean mustWait(Phase.Standby phase, ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();
-    if (wasLastPrimary(state, facts, context.me())) {
-      return check.busy() || problem(facts, context.me()).isPresent() || isReportAwaited(context);
+    if (check.busy() || problem(context.rules(), facts).isPresent()) {
+      return true;
     }
-    if (check.busy() || isInvited(phase, state, facts)) {
-      return check.busy();
+    if (wasLastPrimary(state, facts, context.me())) {
+      return isReportAwaited(state, context);
+    }
+    if (isInvited(phase, state, facts)) {
+      return false;
     }
     Report primary = check.reports().get(state.primary());
     // Let the old primary be re-elected first. If it lacks WAL, it fetches that WAL from the other
@@ -87,8 +136,9 @@ public final class SnapshotPolicy {
         primary != null
             && isAwaited(primary, context)
             && (primary.expected()
-                || (primary.end().isPresent() && !ahead(state, check).isEmpty()));
-    return yields || (isRecorded(check.reached(), state) && isReportAwaited(context));
+                || (primary.end().filter(it -> !it.equals(Position.NONE)).isPresent()
+                    && !ahead(state, check).isEmpty()));
+    return yields || (isRecorded(check.reached(), state) && isReportAwaited(state, context));
   }
 
   private static boolean isInvited(Phase.Standby phase, ClusterState state, Facts facts) {
@@ -96,18 +146,33 @@ public final class SnapshotPolicy {
         || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
   }
 
-  private static boolean isReportAwaited(DecisionContext context) {
-    return context.facts().snapshotCheck().reports().values().stream()
-        .anyMatch(it -> it.expected() && isAwaited(it, context));
+  /**
+   * Whether another member is about to report its WAL position. The old primary and the in-sync
+   * standbys have one lease for their first answer. That time begins with the first answer of any
+   * member, because a slow machine may need many seconds to open its connections.
+   */
+  private static boolean isReportAwaited(ClusterState state, DecisionContext context) {
+    SnapshotCheck check = context.facts().snapshotCheck();
+    boolean connecting =
+        check
+                .contactAt()
+                .filter(at -> at.isNewerThan(context.rules().lease(), context.now()))
+                .isPresent()
+            && Stream.concat(
+                    Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
+                .anyMatch(it -> !it.equals(context.me()) && !check.reports().containsKey(it));
+    return connecting
+        || check.reports().values().stream()
+            .anyMatch(it -> it.expected() && isAwaited(it, context));
   }
 
   /**
    * Makes a restarted standby fetch WAL from the reachable members that have more, before the
    * standby becomes a candidate. Returns the next phase, or empty if there is nothing to fetch.
    *
-   * <p>A standby becomes a candidate even if the fetch has failed, because it has every
-   * acknowledged commit unless it was restored. The failover is then unverified, so the other
-   * members do not discard their extra WAL.
+   * <p>Unless it is known to have been restored, a standby becomes a candidate even if the fetch
+   * has failed. The failover is then unverified, so the other members do not discard their extra
+   * WAL.
    */
   static Optional<Phase.Standby> fetchBeforeCandidacy(
       Phase.Standby phase, ClusterState state, DecisionContext context) {
@@ -120,7 +185,7 @@ public final class SnapshotPolicy {
     if (sources.isEmpty()
         || !check.mayWork(context.now())
         || !isRecorded(check.reached(), state)
-        || isInvited(phase, state, facts)
+        || (isInvited(phase, state, facts) && !mustFetch(context))
         || state.isUpgrading()
         // S5: a standby that has reported its final position to an election receives no more WAL.
         || facts.witnesses().detached().isAfter(state.epoch())) {
@@ -141,8 +206,9 @@ public final class SnapshotPolicy {
    * because PostgreSQL may take a very long time to start on that member.
    */
   private static boolean isAwaited(Report report, DecisionContext context) {
-    return report.isRecent(context.now())
-        && report.since().isNewerThan(context.rules().timing().timeout(), context.now());
+    Duration limit =
+        Durations.times(report.expected() ? START_TIMEOUTS : 1, context.rules().timing().timeout());
+    return report.isRecent(context.now()) && report.since().isNewerThan(limit, context.now());
   }
 
   /**
@@ -160,50 +226,68 @@ public final class SnapshotPolicy {
   /** Makes a primary that has lost WAL fetch it from the members that still have it. */
   static void catchUp(ClusterState state, DecisionContext context) {
     SnapshotCheck check = context.facts().snapshotCheck();
-    if (!wasLastPrimary(state, context.facts(), context.me()) || !check.mayWork(context.now())) {
+    if (!state.primary().equals(context.me()) || !check.mayWork(context.now())) {
       return;
     }
     List<MemberId> ahead = ahead(state, check);
-    if (!ahead.isEmpty()) {
+    Optional<String> problem = problem(context.rules(), context.facts());
+    if (!ahead.isEmpty() && problem.isPresent()) {
       context
-          .warn(
-              "%s: fetching the missing WAL", problem(context.facts(), context.me()).orElseThrow())
+          .warn("%s: fetching the missing WAL", problem.get())
           .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(ahead))
           .recordSnapshotCheck(check.working(Optional.empty()));
     }
   }
 
   /**
-   * Describes why this member, the last primary, cannot be re-elected: its data directory has less
-   * WAL than it once had. Returns empty if there is no such problem.
+   * Describes why this member cannot be elected although the cluster state allows it: the member
+   * has gone back in time, and another data member has more WAL or has not reported its WAL
+   * position. Returns empty if there is no such problem.
    */
-  public static Optional<String> problem(Facts facts, MemberId me) {
+  public static Optional<String> problem(Rules rules, Facts facts) {
     SnapshotCheck check = facts.snapshotCheck();
-    Optional<ClusterState> known = facts.clusterState().filter(it -> wasLastPrimary(it, facts, me));
-    if (known.isEmpty()) {
+    if (check.passed() || check.reached().equals(Position.NONE) || facts.clusterState().isEmpty()) {
       return Optional.empty();
     }
-    ClusterState state = known.get();
+    ClusterState state = facts.clusterState().orElseThrow();
+    boolean electable = facts.isNamedIn(state) || state.primaryCopy().equals(facts.copy());
+    boolean restored = check.restored() || SnapshotEvidence.standbyLacksWal(state, facts);
+    if (!restored || !electable || state.isUpgrading()) {
+      return Optional.empty();
+    }
     String prefix = "its data has gone back in time: its WAL ends at " + check.reached();
     List<MemberId> ahead = ahead(state, check);
     if (!ahead.isEmpty()) {
       return Optional.of("%s, and %s has more WAL".formatted(prefix, ahead.getFirst()));
     }
-    Lsn recorded =
-        Lsn.max(
-            state.history().getLast().switchLsn(),
-            facts
-                .resignation(state.epoch())
-                .flatMap(Resignation::finalPosition)
-                .map(Position::lsn)
-                .orElse(Lsn.ZERO));
-    return state.inSync().copies().stream()
-        .map(Copy::member)
-        .filter(member -> recorded.isAfter(check.reached().lsn()) && end(member, check).isEmpty())
-        .findFirst()
+    return unreported(rules, facts)
         .map(
             member ->
-                "%s but once reached %s, and %s may have more".formatted(prefix, recorded, member));
+                "%s, and %s may have more but has not reported its WAL position"
+                    .formatted(prefix, member));
+  }
+
+  /**
+   * Whether this restored member waits only because it lacks the WAL of other members. It does not
+   * fetch earlier, because the fetched WAL could remove the evidence of the restore.
+   */
+  static boolean mustFetch(DecisionContext context) {
+    return problem(context.rules(), context.facts()).isPresent()
+        && unreported(context.rules(), context.facts()).isEmpty();
+  }
+
+  /**
+   * Finds a data member that has not reported its WAL position. All data members count, because a
+   * standby leaves the in-sync set when it is stopped, and may nevertheless have every commit.
+   */
+  private static Optional<MemberId> unreported(Rules rules, Facts facts) {
+    if (facts.clusterState().filter(ClusterState::isForcedPromotionPending).isPresent()) {
+      return Optional.empty();
+    }
+    return rules.of(facts.clusterState()).data().stream()
+        .filter(
+            member -> !member.equals(rules.me()) && end(member, facts.snapshotCheck()).isEmpty())
+        .findFirst();
   }
 
   /**

@@ -226,18 +226,23 @@ public final class StandbyPolicy {
     boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
     if (!waits && mayBeCandidate(phase, clusterState, context)) {
       SnapshotPolicy.catchUp(clusterState, context);
-      if (now.isBefore(phase.candidateAt())
-          || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
-          || SnapshotPolicy.mustWait(phase, clusterState, context)) {
-        return context.facts().snapshotCheck().passed()
-            ? phase
-            : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
-      }
+      boolean early =
+          now.isBefore(phase.candidateAt())
+              || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
+              || SnapshotPolicy.mustWait(phase, clusterState, context);
       Optional<Standby> fetching =
-          SnapshotPolicy.fetchBeforeCandidacy(phase, clusterState, context);
-      return fetching.isPresent()
-          ? fetching.get()
-          : new Candidate(phase, VoteRound.begin(clusterState, context));
+          !early || SnapshotPolicy.mustFetch(context)
+              ? SnapshotPolicy.fetchBeforeCandidacy(phase, clusterState, context)
+              : Optional.empty();
+      if (fetching.isPresent()) {
+        return fetching.get();
+      }
+      if (!early) {
+        return new Candidate(phase, VoteRound.begin(clusterState, context));
+      }
+      return context.facts().snapshotCheck().passed()
+          ? phase
+          : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
     }
     Standby idle = phase;
     if (phase.isCandidacyRequested(now)) {

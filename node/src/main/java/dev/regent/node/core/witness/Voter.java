@@ -125,8 +125,12 @@ public final class Voter {
       Epoch epoch,
       long now,
       long leaseNanos) {
+    // A vote is repeated only until its epoch has a primary. A candidate that asks later has been
+    // restored from a snapshot, and has forgotten that it used the epoch (S16).
     boolean again =
-        epoch.equals(record.promise()) && record.votedFor().filter(candidate::equals).isPresent();
+        epoch.equals(record.promise())
+            && record.votedFor().filter(candidate::equals).isPresent()
+            && epoch.isAfter(record.acknowledged());
     if (!epoch.isAfter(record.promise()) && !again) {
       return Optional.of(Refusal.PROMISED);
     }

@@ -2,6 +2,7 @@ package dev.regent.node.network.messaging;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -15,7 +16,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Repeats the coordinator's request until every member has answered. A new request replaces the old
- * one.
+ * one, and late answers to the old request are dropped.
+ *
+ * <p>A late answer to an inquiry is still delivered. The coordinator repeats its inquiries several
+ * times a second, so it would otherwise never learn the WAL position of a slow member (S16).
  */
 public final class RetryingRequest {
   private RetryingRequest() {}
@@ -84,6 +88,11 @@ public final class RetryingRequest {
                 }
                 coordinator.tell(new Event.Answered(reply.nonce(), reply.from(), reply.answer()));
                 yield in(question, left, peers, replyTo, timers, coordinator);
+              }
+              case Replied(Reply late)
+                  when late.answer() instanceof Answer.Known && peers.isOurs(late) -> {
+                coordinator.tell(new Event.Answered(late.nonce(), late.from(), late.answer()));
+                yield Behaviors.same();
               }
               case Replied late -> Behaviors.same();
             });

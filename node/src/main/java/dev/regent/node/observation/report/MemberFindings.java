@@ -44,8 +44,8 @@ public final class MemberFindings {
     return warning(
         ProblemCode.PRIMARY_DATA_OUTDATED,
         message,
-        "this member is not re-elected until it has fetched the missing WAL",
-        "start the member that has more WAL; if the WAL cannot be fetched, choose the primary with regent promote --accept-data-loss");
+        "this member is not elected while another member may have more WAL",
+        "start that member; if its WAL is lost or cannot be fetched, choose the primary with regent promote --accept-data-loss");
   }
 
   static Finding dataDiverged(MemberId member, String reason) {

@@ -110,8 +110,11 @@ public final class StatusBuilder {
         .or(() -> PrimaryCopy.problem(facts, me).map(MemberFindings::primaryDataMissing))
         .or(
             () ->
-                SnapshotPolicy.problem(facts, me)
-                    .filter(it -> state.phase() instanceof Phase.Standby)
+                SnapshotPolicy.problem(rules, facts)
+                    .filter(
+                        it -> state.phase() instanceof Phase.Standby standby && standby.isRunning())
+                    // A standby that has a primary catches up by streaming.
+                    .filter(it -> !facts.witnesses().hears(facts.clusterState().orElseThrow(), now))
                     .map(it -> MemberFindings.primaryDataOutdated(it)))
         .or(() -> attempts.kept().map(reason -> MemberFindings.dataDiverged(me, reason)))
         .or(

@@ -9,6 +9,7 @@ import static dev.regent.node.core.decision.Fixtures.at;
 import static dev.regent.node.core.decision.Fixtures.epoch;
 import static dev.regent.node.core.decision.Fixtures.lsn;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
@@ -17,22 +18,28 @@ import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** S16 after restores from snapshots. pg-master was the primary on timeline 2. */
 class SnapshotPolicyTest {
@@ -95,18 +102,150 @@ class SnapshotPolicyTest {
     assertThat(node.phase()).isInstanceOf(Phase.Promoting.class);
   }
 
-  @Test
-  void s16APrimaryThatLacksItsRecordedPromotionWaitsForTheInSyncStandbys() {
-    ClusterState again =
-        BEFORE
-            .succeededBy(epoch(2), MASTER, ONLY_SLAVE)
-            .withPrimaryCopy(Fixtures.MASTERS)
-            .withPromotion(new PromotionRecord(epoch(2), MASTER, 3, NEW.lsn()), 200);
-    TestNode node = restarted(MASTER, again, OLD);
+  /** Returns the second revision of epoch 2, in which pg-master was re-elected on timeline 3. */
+  private static ClusterState reelectedAt(Position end) {
+    return BEFORE
+        .succeededBy(epoch(2), MASTER, ONLY_SLAVE)
+        .withPrimaryCopy(Fixtures.MASTERS)
+        .withPromotion(new PromotionRecord(epoch(2), MASTER, 3, end.lsn()), 200);
+  }
+
+  private static Event arbiterKnows(ClusterState state) {
+    return new Event.Answered(
+        0,
+        ARBITER,
+        new Answer.Known(true, false, state.epoch(), Optional.of(state), Optional.empty(), 0, 0));
+  }
+
+  static Stream<Named<TestNode>> restoredPrimaries() {
+    ClusterState alone = BEFORE.withInSync(NOBODY);
+    Resignation stopped = new Resignation(epoch(1), MASTER, Optional.of(NEW), Optional.empty());
+    return Stream.of(
+        named("lacks WAL before its promotion", restarted(MASTER, reelectedAt(NEW), OLD)),
+        named(
+            "lacks that WAL, and no standby is in sync",
+            restarted(MASTER, reelectedAt(NEW).withInSync(NOBODY), OLD)),
+        named("lacks its timeline", restarted(MASTER, reelectedAt(OLD).withInSync(NOBODY), OLD)),
+        named(
+            "lacks WAL before its shutdown",
+            restarted(MASTER, alone, OLD).on(TestNode.resigned(alone, stopped))),
+        named(
+            "has forgotten an epoch",
+            restarted(MASTER, BEFORE, OLD).on(arbiterKnows(reelectedAt(OLD)))),
+        named("has forgotten a revision", restarted(MASTER, BEFORE, OLD).on(arbiterKnows(alone))),
+        named(
+            "learns of that revision before its own witness reports",
+            TestNode.started(Fixtures.pair(MASTER))
+                .on(
+                    arbiterKnows(alone),
+                    TestNode.witnessed(BEFORE),
+                    new Event.DirectoryFound(Fixtures.directory(Fixtures.MASTERS)),
+                    new Event.Started(OLD))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("restoredPrimaries")
+  void s16APrimaryThatIsKnownToBeRestoredWaitsForEveryDataMember(TestNode node) {
     assertThat(becomesCandidate(node, Duration.ofSeconds(15))).isFalse();
+    Event starting = reports(SLAVE, Optional.empty());
+    assertThat(becomesCandidate(node, Duration.ofSeconds(1), starting)).isFalse();
+    assertThat(
+            becomesCandidate(node.later(Duration.ofMinutes(10)), Duration.ofSeconds(1), starting))
+        .isFalse();
     assertThat(problems(node)).containsExactly(ProblemCode.PRIMARY_DATA_OUTDATED);
     assertThat(node.on(reports(SLAVE, Optional.of(OLD))).phase())
         .isInstanceOf(Phase.Candidate.class);
+  }
+
+  @Test
+  void aPrimaryThatCrashedBeforeItsPromotionIsNotTakenForRestored() {
+    TestNode node = restarted(MASTER, reelectedAt(OLD), OLD);
+    assertThat(becomesCandidate(node, Duration.ofMillis(1100))).isTrue();
+  }
+
+  @Test
+  void s16ARestoredPrimaryDoesNotWaitForAMemberWithoutData() {
+    TestNode empty =
+        TestNode.started(Fixtures.pair(SLAVE))
+            .on(TestNode.witnessed(BEFORE), new Event.DirectoryFound(Event.Directory.ABSENT));
+    Answer.Known known =
+        new Answer.Known(true, false, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0);
+    Event answer = new Event.Answered(0, SLAVE, SnapshotPolicy.describe(known, empty.state()));
+    TestNode node = restarted(MASTER, reelectedAt(NEW), OLD);
+    assertThat(becomesCandidate(node, Duration.ofMillis(1100), answer)).isTrue();
+  }
+
+  @Test
+  void theReplayPositionOfAStartingServerIsNoEvidence() {
+    TestNode node =
+        TestNode.started(Fixtures.pair(MASTER))
+            .on(
+                TestNode.witnessed(reelectedAt(NEW)),
+                new Event.DirectoryFound(Fixtures.directory(Fixtures.MASTERS)),
+                new Event.ReplicationSeen(
+                    new ReplicationView(true, 2, OLD.lsn(), List.of(), false, Lsn.ZERO, OLD.lsn())),
+                new Event.Started(NEW));
+    assertThat(becomesCandidate(node, Duration.ofMillis(1100))).isTrue();
+  }
+
+  /** Returns a state in which pg-slave has taken over at NEW, and pg-master is in sync. */
+  private static ClusterState switchedOver() {
+    return BEFORE
+        .succeededBy(epoch(2), SLAVE, NOBODY)
+        .withPrimaryCopy(Fixtures.SLAVES)
+        .withPromotion(new PromotionRecord(epoch(2), SLAVE, 3, NEW.lsn()), 200)
+        .withInSync(InSyncSet.of(List.of(Fixtures.MASTERS), 1));
+  }
+
+  @Test
+  void aStandbyNeedNotHaveTheWalThatALaterPromotionAbandoned() {
+    ClusterState after =
+        switchedOver().withPromotion(new PromotionRecord(epoch(2), SLAVE, 4, OLD.lsn()), 200);
+    assertThat(becomesCandidate(restarted(MASTER, after, OLD), Duration.ofSeconds(2))).isTrue();
+  }
+
+  @Test
+  void s16AStandbyThatIsKnownToBeRestoredFetchesWalOnceAllHaveReported() {
+    TestNode node = restarted(MASTER, switchedOver(), OLD).later(Duration.ofSeconds(2));
+    assertThat(node.on(reports(SLAVE, Optional.of(NEW))).effects())
+        .contains(new Effect.FetchWal(List.of(SLAVE)));
+    assertThat(node.on(new Event.WalFetched(NEW)).phase()).isInstanceOf(Phase.Candidate.class);
+  }
+
+  @Test
+  void s16AStandbyThatIsKnownToBeRestoredWaitsUntilAnOperatorPromotesIt() {
+    ClusterState after = switchedOver();
+    assertThat(becomesCandidate(restarted(MASTER, after, NEW), Duration.ofSeconds(2))).isTrue();
+
+    TestNode node = restarted(MASTER, after, OLD);
+    assertThat(becomesCandidate(node.later(Duration.ofMinutes(10)), Duration.ofSeconds(1)))
+        .isFalse();
+    assertThat(problems(node)).containsExactly(ProblemCode.PRIMARY_DATA_OUTDATED);
+    node.on(
+        new Event.CommandReceived(new OperatorCommand.ForcePromotion(MASTER, Set.of(SLAVE), 7), 1));
+    assertThat(node.phase()).isInstanceOf(Phase.Promoting.class);
+  }
+
+  @Test
+  void s16AVoteForAnEpochThatHasBeenUsedDoesNotCount() {
+    TestNode node = TestNode.restarted(Fixtures.pair(SLAVE), BEFORE).later(Duration.ofSeconds(3));
+    node.on(TICK).granted(SLAVE, 2, BEFORE).granted(ARBITER, 2, BEFORE).granted(SLAVE, 2, BEFORE);
+    node.granted(ARBITER, 2, reelectedAt(OLD));
+    assertThat(node.phase()).isInstanceOfAny(Phase.Standby.class, Phase.Candidate.class);
+    assertThat(node.passes(Duration.ofSeconds(3)).asked())
+        .extracting(TestNode.Asked::request)
+        .contains(new Request.PreVote(epoch(3)));
+  }
+
+  @ParameterizedTest(name = "the witness has a later revision: {0}")
+  @CsvSource({"true", "false"})
+  void s16APromotionEndsIfAWitnessShowsThatItsEpochHasBeenUsed(boolean later) {
+    TestNode node = TestNode.restarted(Fixtures.pair(MASTER), BEFORE).later(Duration.ofSeconds(3));
+    node.electedIn(2, ARBITER, BEFORE).recordedBy(MASTER);
+    ClusterState other = later ? reelectedAt(OLD) : BEFORE.succeededBy(epoch(2), MASTER, NOBODY);
+    node.refused(SLAVE, 2, other, Refusal.OUTDATED);
+    assertThat(node.phase()).isInstanceOf(Phase.Demoting.class);
+    assertThat(node.effects(Effect.Log.class)).singleElement().asString().contains("epoch 2");
   }
 
   @Test
@@ -115,8 +254,20 @@ class SnapshotPolicyTest {
 
     TestNode node = restarted(MASTER, BEFORE, NEW);
     Event starting = reports(SLAVE, Optional.empty());
-    assertThat(becomesCandidate(node, Duration.ofSeconds(9), starting)).isFalse();
+    assertThat(becomesCandidate(node, Duration.ofSeconds(59), starting)).isFalse();
     assertThat(becomesCandidate(node, Duration.ofSeconds(2), starting)).isTrue();
+  }
+
+  @Test
+  void s16AnInSyncStandbyHasOneLeaseToAnswerAfterTheFirstAnswerOfAnyMember() {
+    TestNode node = restarted(MASTER, BEFORE, NEW).passes(Duration.ofSeconds(20));
+    assertThat(node.on(arbiterKnows(BEFORE)).phase()).isInstanceOf(Phase.Standby.class);
+    assertThat(becomesCandidate(node, Duration.ofMillis(800))).isFalse();
+    assertThat(becomesCandidate(node, Duration.ofMillis(300))).isTrue();
+
+    ClusterState alone = BEFORE.withInSync(NOBODY);
+    TestNode lone = restarted(MASTER, alone, NEW).later(Duration.ofSeconds(20));
+    assertThat(lone.on(arbiterKnows(alone)).phase()).isInstanceOf(Phase.Candidate.class);
   }
 
   @Test
@@ -164,7 +315,10 @@ class SnapshotPolicyTest {
   @CsvSource({"true, false, false", "false, false, true", "true, true, true"})
   void s16AFailoverAfterARestartIsUnverified(boolean streamed, boolean voter, boolean unverified) {
     TestNode node =
-        restarted(SLAVE, BEFORE, OLD).snapshotCheckPassed(streamed).later(Duration.ofSeconds(3));
+        restarted(SLAVE, BEFORE, OLD)
+            .snapshotCheckPassed(streamed)
+            .on(arbiterKnows(BEFORE))
+            .later(Duration.ofSeconds(3));
     node.on(TICK).granted(SLAVE, 2, BEFORE).granted(ARBITER, 2, BEFORE).granted(SLAVE, 2, BEFORE);
     node.answered(
         ARBITER, new Answer.VoteGranted(epoch(2), Optional.of(BEFORE), Optional.empty(), voter));

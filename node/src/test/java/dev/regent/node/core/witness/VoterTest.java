@@ -219,6 +219,15 @@ class VoterTest {
   }
 
   @Test
+  void s16AVoteIsNotRepeatedOnceItsEpochHasAPrimary() {
+    WitnessFixture witness = witness();
+    assertGranted(witness.asks(SLAVE, vote(2)));
+    assertGranted(witness.asks(SLAVE, vote(2)));
+    witness.hasRecorded(clusterState(2, 1, SLAVE));
+    assertRefused(witness.asks(SLAVE, vote(2)), Refusal.PROMISED);
+  }
+
+  @Test
   void s2AResignationEndsTheWaitOfWhoHasJustStarted() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     witness.asks(MASTER, heartbeat(1));

@@ -85,6 +85,19 @@ class RetryingRequestTest {
   }
 
   @Test
+  void s16ALateAnswerToAnInquiryIsDelivered() {
+    ask(7, Set.of(MessagingFixture.SLAVE), new Request.Inquire());
+    Envelope old = stage.envelopes(1);
+    ask(8, Set.of(MessagingFixture.SLAVE), new Request.Inquire());
+    stage.envelopes(1);
+
+    Answer known =
+        new Answer.Known(true, true, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0);
+    stage.answer(old, MessagingFixture.SLAVE, known);
+    coordinator.expectMessage(new Event.Answered(7, MessagingFixture.SLAVE, known));
+  }
+
+  @Test
   void s1AnotherClustersAnswerIsNotCounted() {
     ask(7, ALL, QUESTION);
     Envelope envelope = stage.envelopes(3);

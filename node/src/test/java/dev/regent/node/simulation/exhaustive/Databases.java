@@ -251,7 +251,8 @@ final class Databases {
   private void make(int who, Wal wal) {
     int number = play.world().ledger().copies();
     play.ledger(Cluster.Ledger::copied);
-    Copy copy = new Copy(play.member(who), "%016x".formatted(number));
+    // The id zero is reserved for the primary's copy after the undo of a restore.
+    Copy copy = new Copy(play.member(who), "%016x".formatted(number + 1));
     Folder folder =
         new Folder(copy, Optional.empty(), false, wal, Optional.empty(), InSyncSet.EMPTY);
     play.host(who, play.host(who).folder(folder));

@@ -43,6 +43,8 @@ final class Questions {
   private void answered(Effect.Ask asked, MemberId from, Answer answer) {
     if (!isOld(asked)) {
       waiting.remove(from);
+    }
+    if (!isOld(asked) || answer instanceof Answer.Known) {
       node.tell(new Event.Answered(asked.round(), from, answer));
     }
   }

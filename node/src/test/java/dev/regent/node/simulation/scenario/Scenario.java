@@ -34,6 +34,8 @@ public enum Scenario {
   SNAPSHOT_AMONG_REACHABLE(ScenarioSettings.small(), SnapshotScenarios::amongReachable),
   SNAPSHOT_OF_STANDBY(ScenarioSettings.small(), SnapshotScenarios::standbyElected),
   SNAPSHOT_OF_VOTER(ScenarioSettings.small(), SnapshotScenarios::voterForgets),
+  SNAPSHOT_OF_EARLIER_EPOCH(ScenarioSettings.small(), SnapshotScenarios::ofAnEarlierEpoch),
+  SNAPSHOT_OF_ONE_STANDBY(ScenarioSettings.of(3, 2, 2), SnapshotScenarios::ofOneStandby),
   ANY_SNAPSHOTS(ScenarioSettings.small(), SnapshotScenarios::anything),
   ANY_SNAPSHOTS_AMONG_MANY(ScenarioSettings.large(), SnapshotScenarios::anything),
   DECLARED_OFF(ScenarioSettings.small(), SnapshotScenarios::declaredOffComeBack),
@@ -137,6 +139,11 @@ public enum Scenario {
         || this == ANY_SNAPSHOTS
         || this == ANY_SNAPSHOTS_AMONG_MANY
         || this == DECLARED_OFF;
+  }
+
+  /** Whether disks go back in time without a change of their copy id (S16). */
+  public boolean revertsDisks() {
+    return name().contains("SNAPSHOT");
   }
 
   /**

@@ -20,6 +20,9 @@ import java.util.Optional;
  * @param passed whether the directory is known to hold all WAL that this member ever confirmed. It
  *     is false after the node starts, until the member has been primary or has caught up with a
  *     primary
+ * @param restored whether this member is known to have gone back in time. It stays true after
+ *     missing WAL has been fetched, because another member may have still more
+ * @param contactAt when the first answer of any other member arrived before the check passed
  * @param reached the furthest position that the local WAL is known to have reached. In recovery it
  *     is always the end of a complete record
  * @param confirmed the position that {@code Effect.RecordConfirmed} stored when this member was
@@ -34,6 +37,8 @@ import java.util.Optional;
 @RecordBuilder
 public record SnapshotCheck(
     boolean passed,
+    boolean restored,
+    Optional<Moment> contactAt,
     Position reached,
     Position confirmed,
     Map<MemberId, Report> reports,
@@ -44,6 +49,8 @@ public record SnapshotCheck(
   static final SnapshotCheck NONE =
       new SnapshotCheck(
           false,
+          false,
+          Optional.empty(),
           Position.NONE,
           Position.NONE,
           Map.of(),
@@ -53,7 +60,7 @@ public record SnapshotCheck(
           0);
 
   /** A member counts as reachable for this long after its last answer. */
-  private static final Duration CONTACT = Duration.ofSeconds(2);
+  private static final Duration CONTACT = Duration.ofSeconds(5);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
@@ -78,7 +85,23 @@ public record SnapshotCheck(
   public SnapshotCheck withPassed(boolean next) {
     return next == passed
         ? this
-        : SnapshotCheckBuilder.from(this).passed(next).reports(Map.of()).build();
+        : SnapshotCheckBuilder.from(this)
+            .passed(next)
+            .restored(false)
+            .contactAt(Optional.empty())
+            .reports(Map.of())
+            .build();
+  }
+
+  public SnapshotCheck withRestored(boolean next) {
+    return next == restored ? this : SnapshotCheckBuilder.from(this).restored(next).build();
+  }
+
+  /** Notes that another member has answered. */
+  public SnapshotCheck contacted(Moment now) {
+    return contactAt.isPresent()
+        ? this
+        : SnapshotCheckBuilder.from(this).contactAt(Optional.of(now)).build();
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Resignation;
 import dev.regent.protocol.values.Voters;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -169,6 +170,9 @@ public record VoteRound(
       return this;
     }
     return switch (event.answer()) {
+      // A witness that runs Regent 0.3.0 repeats its vote even if the epoch has been used (S16).
+      case Answer.VoteGranted vote when !epoch.isAfter(lastUsedEpoch(vote)) ->
+          refused(event.from(), Refusal.PROMISED);
       case Answer.VoteGranted vote
           when vote.epoch().equals(epoch)
               && !context.facts().witnesses().isForeign(vote.clusterState()) -> {
@@ -176,15 +180,24 @@ public record VoteRound(
         votes.put(event.from(), vote);
         yield VoteRoundBuilder.from(this).granted(votes).build().next(context);
       }
-      case Answer.Refused no -> {
-        Map<MemberId, Refusal> noes = new HashMap<>(refusals);
-        noes.put(event.from(), no.reason());
-        yield VoteRoundBuilder.from(this).refusals(noes).build();
-      }
+      case Answer.Refused no -> refused(event.from(), no.reason());
       case Answer.WithRecord other -> this;
       case Answer.Confirmation other -> this;
       case Answer.ToOperator other -> this;
     };
+  }
+
+  private VoteRound refused(MemberId by, Refusal reason) {
+    Map<MemberId, Refusal> noes = new HashMap<>(refusals);
+    noes.put(by, reason);
+    return withRefusals(noes);
+  }
+
+  /** The highest epoch that has had a primary, according to this vote. */
+  static Epoch lastUsedEpoch(Answer.VoteGranted vote) {
+    return Epoch.max(
+        vote.clusterState().map(ClusterState::epoch).orElse(Epoch.NONE),
+        vote.resignation().map(Resignation::epoch).orElse(Epoch.NONE));
   }
 
   /**
