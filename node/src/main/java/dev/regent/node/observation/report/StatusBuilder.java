@@ -368,9 +368,13 @@ public final class StatusBuilder {
         : "waits for a standby to confirm";
   }
 
-  /** A member that was promoted by force no longer needs the clone that had failed before. */
+  /**
+   * A member that was promoted by force no longer needs the clone that had failed before. A failure
+   * to create the cluster's first database is still reported.
+   */
   private static RejoinAttempts rejoinAttempts(State state) {
-    return state.phase() instanceof Phase.Writable
+    return state.phase() instanceof Phase.Writable writable
+            && writable.clusterState().systemId().isPresent()
         ? RejoinAttempts.NONE
         : state.facts().data().rejoinAttempts();
   }
