@@ -221,7 +221,9 @@ public record Facts(
   private Facts learn(Answer answer, Moment now) {
     return switch (answer) {
       case Answer.VoteGranted a ->
-          with(witnesses.merge(VoteRound.lastUsedEpoch(a), a.clusterState(), a.resignation(), now));
+          with(
+              witnesses.merge(
+                  WitnessKnowledge.lastUsedEpoch(a), a.clusterState(), a.resignation(), now));
       case Answer.Refused a ->
           with(witnesses.merge(a.promise(), a.clusterState(), a.resignation(), now));
       case Answer.Known a ->

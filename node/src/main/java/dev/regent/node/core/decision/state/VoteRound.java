@@ -6,7 +6,6 @@ import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.Resignation;
 import dev.regent.protocol.values.Voters;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -171,7 +170,7 @@ public record VoteRound(
     }
     return switch (event.answer()) {
       // A witness that runs Regent 0.3.0 repeats its vote even if the epoch has been used (S16).
-      case Answer.VoteGranted vote when !epoch.isAfter(lastUsedEpoch(vote)) ->
+      case Answer.VoteGranted vote when !epoch.isAfter(WitnessKnowledge.lastUsedEpoch(vote)) ->
           refused(event.from(), Refusal.PROMISED);
       case Answer.VoteGranted vote
           when vote.epoch().equals(epoch)
@@ -191,13 +190,6 @@ public record VoteRound(
     Map<MemberId, Refusal> noes = new HashMap<>(refusals);
     noes.put(by, reason);
     return withRefusals(noes);
-  }
-
-  /** The highest epoch that has had a primary, according to this vote. */
-  static Epoch lastUsedEpoch(Answer.VoteGranted vote) {
-    return Epoch.max(
-        vote.clusterState().map(ClusterState::epoch).orElse(Epoch.NONE),
-        vote.resignation().map(Resignation::epoch).orElse(Epoch.NONE));
   }
 
   /**

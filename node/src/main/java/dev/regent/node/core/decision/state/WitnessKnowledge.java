@@ -1,5 +1,6 @@
 package dev.regent.node.core.decision.state;
 
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Resignation;
@@ -75,6 +76,13 @@ public record WitnessKnowledge(
    */
   public boolean isForeign(Optional<ClusterState> told) {
     return clusterState.isPresent() && told.filter(clusterState.get()::isForeignTo).isPresent();
+  }
+
+  /** The highest epoch that has had a primary, according to this vote. */
+  static Epoch lastUsedEpoch(Answer.VoteGranted vote) {
+    return Epoch.max(
+        vote.clusterState().map(ClusterState::epoch).orElse(Epoch.NONE),
+        vote.resignation().map(Resignation::epoch).orElse(Epoch.NONE));
   }
 
   public WitnessKnowledge witnessed(Epoch detachedUnder) {
