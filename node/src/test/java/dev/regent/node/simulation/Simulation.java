@@ -120,6 +120,7 @@ final class Simulation {
     long calm = scheduler.now();
     await("NotRedundantAgain", RECOVERY, world.setting()::isWhole);
     awaitRemoteMember();
+    awaitSinglePrimary();
     return new Result(
         scheduler.executed(),
         world.history().acknowledged(),
@@ -158,6 +159,17 @@ final class Simulation {
     while (world.setting().remote().isPresent() && !allFollow()) {
       if (scheduler.now() > until) {
         throw new Violation("RemoteMemberDoesNotFollow", "in force: %s".formatted(inForce()));
+      }
+      world.step();
+    }
+  }
+
+  /** A fault beyond the guarantees may create a second primary, which must then step down. */
+  private void awaitSinglePrimary() {
+    long until = scheduler.now() + 5 * Scheduler.SECOND;
+    while (world.members().stream().filter(it -> it.server().serves()).count() > 1) {
+      if (scheduler.now() > until) {
+        throw new Violation("SecondPrimaryStays", "in force: %s".formatted(inForce()));
       }
       world.step();
     }

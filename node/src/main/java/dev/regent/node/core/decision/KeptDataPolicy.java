@@ -77,7 +77,7 @@ final class KeptDataPolicy {
                                 .formatted(it.primary(), confirmed.lsn())));
   }
 
-  private static boolean isForced(List<PromotionRecord> history, int index) {
+  static boolean isForced(List<PromotionRecord> history, int index) {
     return index > 0
         && history.get(index).epoch().generation() != history.get(index - 1).epoch().generation();
   }
@@ -110,19 +110,26 @@ final class KeptDataPolicy {
   static Optional<String> reasonToKeepOwnPromotion(
       BegunPromotion begun, Position confirmed, MemberId me, List<PromotionRecord> history) {
     Epoch epoch = begun.epoch();
-    // A primary stores a confirmed position only after its promotion has been added to the history.
-    // A confirmed position on this timeline therefore proves that the promotion was in the history
-    // once, and that the witnesses have lost it.
-    boolean served = !confirmed.equals(Position.NONE) && confirmed.timeline() == begun.timeline();
-    boolean usedByAnother =
-        history.stream().anyMatch(it -> it.epoch().equals(epoch) && !it.primary().equals(me));
     int next = (int) history.stream().filter(it -> !it.epoch().isAfter(epoch)).count();
-    if (served || usedByAnother || (next < history.size() && isReelection(history, next))) {
+    if (isForgotten(begun, confirmed, me, history)
+        || (next < history.size() && isReelection(history, next))) {
       return Optional.of("the other members may have been restored from snapshots");
     }
     return history.stream().skip(next).anyMatch(it -> it.epoch().generation() != epoch.generation())
         ? Optional.of(FORCED)
         : Optional.empty();
+  }
+
+  /** Whether the witnesses once knew of this member's promotion, which their history now lacks. */
+  static boolean isForgotten(
+      BegunPromotion begun, Position confirmed, MemberId me, List<PromotionRecord> history) {
+    // A primary stores a confirmed position only after its promotion has been added to the history.
+    // A confirmed position on this timeline therefore proves that the promotion was in the history
+    // once, and that the witnesses have lost it.
+    boolean served = !confirmed.equals(Position.NONE) && confirmed.timeline() == begun.timeline();
+    return served
+        || history.stream()
+            .anyMatch(it -> it.epoch().equals(begun.epoch()) && !it.primary().equals(me));
   }
 
   /** The reason to keep data whose timeline is missing from the history. */

@@ -54,7 +54,8 @@ final class PromotionPolicy {
 
   static Phase begin(ClusterState first, DecisionContext context) {
     context.emit(new Effect.AdmitReaders(false)); // S9: readers are blocked before the promotion.
-    return Promoting.begin(ClusterStateUpdate.begin(first, context));
+    return Promoting.begin(
+        ClusterStateUpdate.begin(ReusedEpochPolicy.withOwnPromotion(first, context), context));
   }
 
   static Phase promoting(Promoting before, Event event, DecisionContext context) {

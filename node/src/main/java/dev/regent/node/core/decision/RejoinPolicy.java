@@ -40,10 +40,13 @@ final class RejoinPolicy {
    * @param excess how many bytes of local WAL follow the point of divergence; 0 if unknown
    * @param doubt why the directory may hold acknowledged commits that the primary lacks; empty if
    *     it is proven to hold none (S16)
+   * @param rival whether the primary may use the directory's timeline number for different WAL,
+   *     which PostgreSQL does not notice when it starts to stream
    */
-  record Mismatch(String reason, boolean rewindable, long excess, Optional<String> doubt) {
+  record Mismatch(
+      String reason, boolean rewindable, long excess, Optional<String> doubt, boolean rival) {
     static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
-      return Optional.of(new Mismatch(reason, false, 0, doubt));
+      return Optional.of(new Mismatch(reason, false, 0, doubt, false));
     }
 
     /**
@@ -72,13 +75,20 @@ final class RejoinPolicy {
     }
     if (hasUnknownPromotion(data, clusterState, me)) {
       BegunPromotion begun = data.directory().flatMap(Directory::promotion).orElseThrow();
-      return Mismatch.needingClone(
-          "the data here had a promotion that the cluster never recorded",
-          KeptDataPolicy.reasonToKeepOwnPromotion(begun, confirmed, me, history));
+      return Optional.of(
+          new Mismatch(
+              "the data here had a promotion that the cluster never recorded",
+              false,
+              0,
+              KeptDataPolicy.reasonToKeepOwnPromotion(begun, confirmed, me, history),
+              KeptDataPolicy.isForgotten(begun, confirmed, me, history)));
     }
-    Optional<Mismatch> another = divergedTimeline(data, clusterState);
+    Optional<String> another =
+        divergedTimeline(data, clusterState)
+            .or(() -> ReusedEpochPolicy.rivalTimeline(facts, clusterState));
     if (another.isPresent()) {
-      return another;
+      return Optional.of(
+          new Mismatch(another.get(), false, 0, Optional.of(KeptDataPolicy.RIVAL_TIMELINE), true));
     }
     Position end = data.position();
     if (isOfUnrecordedPromotion(end.timeline(), clusterState)) {
@@ -146,7 +156,8 @@ final class RejoinPolicy {
                 reason,
                 true,
                 excess,
-                KeptDataPolicy.reasonToKeepExtraWal(history, index, confirmed)));
+                KeptDataPolicy.reasonToKeepExtraWal(history, index, confirmed),
+                false));
       }
     }
     return Optional.empty();
@@ -204,7 +215,7 @@ final class RejoinPolicy {
    * cluster state. This is the only sign that a standby has followed a promotion that the witnesses
    * never recorded.
    */
-  private static Optional<Mismatch> divergedTimeline(Facts.Data data, ClusterState clusterState) {
+  private static Optional<String> divergedTimeline(Facts.Data data, ClusterState clusterState) {
     Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).timelineStarts();
     return clusterState.history().stream()
         .filter(r -> !past.getOrDefault(r.timeline(), r.switchLsn()).equals(r.switchLsn()))
@@ -215,9 +226,7 @@ final class RejoinPolicy {
                     .formatted(
                         promotion.timeline(),
                         past.get(promotion.timeline()),
-                        promotion.switchLsn()))
-        .flatMap(
-            reason -> Mismatch.needingClone(reason, Optional.of(KeptDataPolicy.RIVAL_TIMELINE)));
+                        promotion.switchLsn()));
   }
 
   /**

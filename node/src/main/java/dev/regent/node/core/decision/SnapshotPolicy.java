@@ -56,7 +56,8 @@ public final class SnapshotPolicy {
         context
             .facts()
             .snapshotCheck()
-            .learn(event, before.facts().data().source().map(Facts.Source::end), context.now());
+            .learn(event, before.facts().data().source().map(Facts.Source::end), context.now())
+            .withFollowed(ReusedEpochPolicy.followed(event, context.facts()));
     if (before.phase() instanceof Phase.Writable) {
       // The member has won its election, or an operator has accepted the loss.
       check = check.withRestored(false);

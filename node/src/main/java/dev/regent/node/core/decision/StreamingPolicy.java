@@ -86,7 +86,7 @@ final class StreamingPolicy {
    */
   private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
     if (!mismatch.rewindable()) {
-      return !inSync || mismatch.doubt().equals(Optional.of(KeptDataPolicy.RIVAL_TIMELINE));
+      return !inSync || mismatch.rival();
     }
     return mismatch.isReplayed(data) && !(inSync && data.receiving());
   }

@@ -107,14 +107,10 @@ final class SnapshotScenarios {
    */
   static void anything(ScenarioCluster cluster, Roles roles) {
     long until = cluster.millis(100, 5000);
-    // Slow connections are combined only with a single restored member. If a majority of the
-    // records
-    // is restored, they let two members use one epoch, which Regent does not always resolve.
-    boolean slow = cluster.scheduler().chance(0.4);
     List<Snapshot> snapshots = new ArrayList<>();
     for (Member member : cluster.members()) {
       Snapshot.take(member); // From now on each directory shows its timeline history.
-      if (slow ? member == roles.primary() : cluster.scheduler().chance(0.5)) {
+      if (cluster.scheduler().chance(0.5)) {
         cluster.after(
             cluster.scheduler().between(0, until - 1), () -> snapshots.add(Snapshot.take(member)));
       }
@@ -125,7 +121,7 @@ final class SnapshotScenarios {
           cluster.scheduler().between(0, until / 2),
           () -> cluster.down(victim, cluster.millis(10, 2000)));
     }
-    if (slow) { // The primary is re-elected.
+    if (cluster.scheduler().chance(0.4)) { // The primary is re-elected.
       cluster.after(
           cluster.scheduler().between(0, until / 2),
           () -> {
@@ -146,7 +142,7 @@ final class SnapshotScenarios {
           }
           for (Member member : cluster.members()) {
             cluster.after(cluster.millis(0, 3000), () -> cluster.boot(member));
-            if (slow && cluster.scheduler().chance(0.6)) {
+            if (cluster.scheduler().chance(0.4)) {
               cluster.isolate(member, cluster.millis(0, 6000));
             }
           }

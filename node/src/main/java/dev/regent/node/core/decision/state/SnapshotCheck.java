@@ -6,6 +6,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param retryAt the earliest time at which WAL is fetched or saved again
  * @param saved the end of the local WAL when it was last saved
  * @param newestTimeline the highest timeline that the last fetch of WAL found in any source
+ * @param followed the promotion that the local WAL is taken to descend from
  */
 @RecordBuilder
 public record SnapshotCheck(
@@ -45,7 +47,8 @@ public record SnapshotCheck(
     boolean busy,
     Optional<Moment> retryAt,
     Optional<Position> saved,
-    int newestTimeline) {
+    int newestTimeline,
+    Optional<PromotionRecord> followed) {
   static final SnapshotCheck NONE =
       new SnapshotCheck(
           false,
@@ -57,7 +60,8 @@ public record SnapshotCheck(
           false,
           Optional.empty(),
           Optional.empty(),
-          0);
+          0,
+          Optional.empty());
 
   /** A member counts as reachable for this long after its last answer. */
   private static final Duration CONTACT = Duration.ofSeconds(5);
@@ -95,6 +99,10 @@ public record SnapshotCheck(
 
   public SnapshotCheck withRestored(boolean next) {
     return next == restored ? this : SnapshotCheckBuilder.from(this).restored(next).build();
+  }
+
+  public SnapshotCheck withFollowed(Optional<PromotionRecord> next) {
+    return next.equals(followed) ? this : SnapshotCheckBuilder.from(this).followed(next).build();
   }
 
   /** Notes that another member has answered. */

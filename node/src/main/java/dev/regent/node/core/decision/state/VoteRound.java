@@ -95,7 +95,8 @@ public record VoteRound(
    * Starts or continues the primary's re-election if one is needed (S12). A witness that has
    * promised a higher epoch refuses this primary's heartbeats and revisions, even if no other
    * primary was elected. The primary therefore requests votes for a still higher epoch. It skips
-   * the pre-vote, and PostgreSQL keeps running.
+   * the pre-vote, and PostgreSQL keeps running. A witness that has recorded another primary for the
+   * same epoch refuses in the same way, so the same remedy applies (S16).
    *
    * @param before the votes collected so far; empty if no re-election has begun
    * @param own the newest cluster state that this primary wrote
@@ -106,6 +107,12 @@ public record VoteRound(
     if (before.isEmpty() && promise.isAfter(own.epoch())) {
       context.log("a witness has promised newer epoch %s: asking for re-election", promise);
       return Optional.of(promise(promise.next(), context));
+    }
+    if (before.isEmpty() && context.facts().witnesses().contested().equals(own.epoch())) {
+      context.warn(
+          "a witness has recorded another primary for epoch %s, as after a restore from a snapshot: asking for re-election",
+          own.epoch());
+      return Optional.of(reelection(context));
     }
     return before.map(
         votes -> {

@@ -3,6 +3,7 @@ package dev.regent.node.core.decision.state;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param heardUnder the epoch of that heartbeat
  * @param lease the lease that this heartbeat asked for
  * @param resignedAt when this member learned of the newest resignation
+ * @param contested the highest epoch for which two witnesses have named different primaries (S16)
  */
 @RecordBuilder
 public record WitnessKnowledge(
@@ -33,7 +35,8 @@ public record WitnessKnowledge(
     Moment heardAt,
     Epoch heardUnder,
     Duration lease,
-    Moment resignedAt) {
+    Moment resignedAt,
+    Epoch contested) {
 
   public static WitnessKnowledge none(Moment now) {
     return new WitnessKnowledge(
@@ -45,7 +48,8 @@ public record WitnessKnowledge(
         now,
         Epoch.NONE,
         Duration.ZERO,
-        now);
+        now,
+        Epoch.NONE);
   }
 
   public WitnessKnowledge merge(
@@ -67,7 +71,31 @@ public record WitnessKnowledge(
         .resignation(last)
         .heardAt(newEpoch ? now : heardAt) // A new primary has one lease for its first heartbeat.
         .resignedAt(last.equals(resignation) ? resignedAt : now)
+        .contested(
+            toldClusterState.filter(this::isRival).map(ClusterState::epoch).orElse(contested))
         .build();
+  }
+
+  /**
+   * Whether the reported state names another elected primary for the epoch of the known state. Only
+   * restored witness records allow that (S1). The states must share a promotion of their
+   * generation, because the first epoch of a cluster or of a generation begins without an election.
+   */
+  private boolean isRival(ClusterState told) {
+    return clusterState
+        .filter(known -> known.epoch().equals(told.epoch()))
+        .filter(known -> !known.primary().equals(told.primary()))
+        .filter(
+            known ->
+                known.history().stream()
+                    .filter(it -> it.epoch().generation() == told.epoch().generation())
+                    .map(PromotionRecord::asUnverified) // Regent 0.3.0 drops that flag.
+                    .anyMatch(
+                        it ->
+                            told.history().stream()
+                                .map(PromotionRecord::asUnverified)
+                                .anyMatch(it::equals)))
+        .isPresent();
   }
 
   /**
