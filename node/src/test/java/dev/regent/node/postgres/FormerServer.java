@@ -60,6 +60,16 @@ public final class FormerServer {
     return copy;
   }
 
+  /** Puts the stopped database on this timeline, as many promotions or restores would. */
+  public void moveToTimeline(int timeline) throws Exception {
+    String firstSegment = "%08X%016X".formatted(timeline, 5);
+    new Commands(member.settings.binaries())
+        .run(TIMEOUT, List.of("pg_resetwal", "-l", firstSegment, data.toString()));
+    Files.writeString(
+        data.resolve("pg_wal").resolve("%08X.history".formatted(timeline)),
+        "1\t0/5000000\tno recovery target specified\n");
+  }
+
   public void append(String file, String... lines) throws IOException {
     Files.write(data.resolve(file), List.of(lines), StandardOpenOption.APPEND);
   }

@@ -152,6 +152,23 @@ class AdoptionIT {
     }
   }
 
+  @Test
+  void databaseOnAHighTimelineIsAdopted() throws Exception {
+    try (TestMember one = TestMember.member("one", folder)) {
+      FormerServer former = FormerServer.make(one);
+      former.moveToTimeline(1809);
+      former.start().run("postgres", "create table sale as select generate_series(1, 1000)");
+      former.stop();
+
+      assertThat(marking(one, true).assess().obstacles()).isEmpty();
+      marking(one, true).mark();
+
+      assertThat(found(one).timeline()).isEqualTo(1810);
+      Connection owner = one.session("postgres", FormerServer.OWNER, "");
+      assertThat(FormerServer.text(owner, "select count(*) from sale")).isEqualTo("1000");
+    }
+  }
+
   /** The adoption is killed after an increasing number of SQL lines, and a new node repeats it. */
   @Test
   void interruptedAdoptionIsRepeated() throws Exception {
