@@ -45,7 +45,13 @@ final class BackupIT {
       cluster.startBeside(SERVICE, service);
     }
     cluster.execBeside(SERVICE, SERVICE, "", "pgbackrest", "stanza-create").orFail();
+    // The sample pgbackrest.conf prefers the standby, but must also work without one.
+    Member standby = cluster.primary().partner();
+    cluster.stop(standby);
     cluster.execBeside(SERVICE, SERVICE, "", "pgbackrest", "--type=full", "backup").orFail();
+    cluster.start(standby);
+    cluster.awaitRedundant();
+    cluster.execBeside(SERVICE, SERVICE, "", "pgbackrest", "--type=diff", "backup").orFail();
     assertThat(cluster.exec(PG_SLAVE, "regent", "backup", "list").output()).contains(" full ");
 
     ConfigurationFile.write(REMOTE_APPLY);
