@@ -66,6 +66,8 @@ public final class PromoteCommand extends ResultCommand {
   private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** The status shows a member that has just failed as reachable for less than this time. */
   private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(5);
 
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "The standby to promote.")
@@ -112,6 +114,10 @@ public final class PromoteCommand extends ResultCommand {
     NodeSettings settings = settingsIgnoringErrors();
     LocalNodeClient node = new LocalNodeClient(settings);
     Optional<ClusterStatus> before = node.status();
+    if (before.isPresent() && off == null) {
+      // The prompt must also name the members that failed just before this command began.
+      before = node.await(UNREACHABLE_TIMEOUT, PromoteCommand::isAlone).or(node::status);
+    }
     if (before.isEmpty()) {
       return nodeDoesNotAnswer(settings);
     }
@@ -130,7 +136,6 @@ public final class PromoteCommand extends ResultCommand {
       return ExitStatus.USAGE;
     }
     if (!confirmed.get().equals(silent)) {
-      // A member that has just failed still counts as reachable until it has missed a few requests.
       silent =
           node.await(UNREACHABLE_TIMEOUT, told -> silent(told).equals(confirmed.get()))
               .or(node::status)
@@ -255,6 +260,10 @@ public final class PromoteCommand extends ResultCommand {
   private boolean isPrimary(ClusterStatus status) {
     return status.recordedPrimary().equals(name)
         && status.member(name).filter(MemberRow::isPrimary).isPresent();
+  }
+
+  private static boolean isAlone(ClusterStatus status) {
+    return silent(status).size() == status.members().size() - 1;
   }
 
   private static Set<String> silent(ClusterStatus status) {

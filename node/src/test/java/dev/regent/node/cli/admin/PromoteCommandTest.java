@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -19,7 +23,7 @@ class PromoteCommandTest {
 
   @TempDir Path folder;
 
-  private boolean othersAnswer;
+  private BooleanSupplier othersAnswer = () -> false;
 
   /** Promotes p with these settings. The member then reports this state. */
   private TypedCommand promoting(String settings, String state, String... off) throws Exception {
@@ -40,7 +44,8 @@ class PromoteCommandTest {
                 {"member": "p", "reachable": true, "role": %s},
                 {"member": "s", "reachable": %2$s}, {"member": "a", "reachable": %2$s}]}
               """
-                  .formatted(orders.isEmpty() ? "\"standby\"" : state, othersAnswer));
+                  .formatted(
+                      orders.isEmpty() ? "\"standby\"" : state, othersAnswer.getAsBoolean()));
       List<String> words = new ArrayList<>(List.of("promote", "--accept-data-loss", "p"));
       words.addAll(List.of(off));
       return member.types(
@@ -52,7 +57,7 @@ class PromoteCommandTest {
   @Test
   @ResourceLock("System.in")
   void anEmptyListConfirmsThePromotionWhenAllMembersAnswer() throws Exception {
-    othersAnswer = true;
+    othersAnswer = () -> true;
     String promoted = "\"primary\", \"ready\": true";
     InputStream terminal = System.in;
     System.setIn(InputStream.nullInputStream());
@@ -65,6 +70,22 @@ class PromoteCommandTest {
     }
     assertThat(orders).isEmpty();
     assertThat(promoting("", promoted, "--off", "").status()).isZero();
+  }
+
+  @Test
+  @ResourceLock("System.in")
+  void thePromptNamesMembersThatTheStatusStillShowedAsReachable() throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    othersAnswer = () -> requests.incrementAndGet() <= 3;
+    InputStream terminal = System.in;
+    System.setIn(new ByteArrayInputStream("s a\n".getBytes(StandardCharsets.UTF_8)));
+    try {
+      TypedCommand run = promoting("", "\"primary\", \"ready\": true");
+      assertThat(run.out()).contains("These members do not answer: a, s");
+      assertThat(run.status()).isZero();
+    } finally {
+      System.setIn(terminal);
+    }
   }
 
   @Test
