@@ -55,12 +55,15 @@ public record NodeSettings(
    * The timeouts and intervals of the failover protocol.
    *
    * @param lease how long the primary may serve clients after an acknowledged heartbeat
+   * @param hold how long established sessions are held after the lease has expired; zero if they
+   *     are reset at once
    * @param downAfter how long a member may be unreachable before it is removed from the gossip ring
    * @param unresponsive how long PostgreSQL may fail to answer before it is killed
    */
   public record Timing(
       Duration heartbeatInterval,
       Duration lease,
+      Duration hold,
       Duration handover,
       Duration resignHold,
       Duration probeInterval,

@@ -142,6 +142,13 @@ public final class Section {
     return duration;
   }
 
+  /** Reads a duration for which zero turns a feature off. Zero needs no unit. */
+  public Duration durationOrZero(String key) {
+    String expected = "a duration such as 10s is expected, or 0";
+    Duration duration = read(key, Duration.ZERO, expected, it -> Units.duration(config, it));
+    return duration.isZero() ? duration : duration(key);
+  }
+
   /** Reads a list of strings, which may be empty. The predicate must accept every element. */
   public List<String> texts(String key, Predicate<String> accepted, String expected) {
     List<String> texts = read(key, List.of(), expected, config::getStringList);

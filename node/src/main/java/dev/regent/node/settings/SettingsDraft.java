@@ -241,6 +241,7 @@ final class SettingsDraft {
         new Timing(
             heartbeat,
             lease,
+            section.durationOrZero("hold"),
             section.duration("handover"),
             section.duration("resign-hold"),
             section.duration("probe-interval"),

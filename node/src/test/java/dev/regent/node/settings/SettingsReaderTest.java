@@ -64,6 +64,7 @@ class SettingsReaderTest {
                 new Timing(
                     Duration.ofMillis(250),
                     Duration.ofMillis(900),
+                    Duration.ofSeconds(10),
                     Duration.ofSeconds(20),
                     Duration.ofSeconds(60),
                     Duration.ofMillis(500),
@@ -117,7 +118,7 @@ class SettingsReaderTest {
               }
               timing {
                 heartbeat-interval = 15ms, lease = 160ms, handover = 17ms, resign-hold = 18ms
-                probe-interval = 19ms, down-after = 20ms
+                hold = 0, probe-interval = 19ms, down-after = 20ms
                 witness-gone-after = 210ms, unresponsive-after = 42ms
               }
               postgres {
@@ -145,6 +146,7 @@ class SettingsReaderTest {
             new Timing(
                 Duration.ofMillis(15),
                 Duration.ofMillis(160),
+                Duration.ZERO,
                 Duration.ofMillis(17),
                 Duration.ofMillis(18),
                 Duration.ofMillis(19),
