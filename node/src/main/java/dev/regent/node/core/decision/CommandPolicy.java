@@ -144,13 +144,14 @@ final class CommandPolicy {
     }
     Optional<MemberId> target = command.to().or(() -> SuccessorPolicy.target(primary, context));
     if (target.isEmpty()) {
+      boolean passing = SuccessorPolicy.isAnyCatchingUp(primary, context);
       return context
-          .decline(replyId, "no standby is in sync, so none can take over", false)
+          .decline(replyId, "no standby is in sync, so none can take over", passing)
           .to(phase);
     }
     Optional<String> objection = SuccessorPolicy.objection(target.get(), primary, context);
     if (objection.isPresent()) {
-      boolean passing = SuccessorPolicy.mayBeTemporary(target.get(), context);
+      boolean passing = SuccessorPolicy.mayBeTemporary(target.get(), primary, context);
       return context.decline(replyId, objection.get(), passing).to(phase);
     }
     String sentence =

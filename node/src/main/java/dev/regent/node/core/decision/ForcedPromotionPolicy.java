@@ -49,6 +49,9 @@ final class ForcedPromotionPolicy {
       boolean passing =
           isStarting(phase)
               || known
+                  .filter(last -> hasJustFailed(phase, last, command.off(), context))
+                  .isPresent()
+              || known
                   .filter(last -> hasLostMajority(phase, last, command.off(), context))
                   .isPresent();
       context.emit(new Effect.Reply(replyId, new Answer.Declined(hindrance.get(), passing)));
@@ -75,6 +78,14 @@ final class ForcedPromotionPolicy {
         new Effect.BlockUpstream(Optional.of(last.primary())));
     ClusterState mine = context.facts().systemId().map(last::withCurrentSystem).orElse(last);
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
+  }
+
+  /** Whether the operator says that the primary is off, although it was heard a moment ago. */
+  private static boolean hasJustFailed(
+      Phase phase, ClusterState last, Set<MemberId> off, DecisionContext context) {
+    return standby(phase).filter(it -> it.server() == ServerState.RUNNING).isPresent()
+        && off.contains(last.primary())
+        && context.facts().witnesses().hears(last, context.now());
   }
 
   private static boolean isStarting(Phase phase) {

@@ -59,7 +59,7 @@ final class UpgradePolicy {
             : SuccessorPolicy.objection(target.get(), phase, context);
     if (objection.isPresent()) {
       boolean passing =
-          target.filter(it -> SuccessorPolicy.mayBeTemporary(it, context)).isPresent();
+          target.filter(it -> SuccessorPolicy.mayBeTemporary(it, phase, context)).isPresent();
       return context.decline(replyId, objection.get(), passing).to(phase);
     }
     context.accept(

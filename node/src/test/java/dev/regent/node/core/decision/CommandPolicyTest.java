@@ -87,6 +87,18 @@ class CommandPolicyTest {
   }
 
   @Test
+  void aStandbyThatStreamsButIsNotInSyncYetIsWorthWaitingFor() {
+    TestNode node = TestNode.primary(Fixtures.pair(MASTER), clusterState(1, 4, MASTER, NOBODY));
+    node.on(new Event.Ticked(), new Event.ClientAccessChanged(true));
+    node.on(primarySees("0/7000000", streaming(SLAVES, "0/1000000"))).on(switchOver());
+    assertThat(node.effects(Effect.Reply.class))
+        .containsExactly(
+            new Effect.Reply(
+                REPLY_ID,
+                new Answer.Declined("no standby is in sync, so none can take over", true)));
+  }
+
+  @Test
   void thePrimaryItselfAndStrangersAndArbiters() {
     assertDeclined(primary(), MASTER, false, "pg-master is already the primary");
     String data = " is not a data member; those are [pg-master, pg-slave]";
@@ -113,8 +125,7 @@ class CommandPolicyTest {
   @Test
   void clientsWouldWaitForALaggard() {
     TestNode node = primary().on(primarySees("0/7000000", streaming(SLAVES, "0/6000000")));
-    assertDeclined(
-        node, SLAVE, false, "pg-slave lags by 16777216 bytes: clients would wait for it");
+    assertDeclined(node, SLAVE, true, "pg-slave lags by 16777216 bytes: clients would wait for it");
   }
 
   @Test

@@ -272,6 +272,7 @@ class ForcedPromotionPolicyTest {
             .on(Fixtures.heartbeat(MASTER, epoch(1)))
             .on(order(MASTER, ARBITER));
     assertDeclined(node, "pg-master was primary a moment ago");
+    assertThat(((Answer.Declined) answer(node)).passing()).as("the command repeats it").isTrue();
   }
 
   @Test

@@ -105,10 +105,23 @@ public final class SuccessorPolicy {
 
   /**
    * Whether the reason for rejecting this member as a successor may be temporary. Gossip notices a
-   * standby's return some seconds later than replication does.
+   * standby's return some seconds later than replication does, and a standby that streams usually
+   * catches up.
    */
-  public static boolean mayBeTemporary(MemberId target, DecisionContext context) {
-    return context.facts().lost().contains(target) || canTakeOverOnceCaughtUp(target, context);
+  public static boolean mayBeTemporary(MemberId target, Primary primary, DecisionContext context) {
+    return context.facts().lost().contains(target)
+        || canTakeOverOnceCaughtUp(target, context)
+        || isCatchingUp(target, primary, context);
+  }
+
+  /** Whether a standby may soon be in sync, although none is now. */
+  public static boolean isAnyCatchingUp(Primary primary, DecisionContext context) {
+    return context.rules().promotable().stream().anyMatch(it -> isCatchingUp(it, primary, context));
+  }
+
+  private static boolean isCatchingUp(MemberId member, Primary primary, DecisionContext context) {
+    return context.rules().promotable().contains(member)
+        && primary.replication().standbys().streaming(member).isPresent();
   }
 
   private static Optional<String> lag(MemberId target, long bytes, DecisionContext context) {
