@@ -100,8 +100,14 @@ final class AdministratorIT {
         (primary, standby) -> {
           long epoch = cluster.status().epoch();
           Instant begin = Instant.now();
+          String sender = cluster.ask(primary, "select pid from pg_stat_replication");
           LOCKED_OUT.forEach(act -> cluster.ask(primary, act));
           cluster.said(primary, begin, "the role replicator had been changed");
+          until(
+              cluster,
+              "the standby streams again",
+              "select count(*) = 1 from pg_stat_replication where state = 'streaming' and pid <> "
+                  + sender);
           assertThat(cluster.awaitRedundant().epoch()).isEqualTo(epoch);
 
           cluster.stop(primary);

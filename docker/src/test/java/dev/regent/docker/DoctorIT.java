@@ -98,7 +98,7 @@ final class DoctorIT {
 
   /** The doctor's messages for members or checks that answer late. */
   private static final List<String> SILENCES =
-      List.of("does not answer", "voters, including itself", "does not answer the doctor");
+      List.of("does not answer", "voters, including itself", "no result within");
 
   @Test
   void findsEachFaultAndNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {

@@ -98,6 +98,7 @@ final class FailoverIT {
     RunningWriter run = cluster.write().start();
 
     cluster.kill(standby);
+    cluster.await("the standby is dropped", now -> now.serves(old) && now.inSync().isEmpty());
     run.goesOn();
     cluster.kill(old);
     cluster.start(standby);

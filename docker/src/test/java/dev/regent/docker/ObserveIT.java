@@ -91,6 +91,7 @@ final class ObserveIT {
     try (HealthCheck before = HealthCheck.begin(old, "/primary");
         HealthCheck after = HealthCheck.begin(next, "/primary")) {
       cluster.network().isolate(old); // HAProxy and these checks still reach it.
+      cluster.await("the other takes over", now -> now.serves(next));
       run.goesOn();
       assertThat(code("GET", next, "/primary")).isEqualTo(200);
       assertThat(before.endedBefore(after)).as("one /primary at a time").isTrue();

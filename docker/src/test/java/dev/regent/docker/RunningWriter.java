@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** A running writer: the compose service, at a rate that two cores can sustain. */
@@ -100,6 +100,13 @@ final class RunningWriter {
     if (ended()) {
       throw new AssertionError(name + " ended too early:\n" + read(errors));
     }
+    // The latest progress line lacks some earlier rows, so counting starts at the next one.
+    long lines = progress().count();
+    plan.await()
+        .until(
+            name + " reports progress",
+            Cluster.TIMEOUT,
+            () -> progress().count() > lines || ended());
     long enough = acknowledged() + PROOF;
     plan.await()
         .until(
@@ -152,8 +159,14 @@ final class RunningWriter {
 
   /** Reads the number of acknowledged rows from the last progress line. */
   private long acknowledged() {
-    Matcher matcher = ACKNOWLEDGED.matcher(read(errors));
-    return matcher.results().mapToLong(found -> Long.parseLong(found.group(1))).max().orElse(0);
+    return progress().max().orElse(0);
+  }
+
+  private LongStream progress() {
+    return ACKNOWLEDGED
+        .matcher(read(errors))
+        .results()
+        .mapToLong(found -> Long.parseLong(found.group(1)));
   }
 
   private static String read(Path file) {

@@ -62,6 +62,7 @@ final class StartIT {
 
     Report report = run.finish().assertNothingLost();
     Output.measured("arbiter stopped: outage", report.outage(), Duration.ofSeconds(1));
+    cluster.await("the arbiter answers", now -> now.row(ARBITER).isPresent());
     assertThat(cluster.awaitRedundant().epoch()).isEqualTo(before.epoch());
   }
 
@@ -80,6 +81,7 @@ final class StartIT {
 
     cluster.said(
         ARBITER, begin, "this node crashed in its last run: OutOfMemory.*dev.regent.node.settings");
+    cluster.await("the arbiter answers", now -> now.row(ARBITER).isPresent());
     cluster.awaitRedundant();
   }
 

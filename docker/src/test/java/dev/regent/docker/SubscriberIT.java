@@ -129,6 +129,14 @@ final class SubscriberIT {
               "create table event (id int primary key, pad text)",
               "create subscription s connection 'host=%s user=postgres dbname=postgres' publication p"
                   .formatted(publisher.container())));
+      // PostgreSQL cannot resume the initial table synchronization on another server.
+      String synced = "select count(*) from pg_subscription_rel where srsubstate = 'r'";
+      cluster
+          .waiting()
+          .until(
+              "the table is synchronized",
+              Cluster.TIMEOUT,
+              () -> cluster.ask(old.partner(), synced).equals("1"));
 
       cluster.network().isolate(old);
       cluster.await("the other takes over", now -> now.serves(old.partner()));

@@ -73,6 +73,7 @@ final class TwoSitesIT {
       types(cluster, line);
       run.goesOn();
     }
+    cluster.await("a failover is possible", now -> now.inSync().contains(PG_SLAVE));
     cluster.kill(PG_MASTER); // The other site follows the member that takes over in this site.
     run.goesOn();
     cluster.start(PG_MASTER);

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,8 +53,8 @@ final class ArchivedCluster {
     return archived;
   }
 
-  void configure(String lines) throws IOException {
-    Files.writeString(cluster.configuration(), "\n" + lines + "\n", StandardOpenOption.APPEND);
+  void configure(String lines) {
+    trial.configure(lines);
   }
 
   /** Waits until the schedule has taken this many backups, and the newest one can be restored. */

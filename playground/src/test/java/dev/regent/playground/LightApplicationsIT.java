@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The applications that are cheap enough for CI. {@link AllApplicationsIT} has the others. */
-@OnPlayground(shared = true)
-@Order(1)
+@OnPlayground(shared = true, patient = true)
+@Order(0)
 final class LightApplicationsIT {
   @Test
   void djangoAndPgDumpSurviveASwitchoverAKillAndAPasswordChange(TestCluster trial)

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** With asynchronous commits, an old primary returns with rows that no other member has. */
-@OnPlayground(shared = true)
-@Order(1)
+@OnPlayground(shared = true, patient = true)
+@Order(0)
 final class RewindIT {
   private static final String SUMS =
       "select (select count(*) from regent_writes) || ' ' || (select count(*) from only_there)";

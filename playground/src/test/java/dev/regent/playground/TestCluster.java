@@ -11,7 +11,11 @@ import dev.regent.playground.load.Load;
 import dev.regent.playground.load.WriterResult;
 import dev.regent.playground.machine.Account;
 import dev.regent.playground.machine.PostgresBinaries;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -70,6 +74,9 @@ final class TestCluster implements AutoCloseable {
     StateFolder.Claim claim = state.create();
     Cluster cluster = Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder());
     TestCluster trial = new TestCluster(cluster, state, claim);
+    if (wanted.patient()) {
+      trial.configure("regent { timing.lease = 4s, replication.drop-after = 10s }");
+    }
     ClassArchive.offer(cluster);
     if (wanted.started()) {
       ClassArchive.start(cluster, trial::redundant);
@@ -79,6 +86,15 @@ final class TestCluster implements AutoCloseable {
 
   Cluster cluster() {
     return cluster;
+  }
+
+  /** Appends these lines to the configuration of all members. */
+  void configure(String lines) {
+    try {
+      Files.writeString(cluster.configuration(), "\n" + lines + "\n", StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Creates a member that has not been added to the cluster. Other tests do not expect it. */

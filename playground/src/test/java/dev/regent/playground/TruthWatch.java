@@ -48,8 +48,9 @@ final class TruthWatch {
 
   static TruthWatch of(Cluster cluster, Load load) {
     TruthWatch watch = new TruthWatch(cluster, load);
+    // At a fixed rate, the samples that a frozen member has delayed would be taken all at once.
     var unused =
-        watch.thread.scheduleAtFixedRate(watch::look, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        watch.thread.scheduleWithFixedDelay(watch::look, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     return watch;
   }
 
