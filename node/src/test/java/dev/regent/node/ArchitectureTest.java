@@ -24,6 +24,8 @@ import dev.regent.node.network.pekko.SharedTransport;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.catalog.Extensions;
+import dev.regent.node.postgres.directory.DataMove;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.SignalShell;
 import dev.regent.node.postgres.roles.Passwords;
@@ -68,6 +70,8 @@ class ArchitectureTest {
       JavaClass.Predicates.belongToAnyOf(
           JdbcPostgres.class, // The wiring creates this class.
           AdoptionRequest.class, // A command uses this while no node runs.
+          DataMove.class, // A command uses this, and the node completes an interrupted move.
+          Placement.class, // The node checks this at its start and in the doctor.
           Passwords.class, // A command uses this.
           Extensions.class, // The doctor lists the installed extensions.
           TriggerFile.class, // Operators request promotions through this file.

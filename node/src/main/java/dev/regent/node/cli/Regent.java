@@ -82,6 +82,7 @@ public final class Regent {
       }
     }
     commands.put("adopt", () -> new AdoptCommand(configuration));
+    commands.put("move-data", () -> new MoveDataCommand(configuration));
     commands.put("readdress", () -> new ReaddressCommand(configuration));
     commands.put("passwords", () -> new PasswordsCommand(configuration));
     commands.put("certificates", CertificatesCommand::new);

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,27 +122,46 @@ public final class Durable {
 
   /** Forces a directory tree to disk. Use it for files that were written without this class. */
   public static void syncTree(Path root) throws IOException {
-    List<Path> all;
-    try (Stream<Path> paths = Files.walk(root)) {
-      all = paths.toList();
-    }
-    for (Path each : all) {
+    for (Path each : contents(root)) {
       if (Files.isDirectory(each)) {
         LOCAL.force(each);
-      } else {
+      } else if (!Files.isSymbolicLink(each)) {
         try (FileChannel channel = FileChannel.open(each, StandardOpenOption.WRITE)) {
           channel.force(true);
         }
       }
     }
+    LOCAL.force(root);
     LOCAL.force(folderOf(root));
   }
 
   /** Returns the total size in bytes of all files in a directory tree. */
   public static long sizeOf(Path root) throws IOException {
-    try (Stream<Path> paths = Files.walk(root)) {
-      return paths.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
+    return contents(root).stream()
+        .map(Path::toFile)
+        .filter(File::isFile)
+        .mapToLong(File::length)
+        .sum();
+  }
+
+  /**
+   * Lists everything below a directory, with each directory before its entries. The root may be a
+   * symbolic link, as the data directory and {@code pg_wal} may be. Other links are not followed,
+   * and the root's {@code lost+found} is skipped.
+   */
+  public static List<Path> contents(Path root) throws IOException {
+    List<Path> top;
+    try (Stream<Path> entries = Files.list(root.toRealPath())) {
+      top = entries.filter(entry -> !entry.endsWith(Mounts.LOST_AND_FOUND)).toList();
     }
+    List<Path> all = new ArrayList<>();
+    for (Path entry : top) {
+      try (Stream<Path> paths = Files.walk(entry)) {
+        paths.forEach(all::add);
+      }
+    }
+    Collections.sort(all);
+    return all;
   }
 
   private static Path folderOf(Path file) {

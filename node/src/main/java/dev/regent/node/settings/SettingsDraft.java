@@ -1,6 +1,7 @@
 package dev.regent.node.settings;
 
 import com.typesafe.config.Config;
+import dev.regent.node.disk.DataLocation;
 import dev.regent.node.settings.NodeSettings.Fence;
 import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.node.settings.NodeSettings.Management;
@@ -268,7 +269,7 @@ final class SettingsDraft {
     PostgresSettings postgres =
         new PostgresSettings(
             section.path("binaries"),
-            section.path("data-directory"),
+            DataLocation.of(section.path("data-directory")),
             port,
             section.path("secrets"),
             section.path("trigger-file"),

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import dev.regent.node.disk.DataLocation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Every setting below {@code regent} as a string, by key. Regent uses this form to compare two
@@ -123,9 +125,13 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
     // The commands that Regent generates, such as restore_command, contain the path of a directory
     // next to the data directory. That path may differ between members, so replace it with a
     // placeholder before the members' settings are compared.
-    String besideData = value("postgres.data-directory") + ".";
+    String besideData =
+        Pattern.quote(value("postgres.data-directory"))
+            + "(/"
+            + DataLocation.SUBDIRECTORY
+            + ")?[.]";
     shared.replaceAll(
-        (key, text) -> key.endsWith("_command") ? text.replace(besideData, "DATA.") : text);
+        (key, text) -> key.endsWith("_command") ? text.replaceAll(besideData, "DATA.") : text);
     return shared;
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.node.wiring;
 
 import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.http.DoctorRoutes;
 import dev.regent.node.network.gossip.CurrentMembers;
@@ -13,6 +14,7 @@ import dev.regent.node.observation.doctor.check.CloneDiskSpace;
 import dev.regent.node.observation.doctor.check.CollationVersions;
 import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.doctor.check.Confirmations;
+import dev.regent.node.observation.doctor.check.DataDirectoryPlacement;
 import dev.regent.node.observation.doctor.check.DefaultMemory;
 import dev.regent.node.observation.doctor.check.DiskSpeed;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
@@ -40,10 +42,12 @@ import dev.regent.node.observation.history.History;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.catalog.Extensions;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,7 +74,8 @@ record DoctorWiring(
   }
 
   private Map<String, List<String>> extensions() throws IOException {
-    return Extensions.in(directory());
+    // A member that waits for its clone has no catalog to read.
+    return Files.exists(directory().resolve("PG_VERSION")) ? Extensions.in(directory()) : Map.of();
   }
 
   private Report blank(Optional<InstalledSoftware> installed) {
@@ -123,6 +128,7 @@ record DoctorWiring(
     data.ifPresent(
         side -> {
           Postgres postgres = side.postgres();
+          checks.add(new DataDirectoryPlacement(new Placement(directory())));
           checks.add(new FenceRules(side.fence()::lastBroken));
           checks.add(new Confirmations(this::confirmations, members));
           checks.add(new LeaseLapses(history::entries, Instant::now, settings.timing().lease()));
@@ -138,7 +144,7 @@ record DoctorWiring(
                       settings.postgres().backupOverdue(),
                       settings.postgres().dataDirectory()),
                   new WalDiskSpace(postgres::ask, directory().resolve("pg_wal")),
-                  new CloneDiskSpace(postgres::ask, directory().resolveSibling("")),
+                  new CloneDiskSpace(postgres::ask, DataLocation.parent(directory())),
                   new ReplicationLimits(postgres::ask),
                   new CollationVersions(postgres::ask),
                   new UnreadSlots(postgres::ask),
@@ -159,7 +165,7 @@ record DoctorWiring(
   /** Returns the witness directory and, on a data member, the parent of the data directory. */
   private List<Path> folders() {
     Path record = node.settings().witnessDirectory();
-    return data.isPresent() ? List.of(record, directory().resolveSibling("")) : List.of(record);
+    return data.isPresent() ? List.of(record, DataLocation.parent(directory())) : List.of(record);
   }
 
   private Path directory() {

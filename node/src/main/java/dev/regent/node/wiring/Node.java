@@ -11,6 +11,9 @@ import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.network.gossip.Membership;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.history.History;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.directory.DataMove;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
@@ -21,6 +24,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -172,6 +176,9 @@ public final class Node {
           "no usable certificates in %s: %s"
               .formatted(settings.tls().folder(), Failures.describeRootCause(e)));
     }
+    if (settings.me().role() == Role.DATA) {
+      checkDataDirectory(settings);
+    }
     Optional<LocalDatabase> data;
     try {
       data =
@@ -195,6 +202,22 @@ public final class Node {
     } catch (CompletionException e) {
       control.terminate();
       throw new StartException(exit.join().status(), exit.join().sentence());
+    }
+  }
+
+  /**
+   * Completes an interrupted {@code regent move-data}, and warns if the data directory could not be
+   * replaced. Such a member still starts, because it can serve until it needs a rewind or a clone.
+   */
+  private static void checkDataDirectory(NodeSettings settings) throws StartException {
+    Path data = settings.postgres().dataDirectory();
+    try {
+      new DataMove(data).recover();
+      new Placement(data)
+          .obstacle()
+          .ifPresent(it -> LOG.warn("{}: {}", it.finding().problem(), it.fix()));
+    } catch (IOException | PostgresException e) {
+      throw StartException.of(settings, Failures.describe(e));
     }
   }
 

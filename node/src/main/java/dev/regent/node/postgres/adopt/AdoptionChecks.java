@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.adopt;
 
 import dev.regent.node.disk.Ownership;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.directory.Tablespaces;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,21 +65,7 @@ final class AdoptionChecks {
    * directory by renaming it.
    */
   List<String> ofPlace() throws IOException {
-    Path parent = data.resolveSibling("");
-    boolean apart =
-        !Files.getAttribute(data, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
-    if (apart || Files.isSymbolicLink(data)) {
-      return List.of(
-          ("the directory is a mount point or a symbolic link, so a clone could not"
-                  + " replace it: mount %s instead, with the data directory inside it")
-              .formatted(parent));
-    }
-    return Files.isWritable(parent)
-        ? List.of()
-        : List.of(
-            ("this user cannot write to %s, where Regent creates clones: make the node's"
-                    + " user its owner")
-                .formatted(parent));
+    return new Placement(data).obstacle().map(Placement.Obstacle::sentence).stream().toList();
   }
 
   /** Returns notes about replication slots, a linked {@code pg_wal} and tablespaces. */

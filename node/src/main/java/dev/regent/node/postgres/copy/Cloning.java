@@ -8,6 +8,7 @@ import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.sql.Session;
@@ -44,6 +45,8 @@ public final class Cloning {
   private static final long WORTH_COMPARING = 256L << 20;
 
   private static final String CHECKPOINTED = "select timeline_id from pg_control_checkpoint()";
+  private static final String MAJOR_VERSION =
+      "select current_setting('server_version_num')::int / 10000";
   private static final String SIZE =
       "select coalesce(sum(pg_database_size(oid)), 0) from pg_database"
           + " where has_database_privilege(oid, 'connect')"
@@ -84,6 +87,7 @@ public final class Cloning {
    * @param wanted returns false once the clone is cancelled, possibly before a process has started
    */
   public DataDirectory.Present from(Upstream source, BooleanSupplier wanted) throws Exception {
+    new Placement(folder.data).require();
     Path side = folder.side.clone;
     Copy copy = CopyFile.fresh(me);
     // The clone uses a different application name than the finished standby will. An unfinished
@@ -93,6 +97,7 @@ public final class Cloning {
     long bytes;
     boolean resumes;
     try (Session session = sessions.forCloneChecks(source, name, TIMEOUT)) {
+      folder.requireBinaries(Integer.parseInt(session.text(MAJOR_VERSION)), source.member());
       resumes = !Tablespaces.any(session) && isWorthResuming();
       if (resumes) {
         folder.side.keepInterruptedClone();
@@ -154,7 +159,7 @@ public final class Cloning {
    */
   private void checkDiskSpace(long all, Upstream source, Tablespaces.Places tablespaces)
       throws IOException {
-    Path parent = folder.data.resolveSibling("");
+    Path parent = folder.side.data.resolveSibling("");
     Map<FileStore, Long> bytes = new HashMap<>(tablespaces.bytes());
     long missing = all - tablespaces.total() - sizeOf(folder.side.clone);
     bytes.merge(Files.getFileStore(parent), missing, Long::sum);
@@ -170,7 +175,7 @@ public final class Cloning {
                     each.getValue() >> 20,
                     each.getKey().name(),
                     free >> 20,
-                    folder.data,
+                    folder.side.data,
                     folder.side.rewind));
       }
     }

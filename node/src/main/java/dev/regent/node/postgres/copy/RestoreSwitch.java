@@ -6,6 +6,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.directory.RestoreFolder;
 import dev.regent.node.postgres.directory.RestoreMark;
 import dev.regent.node.postgres.inspection.Inspection;
@@ -39,6 +40,7 @@ public final class RestoreSwitch {
    */
   public void prepare(String systemId, String keptSystemId)
       throws IOException, InterruptedException {
+    new Placement(folder.data).require();
     wanted = systemId;
     var unused = inspect();
     new RestoreMark(restore.ready).set(keptSystemId);
@@ -70,7 +72,7 @@ public final class RestoreSwitch {
 
   /** Makes the restored database the first data directory of a new cluster. */
   public DataDirectory.Present found() throws IOException, InterruptedException {
-    Durable.rename(restore.ready, folder.data);
+    Durable.rename(restore.ready, folder.side.data);
     Durable.deleteTree(restore.root);
     return new Inspection(folder).present();
   }

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Commands;
@@ -86,6 +87,7 @@ public final class Rewinding {
     if (!commands.has(PROGRAM)) {
       throw new PostgresException("the PostgreSQL binaries do not include " + PROGRAM);
     }
+    new Placement(folder.data).require();
     Copy copy = CopyFile.fresh(me);
     String name = Sessions.APPLICATION_NAME + "_rewind_" + copy.id();
     long start = System.nanoTime();

@@ -5,11 +5,13 @@ import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.process.ServerVersion;
 import dev.regent.protocol.KnownVersions;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The data directory, the PostgreSQL binaries for it, and the workspace in which new data
@@ -65,6 +67,27 @@ public final class DataFolder {
               .formatted(directory, version, majorOf(installed), version));
     }
     return major;
+  }
+
+  /** Fails before a clone if no installed version of PostgreSQL could run the cloned database. */
+  public void requireBinaries(int major, MemberId source) throws IOException, InterruptedException {
+    if (versions.folder(major).isEmpty()) {
+      throw new PostgresException(
+          "%s has a database of PostgreSQL %d, but the binaries are version %d: install PostgreSQL %2$d on this member"
+              .formatted(source, major, binariesMajorVersion()));
+    }
+  }
+
+  /**
+   * Prepares a {@code pg_wal} that is a symbolic link for rewinds and clones. The server must be
+   * stopped. A directory that Regent does not manage is not changed.
+   */
+  public void prepareWal() throws IOException {
+    Optional<Copy> copy = copyFile().read();
+    if (copy.isPresent()) {
+      WalFolder.makeLinkAbsolute(side.data);
+      WalFolder.leaveRootOfDisk(side.data, copy.get());
+    }
   }
 
   /** Returns the major version of {@link #binariesVersion}. */

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.DataLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ public record DiskSpace(Path data) {
   public Optional<String> shortage() throws IOException {
     Path wal = data.resolve("pg_wal");
     Optional<String> there = Files.exists(wal) ? shortage(wal, usable(wal)) : Optional.empty();
-    Path folder = Files.exists(data) ? data : data.resolveSibling("");
+    Path folder = Files.exists(data) ? data : DataLocation.parent(data);
     return there.isPresent() ? there : shortage(folder, usable(folder));
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.values.Copy;
@@ -28,7 +29,11 @@ public final class RestoreFolder {
 
   private static final String CONFIRMED = "confirmed";
 
+  private final Path dataDirectory;
+
+  /** The target of the data directory, if that is a symbolic link. */
   private final Path data;
+
   private final Path founding;
 
   public final Path root;
@@ -46,8 +51,9 @@ public final class RestoreFolder {
   public final Path ready;
 
   /** Computes the paths for a data directory, without creating anything. */
-  public RestoreFolder(Path data) {
-    this.data = data;
+  public RestoreFolder(Path dataDirectory) {
+    this.dataDirectory = dataDirectory;
+    this.data = DataLocation.target(dataDirectory);
     this.root = data.resolveSibling(data.getFileName() + ".restore");
     this.work = root.resolve("work");
     this.tablespaces = new Tablespaces(root.resolve("tablespaces.list"));
@@ -56,8 +62,13 @@ public final class RestoreFolder {
   }
 
   public void create() throws IOException {
-    Files.createDirectories(data.resolveSibling(""));
-    OwnerOnly.makeFolder(root);
+    try {
+      Files.createDirectories(dataDirectory.resolveSibling(""));
+      OwnerOnly.makeFolder(root);
+    } catch (IOException e) {
+      new Placement(dataDirectory).require(); // This explains the usual causes.
+      throw e;
+    }
     Durable.syncFolder(data.resolveSibling(""));
   }
 
@@ -85,6 +96,7 @@ public final class RestoreFolder {
    * @return the new folders, by object identifier
    */
   public Map<String, Path> begin(Map<String, Path> locations, Copy copy) throws IOException {
+    new Placement(dataDirectory).require();
     OwnerOnly.makeFolder(work);
     return tablespaces.make(locations, copy);
   }

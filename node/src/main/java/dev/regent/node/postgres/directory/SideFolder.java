@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.values.Copy;
@@ -19,7 +20,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * directories.
  *
  * <p>The data directory is replaced only by renaming. A crash therefore leaves a complete old or
- * new copy, which {@link #restore} finds.
+ * new copy, which {@link #restore} finds. If the data directory is a symbolic link, the link stays
+ * as it is: its target is replaced, and both directories are next to that target.
  */
 public final class SideFolder {
   /** How long an interrupted clone is kept while the member has a usable data directory. */
@@ -28,7 +30,10 @@ public final class SideFolder {
   /** The free disk space in bytes below which an interrupted clone is not kept. */
   private static final long FREE_BESIDE_CLONE = 1L << 30;
 
-  private final Path data;
+  /** The directory that is replaced. It is never a symbolic link. */
+  public final Path data;
+
+  private final Placement placement;
   private final Path own;
 
   /** The folder for a new database. */
@@ -81,8 +86,9 @@ public final class SideFolder {
   public final Tablespaces tablespaces;
 
   /** Computes the paths for a data directory, without creating anything. */
-  public SideFolder(Path data) {
-    this.data = data;
+  public SideFolder(Path dataDirectory) {
+    this.data = DataLocation.target(dataDirectory);
+    this.placement = new Placement(dataDirectory);
     this.own = data.resolveSibling(data.getFileName() + ".regent");
     this.initdb = own.resolve("initdb");
     this.clone = own.resolve("clone");
@@ -106,6 +112,7 @@ public final class SideFolder {
 
   /** Deletes the remains of an earlier {@code initdb}. */
   public void clearInitdb() throws IOException {
+    placement.require();
     createOwnFolder();
     Durable.deleteTree(initdb);
   }
@@ -145,6 +152,7 @@ public final class SideFolder {
 
   /** Deletes the remains of an earlier upgrade. */
   public void clearUpgrade() throws IOException {
+    placement.require();
     createOwnFolder();
     Tablespaces.deleteWithCopy(upgrade, data);
   }

@@ -1,6 +1,8 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Mounts;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
@@ -36,11 +38,69 @@ public final class WalFolder {
     for (Path copy : copies) {
       Optional<Path> there = target(copy);
       if (there.isPresent()) {
-        Path place = isOwn(there.get()) ? there.get().resolveSibling("") : there.get();
-        return Optional.of(place.resolve(OWN + clone.id()));
+        return Optional.of(place(there.get()).resolve(OWN + clone.id()));
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the directory that the operator chose for WAL, without a clone's subfolder. */
+  static Path place(Path folder) {
+    return isOwn(folder) ? folder.resolveSibling("") : folder;
+  }
+
+  /** Rewrites a relative link, which would break when its data directory is renamed. */
+  static void makeLinkAbsolute(Path copy) throws IOException {
+    Path link = copy.resolve(LINK);
+    if (Files.isSymbolicLink(link) && !Files.readSymbolicLink(link).isAbsolute()) {
+      relink(copy, DataLocation.target(link));
+    }
+  }
+
+  /**
+   * Moves WAL from the root of a disk into a subfolder, because {@code pg_rewind} fails on a {@code
+   * lost+found} in the WAL folder of either server. The files get hard links in the subfolder
+   * before {@code pg_wal} points there, so the WAL is complete after a crash at any step.
+   */
+  static void leaveRootOfDisk(Path copy, Copy id) throws IOException {
+    Optional<Path> linked = target(copy).filter(it -> !isOwn(it));
+    if (linked.isEmpty() || !Files.exists(linked.get().resolve(Mounts.LOST_AND_FOUND))) {
+      return;
+    }
+    Path root = linked.get().toRealPath();
+    Path folder = root.resolve(OWN + id.id() + ".wal");
+    Durable.deleteTree(folder);
+    OwnerOnly.makeFolder(folder);
+    List<Path> contents = contents(root);
+    for (Path entry : contents) {
+      Path moved = folder.resolve(entry.toFile().getName());
+      if (Files.isDirectory(entry)) {
+        OwnerOnly.makeFolder(moved);
+        for (Path file : Durable.contents(entry)) {
+          Files.createLink(folder.resolve(root.relativize(file)), file);
+        }
+      } else {
+        Files.createLink(moved, entry);
+      }
+    }
+    Durable.syncTree(folder);
+    relink(copy, folder);
+    for (Path entry : contents) {
+      Durable.deleteTree(entry);
+    }
+  }
+
+  private static void relink(Path copy, Path folder) throws IOException {
+    Path next = copy.resolve(LINK + ".tmp");
+    Files.deleteIfExists(next);
+    Files.createSymbolicLink(next, folder);
+    Durable.rename(next, copy.resolve(LINK));
+  }
+
+  private static List<Path> contents(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> CONTENTS.matcher(file.toFile().getName()).matches()).toList();
+    }
   }
 
   /**
@@ -65,12 +125,7 @@ public final class WalFolder {
     if (isOwn(there.get())) {
       Durable.deleteTree(there.get());
     } else if (Files.isDirectory(there.get())) {
-      List<Path> contents;
-      try (Stream<Path> files = Files.list(there.get())) {
-        contents =
-            files.filter(file -> CONTENTS.matcher(file.toFile().getName()).matches()).toList();
-      }
-      for (Path each : contents) {
+      for (Path each : contents(there.get())) {
         Durable.deleteTree(each);
       }
     }

@@ -33,6 +33,7 @@ public final class StartupCleanup {
       Processes.end(side);
     }
     folder.side.restore();
+    folder.prepareWal();
     folder.copyFile().settle(CopyFile.boot());
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.directory.DataMove;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
@@ -17,6 +18,7 @@ import dev.regent.protocol.values.Position;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,6 +26,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -99,6 +102,43 @@ class RewindIT {
       assertSame(one, two);
       Position end = one.ask("stop", one.postgres.stop()).orElseThrow();
       assertThat(end.timeline()).isEqualTo(3);
+    }
+  }
+
+  /** The data directory is a link, and the WAL is at the root of another disk. */
+  @Test
+  void linkedDataAndWalStayOnTheirDisksThroughARewindAndAClone() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder)) {
+      Path data = one.settings.dataDirectory();
+      Path disk = Files.createDirectory(data.resolveSibling("disk")).toRealPath();
+      Path walDisk = disk.resolveSibling("wal");
+      one.ask("stop", one.postgres.stop());
+      new DataMove(data).to(disk, line -> {});
+      Files.move(data.resolve("pg_wal"), walDisk);
+      Files.createSymbolicLink(data.resolve("pg_wal"), Path.of("../../wal"));
+      Path unreadable = Files.createDirectory(walDisk.resolve("lost+found"));
+      Files.setPosixFilePermissions(unreadable, Set.of());
+      one.postgres = one.reborn();
+      one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(1)));
+      one.postgres.admitInside(true);
+
+      diverge(one, two.asStandbyOf(one));
+      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      assertSame(one, two);
+      one.ask("stop", one.postgres.stop());
+
+      Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("r-x------"));
+      assertThatThrownBy(() -> one.ask("clone", one.postgres.cloneFrom(two.upstream())))
+          .hasMessageContaining("cannot write to %s, where Regent creates clones", disk);
+      Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("rwx------"));
+      one.asStandbyOf(two);
+
+      assertThat(Files.readSymbolicLink(data)).isEqualTo(disk.resolve("pgdata"));
+      assertThat(disk.toFile().list()).containsExactly("pgdata");
+      assertThat(data.resolve("pg_wal").toRealPath()).hasParentRaw(walDisk);
+      assertThat(walDisk.toFile().list()).hasSize(2);
     }
   }
 

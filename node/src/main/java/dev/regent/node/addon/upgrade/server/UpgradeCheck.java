@@ -1,5 +1,7 @@
 package dev.regent.node.addon.upgrade.server;
 
+import dev.regent.node.disk.DataLocation;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.process.ServerVersion;
@@ -211,7 +213,15 @@ public final class UpgradeCheck {
   private List<Finding> diskSpace(RunningServer server, Path data, int major) throws Exception {
     long needed = server.standby() ? Long.parseLong(ask(session -> session.text(SIZE))) : 0;
     long all = needed + INITIAL_WAL + CATALOGS * server.databases();
-    Path beside = data.resolveSibling("");
+    Optional<Placement.Obstacle> obstacle = new Placement(data).obstacle();
+    if (obstacle.isPresent()) {
+      return List.of(
+          UpgradeFindings.obstacle(
+              ProblemCode.DATA_DIRECTORY_NOT_REPLACEABLE,
+              obstacle.get().problem(),
+              obstacle.get().fix()));
+    }
+    Path beside = DataLocation.parent(data);
     long free = Files.getFileStore(beside).getUsableSpace();
     return free >= all
         ? List.of()

@@ -154,6 +154,8 @@ class MajorUpgradeIT {
       Files.delete(disk);
       Files.move(data.resolve("pg_wal"), disk);
       Files.createSymbolicLink(data.resolve("pg_wal"), disk);
+      Files.createSymbolicLink(data, Files.move(data, folder.resolve("linked")));
+      one.postgres = one.reborn();
       one.ask("start", one.postgres.start());
       one.ask("promote", one.postgres.promote(new Epoch(2)));
       try (Session session = one.superuser()) {
@@ -173,6 +175,7 @@ class MajorUpgradeIT {
       assertThat(text(one, "select n from t")).isEqualTo("7");
       assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> files(disk).size() == 1))
           .isTrue();
+      assertThat(Files.readSymbolicLink(data)).isEqualTo(folder.resolve("linked"));
       assertThat(files(disk)).as("the old WAL is gone").containsExactly(wal(data));
       assertThat(files(space)).singleElement().asString().contains("PG_" + NEXT);
     }

@@ -1,0 +1,77 @@
+package dev.regent.node.postgres.directory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The directories to which the systemd unit lets the node write. A command runs outside the unit,
+ * so it can write to directories that are read-only for the node.
+ *
+ * @param properties the output of {@code systemctl show}; empty if there is no unit
+ */
+public record UnitSandbox(String properties) {
+  private static final int TIMEOUT_SECONDS = 10;
+
+  /** Asks systemd. Without systemd, or without an answer, no directory counts as read-only. */
+  public static UnitSandbox ofThisMachine() throws InterruptedException {
+    if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
+      return new UnitSandbox("");
+    }
+    try {
+      Process systemctl =
+          new ProcessBuilder(
+                  "systemctl",
+                  "show",
+                  "--property=ProtectSystem,ReadWritePaths,StateDirectory",
+                  "regent.service")
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      if (!systemctl.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        systemctl.destroyForcibly();
+        return new UnitSandbox("");
+      }
+      // The process has exited, so its output is limited to the size of a pipe.
+      return new UnitSandbox(
+          new String(systemctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      return new UnitSandbox("");
+    }
+  }
+
+  /** Whether the node may write to the directory, which must not contain symbolic links. */
+  boolean allowsWrites(Path directory) {
+    return !values("ProtectSystem").contains("strict")
+        || Stream.concat(
+                values("ReadWritePaths").stream().map(path -> path.replaceFirst("^[-+]+", "")),
+                values("StateDirectory").stream().map(name -> "/var/lib/" + name))
+            .map(path -> resolved(Path.of(path)))
+            .anyMatch(directory::startsWith);
+  }
+
+  private static Path resolved(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException e) {
+      return path;
+    }
+  }
+
+  private List<String> values(String property) {
+    return properties
+        .lines()
+        .filter(line -> line.startsWith(property + "="))
+        .flatMap(line -> Stream.of(line.substring(property.length() + 1).split(" ", -1)))
+        .filter(value -> !value.isEmpty())
+        .toList();
+  }
+
+  /** Tells the operator how to make a directory writable for the node. */
+  static String fix(Path directory) {
+    return "run systemctl edit regent and add the lines [Service] and ReadWritePaths=" + directory;
+  }
+}
