@@ -97,6 +97,12 @@ public interface Fence {
    */
   default void onCut(Runnable listener) {}
 
+  /**
+   * Uses a reloaded {@code timing.lease} and {@code timing.hold} from the next renewal on. Any
+   * thread may call this at any time.
+   */
+  default void setTiming(Duration lease, Duration hold) {}
+
   /** Describes the fence for the status. */
   Description describe();
 

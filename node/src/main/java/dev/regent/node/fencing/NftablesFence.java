@@ -45,7 +45,7 @@ public final class NftablesFence implements Fence {
   private final Firewall nft;
   private final LongSupplier clock;
   private final Ruleset rules;
-  private final Duration lease;
+  private volatile Duration lease;
   private final SerialCalls calls = new SerialCalls();
 
   private volatile List<Peer> peers;
@@ -185,6 +185,11 @@ public final class NftablesFence implements Fence {
   @Override
   public void onCut(Runnable listener) {
     onCut = listener;
+  }
+
+  @Override
+  public void setTiming(Duration lease, Duration hold) {
+    this.lease = lease;
   }
 
   @Override

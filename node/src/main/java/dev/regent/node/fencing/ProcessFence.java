@@ -31,8 +31,8 @@ public final class ProcessFence implements Fence {
 
   private final FencedServer server;
   private final Guard.Starter guards;
-  private final Duration lease;
-  private final Duration margin;
+  private volatile Duration lease;
+  private volatile Duration margin;
   private final LeaseClock time;
   private final SerialCalls calls = new SerialCalls();
   private final Object prolonging = new Object();
@@ -56,9 +56,19 @@ public final class ProcessFence implements Fence {
     this.server = server;
     this.guards = guards;
     this.lease = lease;
-    Duration share = lease.multipliedBy(2).dividedBy(5);
-    this.margin = share.compareTo(MARGIN) < 0 ? share : MARGIN;
+    this.margin = marginOf(lease);
     this.time = time;
+  }
+
+  private static Duration marginOf(Duration lease) {
+    Duration share = lease.multipliedBy(2).dividedBy(5);
+    return share.compareTo(MARGIN) < 0 ? share : MARGIN;
+  }
+
+  @Override
+  public void setTiming(Duration lease, Duration hold) {
+    this.lease = lease;
+    this.margin = marginOf(lease);
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
@@ -28,11 +29,12 @@ public final class StatusRoutes {
    */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
-  private final NodeSettings settings;
+  private final Supplier<NodeSettings> settings;
   private final CurrentMembers currentMembers;
   private final StatusSource source;
 
-  public StatusRoutes(NodeSettings settings, CurrentMembers currentMembers, StatusSource source) {
+  public StatusRoutes(
+      Supplier<NodeSettings> settings, CurrentMembers currentMembers, StatusSource source) {
     this.settings = settings;
     this.currentMembers = currentMembers;
     this.source = source;
@@ -56,7 +58,7 @@ public final class StatusRoutes {
   public CompletionStage<ClusterStatus> document() {
     return source
         .all()
-        .thenApply(answers -> StatusDocument.of(settings, currentMembers, answers))
+        .thenApply(answers -> StatusDocument.of(settings.get(), currentMembers, answers))
         .toCompletableFuture()
         .orTimeout(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -167,7 +167,8 @@ final class PostgresComponents {
         new Conninfo(
             secrets,
             settings.tls(),
-            () -> configuration.settings().clients().certificate().isPresent());
+            () -> configuration.settings().clients().certificate().isPresent(),
+            () -> configuration.settings().timeouts());
     versions = new InstalledVersions(settings.binaries(), data);
     commands = versions.commands();
     folder = new DataFolder(me, data, versions);

@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param maxStandbyDelay how long replay on a standby waits for a conflicting query
  */
-record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
+record ImpliedSettings(Duration maxStandbyDelay) {
   /** The longest value that PostgreSQL accepts for {@code max_standby_streaming_delay}. */
   static final Duration LONGEST_STANDBY_DELAY = Duration.ofDays(24);
 
@@ -20,12 +20,6 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
    * {@code remote_apply} with {@code on}, so that commits do not wait for replay on the standbys.
    */
   private static final Duration SHORT_STANDBY_DELAY = Duration.ofSeconds(1);
-
-  /** The default number of keepalive probes, which are sent once per second. */
-  private static final int KEEPALIVE_PROBES = 3;
-
-  /** The highest number of keepalive probes that Linux accepts. */
-  private static final int MAX_KEEPALIVE_PROBES = 127;
 
   /**
    * Returns the {@code synchronous_commit} level to use: {@code on} instead of {@code remote_apply}
@@ -49,12 +43,6 @@ record ImpliedSettings(Duration maxStandbyDelay, Duration lease) {
       // With hot_standby_feedback, vacuum on the primary keeps the rows that queries on the standby
       // need.
       all.put("hot_standby_feedback", "on");
-    }
-    if (lease.toSeconds() > KEEPALIVE_PROBES) {
-      // Allow one keepalive probe per second of the lease. A network interruption that is too short
-      // to end the lease then does not end the clients' sessions either.
-      all.put(
-          "tcp_keepalives_count", Long.toString(Math.min(lease.toSeconds(), MAX_KEEPALIVE_PROBES)));
     }
     own.keySet().forEach(name -> all.remove(name.toLowerCase(Locale.ROOT)));
     all.putAll(own);

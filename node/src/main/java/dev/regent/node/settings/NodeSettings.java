@@ -69,7 +69,27 @@ public record NodeSettings(
       Duration probeInterval,
       Duration downAfter,
       Duration witnessGone,
-      Duration unresponsive) {}
+      Duration unresponsive) {
+
+    /** Takes the values that {@code regent reload} can change from {@code next}. */
+    public Timing reloaded(Timing next) {
+      return new Timing(
+          next.heartbeatInterval,
+          next.lease,
+          next.hold,
+          handover,
+          resignHold,
+          probeInterval,
+          downAfter,
+          witnessGone,
+          unresponsive);
+    }
+
+    /** Returns the network timeouts that follow from the lease and the hold time. */
+    public ConnectionTimeouts connections() {
+      return new ConnectionTimeouts(lease, hold);
+    }
+  }
 
   /**
    * Settings of the fence.
@@ -124,6 +144,21 @@ public record NodeSettings(
       /** Reading needs the operator's token or certificate. */
       TOKEN
     }
+  }
+
+  public NodeSettings withTiming(Timing next) {
+    return new NodeSettings(
+        cluster,
+        members,
+        me,
+        replication,
+        next,
+        postgres,
+        witnessDirectory,
+        fence,
+        management,
+        tls,
+        hooks);
   }
 
   /** Returns the hash that marks messages as belonging to this cluster. */

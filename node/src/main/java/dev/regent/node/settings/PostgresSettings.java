@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  * @param remote how this server follows a primary in another site
  * @param own the operator's PostgreSQL settings, which come last in the generated file
  * @param tls the encryption of connections between the members' servers
+ * @param timeouts the keepalives of client sessions, and the timeouts of replication
  */
 @RecordBuilder
 public record PostgresSettings(
@@ -47,7 +48,8 @@ public record PostgresSettings(
     Clients clients,
     Remote remote,
     Map<String, String> own,
-    Tls tls) {
+    Tls tls,
+    ConnectionTimeouts timeouts) {
   /**
    * Removes settings that Regent overrides, and converts names to lower case as PostgreSQL does.
    */

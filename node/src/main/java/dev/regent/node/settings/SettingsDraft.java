@@ -102,13 +102,14 @@ final class SettingsDraft {
             postgres,
             me.postgresPort(),
             synchronousCommit,
-            new ImpliedSettings(maxStandbyDelay, timing.lease()),
+            new ImpliedSettings(maxStandbyDelay),
             probeDeadline,
             fence,
             new PostgresSettings.Remote(
                 delays.getOrDefault(me.name().name(), PostgresSettings.Remote.NONE.delay()),
                 upstreams.getOrDefault(me.name().name(), PostgresSettings.Remote.NONE.upstream())),
-            tls);
+            tls,
+            timing.connections());
     Defaults.keys().forEach(regent::has); // Each add-on validates its own block.
     regent.rejectUnknownKeys();
     settings =
@@ -265,7 +266,8 @@ final class SettingsDraft {
       Duration probeDeadline,
       Fence fence,
       PostgresSettings.Remote remote,
-      Tls tls) {
+      Tls tls,
+      ConnectionTimeouts timeouts) {
     PostgresSettings postgres =
         new PostgresSettings(
             section.path("binaries"),
@@ -285,7 +287,8 @@ final class SettingsDraft {
             clients(section),
             remote,
             implied.addedTo(own(section.texts("settings"))),
-            tls);
+            tls,
+            timeouts);
     section.rejectUnknownKeys();
     return postgres;
   }

@@ -59,7 +59,7 @@ final class DecisionObservers implements Coordinator.Observer {
     this.others = new AsyncObserver(this::tell, soon, late);
     this.systemd = services.systemd();
     this.state = new CurrentState(rules);
-    this.tally = new Tally(settings.timing().lease());
+    this.tally = new Tally();
     this.history = new History(settings.me().name(), settings.witnessDirectory());
     this.changes = new ChangeRecorder(rules);
     Hooks.follow(history, settings.hooks());

@@ -178,6 +178,7 @@ final class Guardian {
                 node,
                 data.map(LocalDatabase::postgres),
                 addOns::isReloadable,
+                next -> setTiming(next, coordinator, heartbeat),
                 events,
                 scatterGather,
                 status,
@@ -190,7 +191,11 @@ final class Guardian {
         new RingWiring(currentMembers, scatterGather, witness, events, status, pages, liveness);
     HttpWiring http =
         new HttpWiring(
-            node, data, observers, new StatusRoutes(settings, currentMembers, ring), addOns);
+            node,
+            data,
+            observers,
+            new StatusRoutes(node::settingsWithCurrentTiming, currentMembers, ring),
+            addOns);
     http.open(context.getSystem(), ring, pages);
     context.spawn(
         RequestRouter.create(
@@ -254,6 +259,20 @@ final class Guardian {
                 .execute(instruction);
       }
     };
+  }
+
+  /**
+   * Applies a reloaded timing. The order does not matter for safety, because each heartbeat carries
+   * the duration of its own lease (S10).
+   */
+  private void setTiming(
+      Timing next,
+      ActorRef<Coordinator.Command> coordinator,
+      ActorRef<Heartbeat.Command> heartbeat) {
+    node.timing().set(next);
+    data.ifPresent(it -> it.fence().setTiming(next.lease(), next.hold()));
+    heartbeat.tell(new Heartbeat.SetTiming(next.heartbeatInterval(), next.lease()));
+    coordinator.tell(new Coordinator.SetTiming(rules(settings.withTiming(next)).timing()));
   }
 
   private void setMembers(MemberList memberList) {

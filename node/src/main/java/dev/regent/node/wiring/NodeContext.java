@@ -12,19 +12,32 @@ import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The objects that all parts of a node share. */
+/**
+ * The objects that all parts of a node share.
+ *
+ * @param settings the settings at startup
+ * @param timing the current timing, including changes by {@code regent reload}
+ */
 record NodeContext(
     NodeSettings settings,
     SettingsInForce inForce,
+    AtomicReference<NodeSettings.Timing> timing,
     CurrentMembers currentMembers,
     ActorSystems systems,
     Optional<CredentialsFolder> credentials,
     ProcessServices services) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
+
+  /** Returns the settings at startup with the current timing. */
+  NodeSettings settingsWithCurrentTiming() {
+    return settings.withTiming(Objects.requireNonNull(timing.get()));
+  }
 
   /** Reads the certificates. Blocks. Throws if they cannot be used. */
   static NodeContext of(NodeSettings settings, WrittenSettings written, ProcessServices services)
@@ -40,6 +53,7 @@ record NodeContext(
       return new NodeContext(
           settings,
           new SettingsInForce(written),
+          new AtomicReference<>(settings.timing()),
           currentMembers,
           services.systems(settings.me(), Optional.empty()),
           Optional.empty(),
@@ -57,6 +71,7 @@ record NodeContext(
     return new NodeContext(
         settings,
         new SettingsInForce(written),
+        new AtomicReference<>(settings.timing()),
         currentMembers,
         services.systems(settings.me(), Optional.of(tls)),
         Optional.of(credentials),

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,6 +59,9 @@ final class SettingsReload {
           LEVEL,
           "replication.confirmations",
           "replication.strict",
+          "timing.lease",
+          "timing.hold",
+          "timing.heartbeat-interval",
           "postgres.clients",
           "postgres.hba",
           "postgres.ident",
@@ -83,6 +87,7 @@ final class SettingsReload {
   private final ActorRef<Event> coordinator;
   private final SettingsInForce inForce;
   private final Predicate<String> reloadedByAddOn;
+  private final Consumer<NodeSettings.Timing> setTiming;
   private final Supplier<Config> configuration;
 
   /** Why the configured {@code synchronous_commit} level is not in effect yet; empty if it is. */
@@ -92,6 +97,7 @@ final class SettingsReload {
       NodeContext node,
       Optional<Postgres> postgres,
       Predicate<String> reloadedByAddOn,
+      Consumer<NodeSettings.Timing> setTiming,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
       Supplier<CompletionStage<MemberStatus>> status) {
@@ -102,6 +108,7 @@ final class SettingsReload {
     this.configuration = node.services().configuration();
     this.postgres = postgres;
     this.reloadedByAddOn = reloadedByAddOn;
+    this.setTiming = setTiming;
     this.coordinator = coordinator;
   }
 
@@ -112,6 +119,7 @@ final class SettingsReload {
       NodeContext node,
       Optional<Postgres> postgres,
       Predicate<String> reloadedByAddOn,
+      Consumer<NodeSettings.Timing> setTiming,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
       Supplier<CompletionStage<MemberStatus>> status,
@@ -122,7 +130,13 @@ final class SettingsReload {
                 timers -> {
                   SettingsReload reload =
                       new SettingsReload(
-                          node, postgres, reloadedByAddOn, coordinator, scatterGather, status);
+                          node,
+                          postgres,
+                          reloadedByAddOn,
+                          setTiming,
+                          coordinator,
+                          scatterGather,
+                          status);
                   // Apply the commit level at startup too, because it may have changed while the
                   // node was stopped.
                   context.getSelf().tell(Retry.DUE);
@@ -165,6 +179,7 @@ final class SettingsReload {
             .forEach(each -> pending.put(POSTGRES_PREFIX + each.name(), each));
         applyCommitLevel(next.postgres().synchronousCommit());
       }
+      setTiming.accept(settings.timing().reloaded(next.timing()));
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
       return new Answer.SettingsRead(compare(file, pending), shared);
     } catch (SettingsException e) {
@@ -187,6 +202,7 @@ final class SettingsReload {
             .synchronousCommit(next.postgres().synchronousCommit())
             .clients(next.postgres().clients())
             .remote(next.postgres().remote())
+            .timeouts(next.postgres().timeouts())
             .own(next.postgres().own())
             .build();
     List<PendingSetting> pending = server.configure(changed).toCompletableFuture().join();

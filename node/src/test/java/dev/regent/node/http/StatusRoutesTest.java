@@ -25,7 +25,8 @@ class StatusRoutesTest {
     NodeSettings settings = Statuses.settings(7626);
     pages =
         Pages.open(
-            new StatusRoutes(settings, Statuses.currentMembers(settings), () -> answers).routes());
+            new StatusRoutes(() -> settings, Statuses.currentMembers(settings), () -> answers)
+                .routes());
   }
 
   @AfterAll

@@ -15,6 +15,7 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
 import dev.regent.protocol.FreePorts;
@@ -90,7 +91,8 @@ public final class TestMember implements AutoCloseable {
             new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
             PostgresSettings.Remote.NONE,
             own,
-            new Tls(true, certificates.folder(me)));
+            new Tls(true, certificates.folder(me)),
+            ConnectionTimeouts.DEFAULT);
     postgres = reborn();
   }
 
@@ -259,7 +261,8 @@ public final class TestMember implements AutoCloseable {
             settings.clients(),
             settings.remote(),
             settings.own(),
-            settings.tls());
+            settings.tls(),
+            settings.timeouts());
     List<Upstream> peers =
         Stream.of("one", "two", "three")
             .filter(name -> !name.equals(me.name()))

@@ -11,7 +11,7 @@ class ImpliedSettingsTest {
 
   @Test
   void theDefaultsImplyNothing() {
-    ImpliedSettings implied = new ImpliedSettings(SECOND, Duration.ofMillis(900));
+    ImpliedSettings implied = new ImpliedSettings(SECOND);
 
     assertThat(implied.synchronousCommit("remote_apply")).isEqualTo("remote_apply");
     assertThat(implied.addedTo(Map.of())).isEmpty();
@@ -19,7 +19,7 @@ class ImpliedSettingsTest {
 
   @Test
   void longQueriesGetFeedbackAndCommitsDoNotWaitForReplay() {
-    ImpliedSettings implied = new ImpliedSettings(Duration.ofMinutes(10), SECOND);
+    ImpliedSettings implied = new ImpliedSettings(Duration.ofMinutes(10));
 
     assertThat(implied.synchronousCommit("remote_apply")).isEqualTo("on");
     assertThat(implied.synchronousCommit("local")).isEqualTo("local");
@@ -34,11 +34,5 @@ class ImpliedSettingsTest {
                 "on"));
     assertThat(implied.addedTo(Map.of("Hot_Standby_Feedback", "off")))
         .doesNotContainKey("hot_standby_feedback");
-  }
-
-  @Test
-  void sessionsSurviveAPauseAsLongAsTheLease() {
-    assertThat(new ImpliedSettings(SECOND, Duration.ofSeconds(10)).addedTo(Map.of()))
-        .isEqualTo(Map.of("tcp_keepalives_count", "10"));
   }
 }

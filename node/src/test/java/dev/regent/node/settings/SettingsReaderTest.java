@@ -86,7 +86,8 @@ class SettingsReaderTest {
                     new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
                     PostgresSettings.Remote.NONE,
                     Map.of(),
-                    new Tls(true, Path.of("/run/regent/tls"))),
+                    new Tls(true, Path.of("/run/regent/tls")),
+                    ConnectionTimeouts.DEFAULT),
                 Path.of("/var/lib/regent/witness"),
                 new Fence(Fence.Kind.NFTABLES, "nft", 0, Optional.empty()),
                 new Management(
@@ -175,7 +176,8 @@ class SettingsReaderTest {
                     "max_connections", "200",
                     "jit", "off",
                     "pg_stat_statements.max", "5"),
-                new Tls(false, Path.of("/c"))));
+                new Tls(false, Path.of("/c")),
+                new ConnectionTimeouts(Duration.ofMillis(160), Duration.ZERO)));
     assertThat(settings.witnessDirectory()).isEqualTo(Path.of("/5"));
     assertThat(settings.fence())
         .isEqualTo(new Fence(Fence.Kind.NFTABLES, "/6", 0, Optional.empty()));

@@ -59,7 +59,7 @@ final class AlteredOrders {
   /** S9: client access opens with the first lease. */
   static List<Effect> showingAtOnce(
       Rules rules, State before, Event event, Transition decided, long now) {
-    return event instanceof Event.LeaseExtended(var epoch, Moment until)
+    return event instanceof Event.LeaseExtended(var epoch, Moment until, Moment sentAt)
             && decided.next().phase() instanceof Phase.Primary primary
             && !primary.access().shown()
         ? Cores.and(decided.effects(), new Effect.OpenClientAccess(until))

@@ -89,6 +89,10 @@ enum Clause {
   S10_HELD_FOR_A_WHOLE_LEASE(ballot(MutatedVoter.holdingTooShort()), Scenario.PRIMARY_ISOLATED),
   S10_HELD_FOR_THE_PRIMARYS_LEASE(
       ballot(MutatedVoter.holdingForItsOwnLease()), Scenario.ISOLATED_WITH_ANOTHER_LEASE),
+  S10_THE_LEASE_END_NEVER_MOVES_BACK(
+      shell(ShellClause.S10_THE_LEASE_END_NEVER_MOVES_BACK), Scenario.LEASE_LOWERED),
+  S10_A_GRANTED_LEASE_IS_NOT_SHORTENED(
+      ballot(MutatedVoter.shorteningTheLease()), Scenario.LEASE_LOWERED),
   S11_ALONE_IT_SERVES(core(disobeying(AlteredOrders::leasedThoughAlone))),
   S11_OVER_AT_THE_SENDING(
       core(disobeying(AlteredOrders::aloneUntilRecorded)), Scenario.FIRST_STANDBY),
@@ -139,12 +143,22 @@ enum Clause {
 
   private static final Map<Clause, Clause> FIRST_LINES =
       Map.of(
-          S3_ONLY_WHO_SUSPECTS_IS_A_CANDIDATE, S3_REFUSES_WHILE_IT_REACHES,
-          S5_EMPTIED_FOR_GOOD, S5_STARTS_STREAMING_FROM_NOBODY,
-          S5_STARTS_STREAMING_FROM_NOBODY, S5_EMPTIED_FOR_GOOD,
-          S8_MARKED_BEFORE_PROMOTED, S13_A_TIMELINE_NAMES_ITS_EPOCH,
-          S13_AN_UNKNOWN_PROMOTION_IS_CLONED, S13_A_TIMELINE_NAMES_ITS_EPOCH,
-          S14_A_RESIGNED_EPOCH_IS_OVER, S14_ENDED_BEFORE_RESIGNED);
+          S3_ONLY_WHO_SUSPECTS_IS_A_CANDIDATE,
+          S3_REFUSES_WHILE_IT_REACHES,
+          S5_EMPTIED_FOR_GOOD,
+          S5_STARTS_STREAMING_FROM_NOBODY,
+          S5_STARTS_STREAMING_FROM_NOBODY,
+          S5_EMPTIED_FOR_GOOD,
+          S8_MARKED_BEFORE_PROMOTED,
+          S13_A_TIMELINE_NAMES_ITS_EPOCH,
+          S10_THE_LEASE_END_NEVER_MOVES_BACK,
+          S10_A_GRANTED_LEASE_IS_NOT_SHORTENED,
+          S10_A_GRANTED_LEASE_IS_NOT_SHORTENED,
+          S10_THE_LEASE_END_NEVER_MOVES_BACK,
+          S13_AN_UNKNOWN_PROMOTION_IS_CLONED,
+          S13_A_TIMELINE_NAMES_ITS_EPOCH,
+          S14_A_RESIGNED_EPOCH_IS_OVER,
+          S14_ENDED_BEFORE_RESIGNED);
 
   @SuppressWarnings("ImmutableEnumChecker") // The fields are pure functions.
   private final Break broken;

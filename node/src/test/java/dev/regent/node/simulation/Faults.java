@@ -8,6 +8,7 @@ import dev.regent.node.simulation.member.Member;
 import dev.regent.node.simulation.model.DataDirectory;
 import dev.regent.node.simulation.scenario.ScenarioCluster;
 import dev.regent.protocol.messages.Request;
+import java.time.Duration;
 import java.util.List;
 
 /** Draws faults and operator commands from the seed until the final, fault-free part of the run. */
@@ -84,6 +85,9 @@ final class Faults {
     } else {
       scheduler.after(scheduler.between(0, pause()), this::strikeAgain);
     }
+    if (!isDirected() && world.setting().leasesDiffer()) {
+      reloadLease();
+    }
     if (world.setting().newcomer().isPresent()) {
       scheduler.after(scheduler.between(0, 2 * Scheduler.SECOND), this::changeMembers);
     }
@@ -93,6 +97,21 @@ final class Faults {
     if (world.setting().restores()) {
       scheduler.after(scheduler.between(0, 2 * Scheduler.SECOND), this::restore);
     }
+  }
+
+  /** Raises or lowers the lease of a running member. */
+  private void reloadLease() {
+    if (over) {
+      return;
+    }
+    Member member = world.members().get(scheduler.random().nextInt(world.members().size()));
+    Duration lease =
+        world.setting().timing().lease().multipliedBy(scheduler.random().nextInt(1, 4));
+    if (member.isUp()) {
+      world.trace(member.me(), () -> "reads: lease " + lease.toMillis() + " ms");
+      member.reloadLease(lease);
+    }
+    scheduler.after(scheduler.between(0, Scheduler.SECOND), this::reloadLease);
   }
 
   /** Restores the cluster from a backup, undoes the restore, or finishes it. */

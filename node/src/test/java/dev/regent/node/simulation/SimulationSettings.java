@@ -218,7 +218,7 @@ public record SimulationSettings(
         timing.unresponsive());
   }
 
-  private boolean leasesDiffer() {
+  boolean leasesDiffer() {
     return scenario.settings().map(ScenarioSettings::leasesDiffer).orElse(seed % 3 == 1);
   }
 

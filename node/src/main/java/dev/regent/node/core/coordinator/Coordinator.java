@@ -31,6 +31,9 @@ public final class Coordinator {
   /** A request for this member's status. */
   public record Describe(ActorRef<MemberStatus> to) implements Command {}
 
+  /** Makes later decisions use these durations. */
+  public record SetTiming(Rules.Timing timing) implements Command {}
+
   private static final Happened TICK = new Happened(new Event.Ticked());
 
   private final Rules rules;
@@ -108,6 +111,9 @@ public final class Coordinator {
                 Pace next = Pace.of(rules, transition.next(), new Moment(now));
                 yield (next == pace ? this : at(next)).in(transition.next(), next);
               }
+              case SetTiming(Rules.Timing timing) ->
+                  new Coordinator(rules.withTiming(timing), observer, actuators, context, timers)
+                      .in(state, pace);
               case Describe(ActorRef<MemberStatus> to) -> {
                 to.tell(StatusBuilder.of(rules, state, new Moment(System.nanoTime())));
                 yield Behaviors.same();

@@ -100,7 +100,7 @@ final class ServingPolicy {
         yield phase.withReplication(
             replication.withStandbys(replication.standbys().leaving(member, context.now())));
       }
-      case Event.LeaseExtended(var epoch, Moment until)
+      case Event.LeaseExtended(var epoch, Moment until, Moment sentAt)
           when epoch.equals(phase.committed().epoch()) ->
           phase.withAccess(phase.access().lease(until));
       case Event.ClientAccessChanged(boolean open) -> {

@@ -29,6 +29,9 @@ public final class Heartbeat {
   /** Stops sending heartbeats. */
   public record End() implements Command {}
 
+  /** Uses this interval and lease from the next heartbeat on. */
+  public record SetTiming(Duration interval, Duration lease) implements Command {}
+
   private record Replied(Reply reply) implements Command {}
 
   private enum Tick implements Command {
@@ -41,12 +44,12 @@ public final class Heartbeat {
   }
 
   private final Peers peers;
-  private final Duration interval;
-  private final Duration lease;
   private final Duration witnessGone;
   private final ActorRef<Event> coordinator;
   private final ActorRef<Reply> replyTo;
   private final TimerScheduler<Command> timers;
+  private Duration interval;
+  private Duration lease;
 
   private Heartbeat(
       Peers peers,
@@ -98,8 +101,16 @@ public final class Heartbeat {
             timers.startSingleTimer(Tick.DUE, interval);
             return sending(effect, send(effect, pending, peers.members()), begun());
           }
+          if (command instanceof SetTiming timing) {
+            use(timing);
+          }
           return Behaviors.same();
         });
+  }
+
+  private void use(SetTiming timing) {
+    interval = timing.interval();
+    lease = timing.lease();
   }
 
   private WitnessLiveness begun() {
@@ -131,7 +142,13 @@ public final class Heartbeat {
                 yield sending(
                     effect,
                     sendNext(effect, pending),
-                    reportChanges(liveness, liveness.at(System.nanoTime()).among(peers.members())));
+                    reportChanges(
+                        liveness,
+                        liveness.at(System.nanoTime()).withLease(lease).among(peers.members())));
+              }
+              case SetTiming timing -> {
+                use(timing);
+                yield sending(effect, pending, liveness);
               }
               case End end -> {
                 timers.cancelAll();
@@ -156,13 +173,15 @@ public final class Heartbeat {
         PendingHeartbeats.Counted counted =
             pending.acknowledged(acked.sequence(), reply.from(), effect.voters());
         counted
-            .leaseStart()
+            .renewal()
             .ifPresent(
-                sentAt ->
+                renewal ->
                     coordinator.tell(
                         new Event.LeaseExtended(
-                            effect.epoch(), new Moment(sentAt + lease.toNanos()))));
-        if (counted.leaseStart().isPresent() && acked.sequence() == pending.sequence()) {
+                            effect.epoch(),
+                            new Moment(renewal.until()),
+                            new Moment(renewal.sentAt()))));
+        if (counted.renewal().isPresent() && acked.sequence() == pending.sequence()) {
           timers.cancel(Tick.UNANSWERED);
         }
         WitnessLiveness heard = liveness.heard(reply.from(), System.nanoTime());
@@ -194,7 +213,7 @@ public final class Heartbeat {
     PendingHeartbeats next = pending.send(System.nanoTime(), lease.toNanos());
     long sequence = next.sequence();
     Request.Heartbeat heartbeat =
-        new Request.Heartbeat(effect.epoch(), effect.revision(), sequence, lease.toNanos());
+        new Request.Heartbeat(effect.epoch(), effect.revision(), sequence, next.askedNanos());
     to.forEach(member -> peers.send(member, heartbeat, sequence, replyTo));
     return next;
   }

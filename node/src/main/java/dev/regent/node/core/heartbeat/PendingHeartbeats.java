@@ -13,35 +13,51 @@ import java.util.Set;
  * The newest heartbeat, and earlier ones that no majority has acknowledged yet. Immutable.
  *
  * @param sequence the number of the newest heartbeat
+ * @param askedUntil the end of the lease that the newest heartbeat asked for, in any epoch
  */
-record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
-  static final PendingHeartbeats NONE = new PendingHeartbeats(List.of(), 0);
+record PendingHeartbeats(List<PendingHeartbeat> open, long sequence, long askedUntil) {
+  static final PendingHeartbeats NONE = new PendingHeartbeats(List.of(), 0, Long.MIN_VALUE);
 
-  record PendingHeartbeat(long sequence, long sentAt, Set<MemberId> acknowledged) {
+  record PendingHeartbeat(long sequence, long sentAt, long until, Set<MemberId> acknowledged) {
+    long leaseNanos() {
+      return until - sentAt;
+    }
+
     PendingHeartbeat acknowledgedBy(MemberId member) {
       Set<MemberId> all = new HashSet<>(acknowledged);
       all.add(member);
-      return new PendingHeartbeat(sequence, sentAt, all);
+      return new PendingHeartbeat(sequence, sentAt, until, all);
     }
   }
 
   /**
-   * The result of an acknowledgement. If it completed a majority, {@code leaseStart} is the time at
-   * which that heartbeat was sent (S10).
+   * The result of an acknowledgement. {@code renewal} is the acknowledged heartbeat, if it has just
+   * reached a majority (S10).
    */
-  record Counted(PendingHeartbeats pending, Optional<Long> leaseStart) {}
+  record Counted(PendingHeartbeats pending, Optional<PendingHeartbeat> renewal) {}
 
   PendingHeartbeats {
     open = List.copyOf(open);
   }
 
-  /** Adds the next heartbeat, and drops those that are older than a lease. */
+  /**
+   * Adds the next heartbeat, and drops those whose lease would have expired.
+   *
+   * <p>The requested lease never ends before the previous one, even if {@code leaseNanos} was
+   * lowered. A witness of Regent 0.3.0 remembers only the last heartbeat, and would otherwise vote
+   * while this primary still holds the longer lease (S10).
+   */
   PendingHeartbeats send(long now, long leaseNanos) {
+    long until = Math.max(askedUntil, now + leaseNanos);
     List<PendingHeartbeat> pending =
-        new ArrayList<>(
-            open.stream().filter(heartbeat -> now - heartbeat.sentAt() < leaseNanos).toList());
-    pending.add(new PendingHeartbeat(sequence + 1, now, Set.of()));
-    return new PendingHeartbeats(pending, sequence + 1);
+        new ArrayList<>(open.stream().filter(heartbeat -> now < heartbeat.until()).toList());
+    pending.add(new PendingHeartbeat(sequence + 1, now, until, Set.of()));
+    return new PendingHeartbeats(pending, sequence + 1, until);
+  }
+
+  /** Returns the duration that the heartbeat from the last {@link #send} asks for. */
+  long askedNanos() {
+    return open.getLast().leaseNanos();
   }
 
   /**
@@ -60,7 +76,7 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
    * Drops all heartbeats, because those of an earlier epoch cannot renew a lease in the next one.
    */
   PendingHeartbeats cleared() {
-    return new PendingHeartbeats(List.of(), sequence);
+    return new PendingHeartbeats(List.of(), sequence, askedUntil);
   }
 
   /**
@@ -69,7 +85,7 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
    */
   Counted acknowledged(long answered, MemberId from, Voters voters) {
     List<PendingHeartbeat> left = new ArrayList<>();
-    Optional<Long> leaseStart = Optional.empty();
+    Optional<PendingHeartbeat> renewal = Optional.empty();
     for (PendingHeartbeat heartbeat : open) {
       PendingHeartbeat counted =
           heartbeat.sequence() == answered ? heartbeat.acknowledgedBy(from) : heartbeat;
@@ -77,11 +93,11 @@ record PendingHeartbeats(List<PendingHeartbeat> open, long sequence) {
           voters.hasMajority(counted.acknowledged())
               && !voters.hasMajority(heartbeat.acknowledged());
       if (completesMajority) {
-        leaseStart = Optional.of(heartbeat.sentAt());
+        renewal = Optional.of(heartbeat);
         left.clear(); // Older heartbeats cannot extend the lease any more.
       }
       left.add(counted);
     }
-    return new Counted(new PendingHeartbeats(left, sequence), leaseStart);
+    return new Counted(new PendingHeartbeats(left, sequence, askedUntil), renewal);
   }
 }

@@ -41,6 +41,19 @@ record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duration gone,
         now);
   }
 
+  /**
+   * Uses another lease from now on. A witness that has stopped answering, or never has, does not
+   * count as answering because the lease became longer.
+   */
+  WitnessLiveness withLease(Duration next) {
+    if (next.equals(lease)) {
+      return this;
+    }
+    Map<MemberId, Long> adjusted = new HashMap<>(heard);
+    silentFor(lease).forEach(member -> adjusted.merge(member, now - next.toNanos() - 1, Math::min));
+    return new WitnessLiveness(adjusted, next, gone, now);
+  }
+
   WitnessLiveness at(long later) {
     return WitnessLivenessBuilder.from(this).now(later).build();
   }

@@ -24,21 +24,22 @@ public final class Voter {
    * @param startedAt when this witness started
    * @param heldFor the primary whose heartbeat was acknowledged last
    * @param heldEpoch the epoch of that heartbeat
-   * @param heldUntil the time until which the witness votes for no other member (S10)
+   * @param lease the leases of that primary, during which the witness votes for no other member
+   *     (S10)
    * @param ring the number of the gossip ring that this member is in; 0 if it is in no ring
    */
   @RecordBuilder
   public record Memory(
-      long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, long heldUntil, long ring) {
+      long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, GrantedLease lease, long ring) {
     public static Memory begin(long now) {
-      return new Memory(now, Optional.empty(), Epoch.NONE, now, 0);
+      return new Memory(now, Optional.empty(), Epoch.NONE, GrantedLease.none(now), 0);
     }
 
-    Memory withLease(MemberId primary, Epoch epoch, long until) {
+    Memory withLease(MemberId primary, Epoch epoch, GrantedLease granted) {
       return MemoryBuilder.from(this)
           .heldFor(Optional.of(primary))
           .heldEpoch(epoch)
-          .heldUntil(until)
+          .lease(granted)
           .build();
     }
 
@@ -110,11 +111,26 @@ public final class Voter {
             .filter(m -> m.epoch().equals(epoch))
             .map(ClusterState::revision)
             .orElse(0L);
-    long lease = heartbeat.leaseNanos();
+    GrantedLease lease = granted(record, memory, from, now).renewed(heartbeat.leaseNanos(), now);
     return new Result(
-        record.acknowledging(epoch, from, lease),
-        memory.withLease(from, epoch, now + Request.Heartbeat.hold(lease)),
+        record.acknowledging(epoch, from, lease.toRecord(record.leaseNanos(), now)),
+        memory.withLease(from, epoch, lease),
         new Answer.HeartbeatAcked(epoch, heartbeat.sequence(), revision));
+  }
+
+  /**
+   * Returns the leases that this primary may still hold. They include those of its earlier epochs,
+   * because a primary keeps serving during its own re-election (S12). The leases of another primary
+   * have ended, or this one could not have been elected.
+   */
+  private static GrantedLease granted(
+      WitnessRecord record, Memory memory, MemberId primary, long now) {
+    if (memory.heldFor().isEmpty()) {
+      return GrantedLease.beforeStart(record.leaseNanos(), memory.startedAt());
+    }
+    return memory.heldFor().get().equals(primary) && !record.hasResigned(memory.heldEpoch())
+        ? memory.lease()
+        : GrantedLease.none(now);
   }
 
   /** Returns the reason to refuse the candidate a vote, or empty if there is none. */
@@ -140,7 +156,7 @@ public final class Voter {
       return Optional.of(Refusal.JUST_STARTED);
     }
     boolean reaches =
-        now < memory.heldUntil()
+        now < memory.lease().until()
             && memory.heldFor().filter(candidate::equals).isEmpty()
             && !record.hasResigned(memory.heldEpoch());
     return reaches ? Optional.of(Refusal.REACHES_PRIMARY) : Optional.empty();

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param promise the promised epoch; requests with lower epochs are refused
  * @param votedFor the candidate that received the vote for the promised epoch
  * @param acknowledged the highest epoch whose heartbeats may have been acknowledged
- * @param leaseNanos the lease that the last heartbeat requested; 0 if there was none
+ * @param leaseNanos the longest lease that the primary may hold; 0 if there was no heartbeat
  * @param detached the highest epoch for which this member has detached (S5)
  * @param ring the highest known number of a gossip ring
  * @param ringFounder the member that this witness allowed to create the gossip ring with that

@@ -8,7 +8,6 @@ import dev.regent.protocol.messages.Answer;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
 import java.util.Map;
 
 /** Counts events as they happen, for metrics that cannot be read at scrape time. */
@@ -16,7 +15,6 @@ public final class Tally {
   private static final double MILLIS_PER_SECOND = 1000;
   private static final double NANOS = 1e9;
 
-  private final double leaseNanos;
   private final Counter promotions =
       Counter.builder()
           .name("regent_promotions_total")
@@ -51,9 +49,7 @@ public final class Tally {
           .build();
   private volatile double roundTrip;
 
-  /** Creates the counters for a member with this lease duration. */
-  public Tally(Duration lease) {
-    this.leaseNanos = lease.toNanos();
+  public Tally() {
     // Start every series at zero, or Prometheus would miss its first increase.
     ChangeRecorder.causes().forEach((cause, kind) -> promotions.initLabelValues(kind.key(), cause));
     refused.initLabelValues("heartbeat");
@@ -79,7 +75,7 @@ public final class Tally {
   /** Counts an event of the coordinator. */
   public void count(Event event, long now) {
     if (event instanceof Event.LeaseExtended extended) {
-      roundTrip = (now - extended.until().nanos() + leaseNanos) / NANOS;
+      roundTrip = (now - extended.sentAt().nanos()) / NANOS;
     } else if (event instanceof Event.HeartbeatRefused) {
       refused.labelValues("heartbeat").inc();
     } else if (event instanceof Event.Answered answered

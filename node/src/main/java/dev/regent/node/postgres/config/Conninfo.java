@@ -4,32 +4,28 @@ import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABAS
 
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.Tls;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Builds connection strings to another member for PostgreSQL's programs. They contain no password.
  */
 public final class Conninfo {
-  private static final String TIMEOUT =
-      " connect_timeout=2 keepalives=1 keepalives_idle=2 keepalives_interval=1 keepalives_count=3"
-          + " tcp_user_timeout=3000 gssencmode=disable";
-
-  /**
-   * Sets how long the WAL sender waits for an unresponsive member. The timeout is set per
-   * connection, so that logical subscribers keep the server's own {@code wal_sender_timeout}.
-   */
-  private static final String SENDER = " options='-c wal_sender_timeout=4s'";
-
   private final Secrets secrets;
 
   private final Tls tls;
   private final BooleanSupplier hasOperatorCertificate;
+  private final Supplier<ConnectionTimeouts> timeouts;
 
-  /** Creates connection strings for servers that present their member's certificate. */
+  /**
+   * Creates connection strings with the default timeouts, for servers that present their member's
+   * certificate.
+   */
   public Conninfo(Secrets secrets, Tls tls) {
-    this(secrets, tls, () -> false);
+    this(secrets, tls, () -> false, () -> ConnectionTimeouts.DEFAULT);
   }
 
   /**
@@ -37,7 +33,12 @@ public final class Conninfo {
    *
    * @param hasOperatorCertificate whether the servers present the operator's own certificate
    */
-  public Conninfo(Secrets secrets, Tls tls, BooleanSupplier hasOperatorCertificate) {
+  public Conninfo(
+      Secrets secrets,
+      Tls tls,
+      BooleanSupplier hasOperatorCertificate,
+      Supplier<ConnectionTimeouts> timeouts) {
+    this.timeouts = timeouts;
     this.secrets = secrets;
     this.tls = tls;
     this.hasOperatorCertificate = hasOperatorCertificate;
@@ -63,9 +64,29 @@ public final class Conninfo {
             + quoted(tls.folder().resolve(Credentials.AUTHORITY).toString());
   }
 
-  /** A connection string for streaming and base backups. */
+  /**
+   * Returns the parameters that {@code regent reload} can change. A standby must reconnect when
+   * they have changed.
+   */
+  public String reloadable() {
+    ConnectionTimeouts now = timeouts.get();
+    return " connect_timeout=2 keepalives=1 "
+        + now.replication().libpq(" ")
+        + " tcp_user_timeout="
+        + now.replicationUserTimeoutSeconds() * 1000
+        + " gssencmode=disable"
+        + encryption();
+  }
+
+  /**
+   * A connection string for streaming and base backups. It sets {@code wal_sender_timeout} for this
+   * connection only, so that logical subscribers keep the server's own value.
+   */
   public String of(Upstream upstream, String applicationName) throws IOException {
-    return as("replicator", upstream, applicationName) + SENDER;
+    return as("replicator", upstream, applicationName)
+        + " options='-c wal_sender_timeout="
+        + timeouts.get().walTimeoutSeconds()
+        + "s'";
   }
 
   /**
@@ -90,8 +111,7 @@ public final class Conninfo {
                 role,
                 quoted(secrets.passwordFile().toString()),
                 quoted(applicationName))
-        + TIMEOUT
-        + encryption();
+        + reloadable();
   }
 
   private static String quoted(String value) {

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.config;
 
+import dev.regent.node.settings.ConnectionTimeouts;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,6 +52,7 @@ public record RuntimeSettings(
   private static final String RESTORE = "restore_command";
   private static final Pattern ADDRESS =
       Pattern.compile("host='([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:.]*)' ");
+  private static final Pattern SENDER_TIMEOUT = Pattern.compile("wal_sender_timeout=(\\d+s)");
   private static final String HEADER = "# Written by Regent while PostgreSQL runs: do not edit.\n";
 
   /** Reads what {@link #render} wrote. */
@@ -83,7 +85,7 @@ public record RuntimeSettings(
     return HEADER
         + line("primary_conninfo", primaryConninfo)
         + line("primary_slot_name", primarySlotName)
-        + (primaryConninfo.isEmpty() ? "" : line("wal_receiver_timeout", "4s"))
+        + (primaryConninfo.isEmpty() ? "" : line("wal_receiver_timeout", walTimeout()))
         + (restoreCommand.isEmpty() ? "" : line(RESTORE, restoreCommand))
         + (retryInterval.isEmpty() ? "" : line(RETRY_INTERVAL, retryInterval))
         + (primaryConninfo.contains(DATABASE) && replayDelay.isEmpty()
@@ -95,6 +97,12 @@ public record RuntimeSettings(
         + line("synchronous_standby_names", synchronousStandbyNames)
         + (synchronizedStandbySlots.isEmpty() ? "" : line(STANDBY_SLOTS, synchronizedStandbySlots))
         + line(CLIENTS, clients);
+  }
+
+  /** Returns the WAL sender's timeout for this connection, which the WAL receiver uses too. */
+  private String walTimeout() {
+    Matcher sender = SENDER_TIMEOUT.matcher(primaryConninfo);
+    return sender.find() ? sender.group(1) : ConnectionTimeouts.DEFAULT.walTimeoutSeconds() + "s";
   }
 
   /** Sets the upstream and removes any replay delay. */

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.config;
 
 import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
@@ -253,9 +254,10 @@ final class ServerSettings {
     lines.put("hba_file", place.directory().resolve("pg_hba.conf").toString());
     lines.put("ident_file", place.directory().resolve("pg_ident.conf").toString());
     lines.put("password_encryption", "scram-sha-256");
-    lines.put("tcp_keepalives_idle", "2");
-    lines.put("tcp_keepalives_interval", "1");
-    lines.put("tcp_keepalives_count", "3");
+    ConnectionTimeouts.Keepalive keepalive = settings.timeouts().sessions();
+    lines.put("tcp_keepalives_idle", Integer.toString(keepalive.idle()));
+    lines.put("tcp_keepalives_interval", Integer.toString(keepalive.interval()));
+    lines.put("tcp_keepalives_count", Integer.toString(keepalive.count()));
     if (settings.tls().enabled()) {
       Path folder = settings.tls().folder();
       lines.put("ssl", "on");

@@ -69,8 +69,8 @@ public final class WalReceiver {
   /** The value of {@link Configuration#synchronizesSlots} when the upstream was last set. */
   private volatile boolean synchronizesSlots;
 
-  /** The TLS parameters with which this standby last began to follow a server. */
-  private volatile String encryption;
+  /** The timeouts and TLS parameters with which this standby last began to follow a server. */
+  private volatile String parameters;
 
   private volatile Function<String, Optional<Upstream>> members = name -> Optional.empty();
   private volatile long caughtUpAt = System.nanoTime() - CATCH_UP_TIMEOUT.toNanos();
@@ -87,7 +87,7 @@ public final class WalReceiver {
     this.folder = folder;
     this.configuration = configuration;
     this.conninfo = conninfo;
-    this.encryption = conninfo.encryption();
+    this.parameters = conninfo.reloadable();
     this.slots = slots;
     this.slotCopies = slotCopies;
     this.reload = reload;
@@ -106,7 +106,7 @@ public final class WalReceiver {
     Copy copy =
         file.read()
             .orElseThrow(() -> new PostgresException(folder.data + " has no file regent.copy"));
-    encryption = conninfo.encryption();
+    parameters = conninfo.reloadable();
     PostgresSettings.Remote remote = remote(primary);
     if (remote.readsArchive()) {
       readArchive(primary, newest);
@@ -226,13 +226,13 @@ public final class WalReceiver {
 
   /**
    * Whether this standby must reconnect. That is necessary if the configured upstream differs from
-   * the one in use, if slot synchronization must be turned on or off, or if the TLS parameters have
-   * changed.
+   * the one in use, if slot synchronization must be turned on or off, or if the timeouts or TLS
+   * parameters have changed.
    */
   public boolean hasWrongUpstream(Upstream primary) {
     return (primary.remote() && !remote(primary).upstream().equals(upstream))
         || configuration.synchronizesSlots(slotsExist) != synchronizesSlots
-        || !encryption.equals(conninfo.encryption());
+        || !parameters.equals(conninfo.reloadable());
   }
 
   private PostgresSettings.Remote remote(Upstream primary) {

@@ -70,6 +70,25 @@ class HeartbeatTest {
   }
 
   @Test
+  void s10AnAcknowledgementGrantsTheLeaseThatItsHeartbeatAskedFor() {
+    Duration longer = Duration.ofHours(1);
+    Envelope first = begin(1);
+    heartbeat.tell(new Heartbeat.SetTiming(INTERVAL, longer));
+    acknowledgeAll(first, MessagingFixture.MASTER, MessagingFixture.ARBITER);
+
+    Event.LeaseExtended lease = coordinator.expectMessageClass(Event.LeaseExtended.class);
+    assertThat(lease.until()).isEqualTo(lease.sentAt().plus(LEASE));
+    assertThat(begin(1).request()).isEqualTo(new Request.Heartbeat(EPOCH, 1, 2, longer.toNanos()));
+  }
+
+  @Test
+  void s10AfterTheLeaseIsLoweredHeartbeatsAskForTheRestOfTheLongerOne() {
+    PendingHeartbeats pending = PendingHeartbeats.NONE.send(0, 1000).cleared().send(300, 100);
+    assertThat(pending.askedNanos()).isEqualTo(700);
+    assertThat(pending.send(950, 100).askedNanos()).isEqualTo(100);
+  }
+
+  @Test
   void s1OneWitnessTwiceIsNoMajority() {
     Envelope envelope = begin(1);
     acknowledge(envelope, MessagingFixture.ARBITER, 1);

@@ -1,7 +1,9 @@
 package dev.regent.node.core.heartbeat;
 
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Rules;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.Set;
  */
 public final class SimulatedHeartbeat {
   private final Set<MemberId> members;
-  private final Rules.Timing timing;
+  private Rules.Timing timing;
   private PendingHeartbeats pending = PendingHeartbeats.NONE;
   private WitnessLiveness liveness;
   private WitnessLiveness told;
@@ -28,6 +30,21 @@ public final class SimulatedHeartbeat {
 
   private WitnessLiveness begin(long now) {
     return WitnessLiveness.begin(members, timing.lease(), timing.witnessGone(), now);
+  }
+
+  /** Uses a reloaded lease from the next heartbeat on. */
+  public void setTiming(Rules.Timing next) {
+    timing = next;
+  }
+
+  /** Returns the duration that the heartbeat from the last {@link #send} asks for. */
+  public long askedNanos() {
+    return pending.askedNanos();
+  }
+
+  /** Forgets earlier heartbeats, so that the next one may ask for a lease that ends sooner. */
+  public void forgetAskedLease() {
+    pending = new PendingHeartbeats(pending.open(), pending.sequence(), Long.MIN_VALUE);
   }
 
   /** Returns the recipients of the next heartbeat. */
@@ -51,17 +68,20 @@ public final class SimulatedHeartbeat {
     liveness = begin(now);
   }
 
-  /** Returns the new end of the lease, if this acknowledgement extends it. */
-  public Optional<Long> acknowledged(long sequence, MemberId from, Voters voters, long now) {
+  /** Returns the event to report, if this acknowledgement extends the lease. */
+  public Optional<Event.LeaseExtended> acknowledged(
+      Epoch epoch, long sequence, MemberId from, Voters voters, long now) {
     liveness = liveness.heard(from, now);
     PendingHeartbeats.Counted counted = pending.acknowledged(sequence, from, voters);
     pending = counted.pending();
-    return counted.leaseStart().map(sentAt -> sentAt + timing.lease().toNanos());
+    return counted
+        .renewal()
+        .map(it -> new Event.LeaseExtended(epoch, new Moment(it.until()), new Moment(it.sentAt())));
   }
 
   /** Returns an event if the set of answering witnesses has changed since the last call. */
   public Optional<Event> news(long now) {
-    liveness = liveness.at(now);
+    liveness = liveness.at(now).withLease(timing.lease());
     Optional<Event> news = liveness.changeSince(told);
     told = liveness;
     return news;

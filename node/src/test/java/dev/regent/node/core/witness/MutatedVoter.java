@@ -72,7 +72,12 @@ public final class MutatedVoter {
     return (record, memory, from, request, now, lease, holdsData) -> {
       boolean vote = request instanceof Request.PreVote || request instanceof Request.RequestVote;
       Voter.Memory forgetful =
-          new Voter.Memory(memory.startedAt(), Optional.empty(), Epoch.NONE, now, memory.ring());
+          new Voter.Memory(
+              memory.startedAt(),
+              Optional.empty(),
+              Epoch.NONE,
+              GrantedLease.none(now),
+              memory.ring());
       Voter.Result result =
           Voter.answer(record, vote ? forgetful : memory, from, request, now, lease, holdsData);
       return new Voter.Result(result.record(), vote ? memory : result.memory(), result.answer());
@@ -88,7 +93,7 @@ public final class MutatedVoter {
                 now - LONG_AGO,
                 memory.heldFor(),
                 memory.heldEpoch(),
-                memory.heldUntil(),
+                memory.lease(),
                 memory.ring()),
             from,
             request,
@@ -108,6 +113,22 @@ public final class MutatedVoter {
   public static Ballot holdingForItsOwnLease() {
     return (record, memory, from, request, now, lease, holdsData) ->
         Voter.answer(record, memory, from, leasing(request, any -> lease), now, lease, holdsData);
+  }
+
+  /** Each heartbeat replaces the lease that it granted before, even with a shorter one. */
+  public static Ballot shorteningTheLease() {
+    return (record, memory, from, request, now, lease, holdsData) -> {
+      Voter.Result result = Voter.answer(record, memory, from, request, now, lease, holdsData);
+      if (!(request instanceof Request.Heartbeat heartbeat)
+          || !(result.answer() instanceof Answer.HeartbeatAcked)) {
+        return result;
+      }
+      GrantedLease last = GrantedLease.none(now).renewed(heartbeat.leaseNanos(), now);
+      return new Voter.Result(
+          leasing(result.record(), heartbeat.leaseNanos()),
+          memory.withLease(from, heartbeat.epoch(), last),
+          result.answer());
+    };
   }
 
   private static Request.ToWitness leasing(Request.ToWitness request, LongUnaryOperator change) {

@@ -194,6 +194,31 @@ class VoterTest {
     }
   }
 
+  @ParameterizedTest(name = "a shorter lease in epoch {0}; restart before: {1}, after: {2}")
+  @CsvSource({"1, false, false", "2, false, false", "1, true, false", "1, false, true"})
+  void s10AShorterLeaseDoesNotShortenOneThatWasGranted(long epoch, boolean before, boolean after) {
+    WitnessFixture witness = witness();
+    witness.asks(MASTER, heartbeat(1, Duration.ofSeconds(10)));
+    (before ? witness.restarts() : witness).asks(MASTER, heartbeat(epoch, LEASE));
+    (after ? witness.restarts() : witness).later(Duration.ofMillis(10_199));
+
+    assertThat(witness.asks(SLAVE, preVote(3))).isInstanceOf(Answer.Refused.class);
+    assertGranted(witness.later(Duration.ofMillis(1)).asks(SLAVE, preVote(3)));
+  }
+
+  @Test
+  void s2TheRecordKeepsTheLongerLeaseUntilItHasExpired() {
+    WitnessFixture witness = witness();
+    witness.asks(MASTER, heartbeat(1, Duration.ofSeconds(10)));
+    witness.later(Duration.ofSeconds(9)).asks(MASTER, heartbeat(1, Duration.ofSeconds(5)));
+    witness.later(Duration.ofMillis(5099)).asks(MASTER, heartbeat(1, LEASE));
+    assertThat(witness.record.leaseNanos()).isEqualTo(Duration.ofSeconds(10).toNanos());
+
+    witness.later(Duration.ofMillis(1)).asks(MASTER, heartbeat(1, LEASE));
+    assertThat(witness.record.leaseNanos()).isEqualTo(LEASE.toNanos());
+    assertGranted(witness.later(HOLD).asks(SLAVE, preVote(2)));
+  }
+
   @Test
   void s2ALeaseIsWrittenWithTheFirstHeartbeatOfAnEpochOnly() {
     WitnessFixture witness = witness();

@@ -28,11 +28,13 @@ class MetricsTest {
           List.of(new WalUsage.Holder("slot", "cdc", 70)),
           List.of(new WalUsage.DatabaseAge("app", 90, 5)));
 
-  private final Tally tally = new Tally(Duration.ofSeconds(1));
+  private final Tally tally = new Tally();
 
   @Test
   void aPrimaryInNumbers() throws Exception {
-    tally.count(new Event.LeaseExtended(new Epoch(2), new Moment(1_000_000_000L)), 2_000_000L);
+    tally.count(
+        new Event.LeaseExtended(new Epoch(2), new Moment(1_000_000_000L), new Moment(0)),
+        2_000_000L);
     tally.count(
         new Change(
             Change.Kind.FAILOVER,

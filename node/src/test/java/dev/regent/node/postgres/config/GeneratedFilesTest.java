@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
 import dev.regent.protocol.values.Copy;
@@ -514,6 +515,7 @@ class GeneratedFilesTest {
         clients,
         PostgresSettings.Remote.NONE,
         own,
-        tls);
+        tls,
+        ConnectionTimeouts.DEFAULT);
   }
 }

@@ -78,10 +78,13 @@ final class Heartbeats {
   }
 
   private void send(Effect.SendHeartbeats now, Set<MemberId> recipients) {
+    heartbeat.setTiming(node.member().rules().timing());
+    if (!node.environment().keeps(ShellClause.S10_THE_LEASE_END_NEVER_MOVES_BACK)) {
+      heartbeat.forgetAskedLease();
+    }
     long sequence = heartbeat.send(node.now());
     Request.Heartbeat request =
-        new Request.Heartbeat(
-            now.epoch(), now.revision(), sequence, node.member().rules().lease().toNanos());
+        new Request.Heartbeat(now.epoch(), now.revision(), sequence, heartbeat.askedNanos());
     for (MemberId to : recipients) {
       node.environment().post(node, to, request, answer -> came(to, answer));
     }
@@ -97,11 +100,10 @@ final class Heartbeats {
           node.tell(new Event.WitnessBehind(from, acked.revision()));
         }
         if (effect != null) {
-          var epoch = effect.epoch();
           heartbeat
-              .acknowledged(acked.sequence(), from, voters(from, effect), node.now())
-              .ifPresent(
-                  until -> node.tell(new Event.LeaseExtended(epoch, new Moment(until(until)))));
+              .acknowledged(
+                  effect.epoch(), acked.sequence(), from, voters(from, effect), node.now())
+              .ifPresent(earned -> node.tell(counted(earned)));
           heartbeat.news(node.now()).ifPresent(node::tell);
         }
       }
@@ -119,9 +121,12 @@ final class Heartbeats {
         : Voters.of(List.of(from));
   }
 
-  private long until(long earned) {
+  private Event counted(Event.LeaseExtended earned) {
     return node.environment().keeps(ShellClause.S10_LEASE_FROM_SENDING)
         ? earned
-        : node.now() + node.member().rules().lease().toNanos();
+        : new Event.LeaseExtended(
+            earned.epoch(),
+            new Moment(node.now()).plus(node.member().rules().lease()),
+            earned.sentAt());
   }
 }

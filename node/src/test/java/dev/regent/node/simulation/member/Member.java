@@ -1,12 +1,14 @@
 package dev.regent.node.simulation.member;
 
 import dev.regent.node.core.decision.state.Rules;
+import dev.regent.node.core.decision.state.TimingBuilder;
 import dev.regent.node.core.witness.SimulatedWitness;
 import dev.regent.node.simulation.engine.Clock;
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.model.Kernel;
 import dev.regent.node.simulation.model.Server;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,11 @@ public final class Member {
   /** Changes the commit settings. A running node reloads them shortly afterwards. */
   public void commits(Rules.Commits next) {
     commits = Optional.of(next);
+  }
+
+  /** Changes the lease like {@code regent reload}. The next start reads its own configuration. */
+  public void reloadLease(Duration lease) {
+    rules = rules.withTiming(TimingBuilder.from(rules.timing()).lease(lease).build());
   }
 
   /** Whether {@code replication.strict} is set. */

@@ -49,6 +49,7 @@ public enum Scenario {
   WITNESS_RESTARTS_WITH_ANOTHER_LEASE(
       ScenarioSettings.small().lease(500).withDifferentLeases(),
       WitnessScenarios::restartedWithinALease),
+  LEASE_LOWERED(ScenarioSettings.small(), WitnessScenarios::leaseLowered),
   RECORD_LOST(ScenarioSettings.small(), WitnessScenarios::recordLost),
   ANSWER_BEFORE_DISK(
       ScenarioSettings.small().pace(new Pace(1, 60, 200, 150)),

@@ -7,6 +7,7 @@ import dev.regent.node.simulation.member.Member;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
+import java.time.Duration;
 
 /** A witness loses its record, restarts, or knows more than the others. */
 final class WitnessScenarios {
@@ -24,6 +25,29 @@ final class WitnessScenarios {
         () -> {
           cluster.isolate(primary, roles.lease() + cluster.millis(2000, 4000));
           cluster.downNode(roles.witness(), cluster.millis(5, 30));
+        });
+  }
+
+  /**
+   * The primary is isolated just after its lease was lowered, while it still holds the longer one.
+   * A witness may restart, with or without its record.
+   */
+  static void leaseLowered(ScenarioCluster cluster, Roles roles) {
+    Member primary = roles.primary();
+    Member witness = roles.witness();
+    Duration usual = primary.rules().lease();
+    primary.reloadLease(usual.multipliedBy(4));
+    cluster.after(cluster.millis(200, 500), () -> primary.reloadLease(usual));
+    cluster.after(
+        cluster.millis(700, 1500),
+        () -> {
+          cluster.isolate(primary, 6 * Scheduler.SECOND);
+          int fault = cluster.scheduler().random().nextInt(3);
+          if (fault == 0) {
+            cluster.downNode(witness, cluster.millis(5, 300));
+          } else if (fault == 1 && cluster.loseRecord(witness)) {
+            cluster.after(cluster.millis(5, 300), () -> cluster.boot(witness));
+          }
         });
   }
 

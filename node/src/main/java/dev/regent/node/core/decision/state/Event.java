@@ -86,7 +86,12 @@ public sealed interface Event {
   // From the heartbeat.
 
   /** A majority acknowledged a heartbeat, which extends the lease to this time. */
-  record LeaseExtended(Epoch epoch, Moment until) implements FromMembers {}
+  record LeaseExtended(Epoch epoch, Moment until, Moment sentAt) implements FromMembers {
+    /** Creates the event without a meaningful send time, on which no decision depends. */
+    public LeaseExtended(Epoch epoch, Moment until) {
+      this(epoch, until, until);
+    }
+  }
 
   /** A witness refused a heartbeat. */
   record HeartbeatRefused(

@@ -145,6 +145,11 @@ public final class Rules {
         .orElse(this);
   }
 
+  /** Returns these rules with reloaded durations. */
+  public Rules withTiming(Timing reloaded) {
+    return new Rules(me, memberList, site, commits, reloaded, promotions);
+  }
+
   public MemberId me() {
     return me;
   }
