@@ -26,8 +26,9 @@ function card(name) {
   parts.leaseText = make('span');
   parts.lease.append(make('span', {className: 'bar'}, parts.bar), parts.leaseText);
   parts.slots = make('p', {className: 'slots'});
+  parts.misses = make('p', {className: 'misses'});
   parts.trouble = make('p', {className: 'trouble'});
-  parts.item = make('li', {}, make('header', {}, parts.name, parts.role), parts.phase, facts, parts.slots, parts.trouble);
+  parts.item = make('li', {}, make('header', {}, parts.name, parts.role), parts.phase, facts, parts.slots, parts.misses, parts.trouble);
   list.append(parts.item);
   return parts;
 }
@@ -38,6 +39,19 @@ function readers(member) {
   const named = slots.slice(0, 10).map(slot =>
     `${slot.slot}: ${slot.reader ?? 'no consumer'}, retains ${bytes(slot.retainedBytes)}, ${slot.state.replaceAll('-', ' ')}`);
   return named.join('; ') + (slots.length > 10 ? ` and ${slots.length - 10} more` : '');
+}
+
+/** Lists a member's lapses, late renewals and delays of more than half a lease, as regent status does. */
+function nearMisses(day, leaseMillis) {
+  if (!day) return '';
+  const count = (n, what) => n > 0 && `${n} ${what}${n === 1 ? '' : 's'}`;
+  const longest = (millis, what) => millis > leaseMillis / 2 && `longest ${what} ${(millis / 1000).toFixed(1)} s`;
+  const parts = [
+    count(day.lapses, 'lease lapse'), count(day.lateRenewals, 'late renewal'),
+    longest(day.longestPauseMillis, 'pause'), longest(day.longestClockJumpMillis, 'clock jump'),
+    longest(day.longestRoundTripMillis, 'round trip'), longest(day.longestFsyncMillis, 'fsync'),
+  ].filter(part => part);
+  return parts.length ? `Near misses in 24 h: ${parts.join(', ')}` : '';
 }
 
 function reaches(member) {
@@ -85,6 +99,7 @@ function update(parts, member, status) {
   say(parts.vote, !voters.length || voters.includes(member.member) ? 'counts' : 'does not count');
   say(parts.reaches, reaches(member));
   say(parts.slots, readers(member));
+  say(parts.misses, nearMisses(member.nearMisses, status.leaseMillis));
   say(parts.trouble, (status.findings ?? []).filter(finding => finding.members.includes(member.member)).map(sentence).join(' '));
 }
 

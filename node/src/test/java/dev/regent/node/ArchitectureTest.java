@@ -286,6 +286,7 @@ class ArchitectureTest {
               "dev.regent.node.cli..",
               "dev.regent.node.addon.backup..", // Schedules and restore targets are times of day.
               "dev.regent.node.observation.doctor..", // It compares the members' clocks.
+              "dev.regent.node.observation.environment..", // It records times of day.
               "dev.regent.node.observation.history..",
               "dev.regent.node.network.tls..") // Certificates expire by the wall clock.
           .and()
@@ -315,6 +316,7 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(
               "..node.observation.history..",
+              "..node.observation.environment..",
               "..node.observation.hooks..",
               "..node.observation.metrics..",
               "..node.observation.doctor..")

@@ -140,12 +140,12 @@ final class Offered {
     add(
         "./regent demo",
         find(OPTION, read("playground/src/main/java/dev/regent/playground/DemoCommand.java")));
-    for (String source : List.of("Metrics", "Tally")) {
+    for (String source : List.of("metrics/Metrics", "metrics/Tally", "environment/StallMetrics")) {
       add(
           "metrics",
           find(
               "\"(regent_\\w+)\"",
-              read(NODE + "java/dev/regent/node/observation/metrics/" + source + ".java")));
+              read(NODE + "java/dev/regent/node/observation/" + source + ".java")));
     }
   }
 

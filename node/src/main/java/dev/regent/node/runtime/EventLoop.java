@@ -5,7 +5,9 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,9 @@ public final class EventLoop {
         protected void beforeExecute(Thread thread, Runnable task) {
           long now = System.nanoTime();
           CLOCK.tick(now);
+          if (task instanceof Delayed timer) {
+            Timings.taskStarts(-timer.getDelay(TimeUnit.NANOSECONDS));
+          }
           wasIdle = now - idleSince > MIN_IDLE_NANOS;
         }
 

@@ -6,6 +6,8 @@ import dev.regent.node.core.coordinator.CurrentState;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
+import dev.regent.node.observation.environment.Environment;
+import dev.regent.node.observation.environment.LeaseRenewals;
 import dev.regent.node.observation.history.History;
 import dev.regent.node.observation.hooks.Hooks;
 import dev.regent.node.observation.hooks.Systemd;
@@ -45,6 +47,7 @@ final class DecisionObservers implements Coordinator.Observer {
   private final Tally tally;
   private final History history;
   private final ChangeRecorder changes;
+  private final LeaseRenewals renewals = Environment.ofProcess().renewals();
   private final Systemd systemd;
   private final Executor thread;
   private final AsyncObserver others;
@@ -97,6 +100,7 @@ final class DecisionObservers implements Coordinator.Observer {
   private void tell(State before, Event event, State after, long now) {
     try {
       tally.count(event, now);
+      renewals.decided(event, after, now);
       changes.decided(before, event, after, now).forEach(change -> tell(change, now));
     } catch (RuntimeException e) { // An error in the history must not stop the node.
       LOG.error("internal error: an event is missing from the history", e);

@@ -23,12 +23,12 @@ import dev.regent.node.observation.doctor.check.ExtensionFiles;
 import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
-import dev.regent.node.observation.doctor.check.LeaseLapses;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
+import dev.regent.node.observation.doctor.check.Stalls;
 import dev.regent.node.observation.doctor.check.StandbyDelay;
 import dev.regent.node.observation.doctor.check.UnsafeCommits;
 import dev.regent.node.observation.doctor.check.VacuumHorizon;
@@ -38,7 +38,7 @@ import dev.regent.node.observation.doctor.slots.IdleSlots;
 import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.observation.doctor.slots.SlotConsumers;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
-import dev.regent.node.observation.history.History;
+import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.catalog.Extensions;
@@ -64,7 +64,6 @@ record DoctorWiring(
     NodeContext node,
     Optional<LocalDatabase> data,
     Supplier<Observation> member,
-    History history,
     MemberAddOns addOns) {
 
   Route routes() {
@@ -122,6 +121,11 @@ record DoctorWiring(
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(new Ports(member, members));
     checks.add(new DiskSpeed(new LocalDisk(), folders()));
+    checks.add(
+        new Stalls(
+            Environment.ofProcess()::stalls,
+            () -> node.settingsWithCurrentTiming().timing().lease(),
+            () -> node.settingsWithCurrentTiming().timing().heartbeatInterval()));
     if (settings.tls().enabled()) {
       checks.add(new ExpiringCertificate(settings.tls().folder()));
     }
@@ -131,7 +135,6 @@ record DoctorWiring(
           checks.add(new DataDirectoryPlacement(new Placement(directory())));
           checks.add(new FenceRules(side.fence()::lastBroken));
           checks.add(new Confirmations(this::confirmations, members));
-          checks.add(new LeaseLapses(history::entries, Instant::now, settings.timing().lease()));
           checks.add(new OperatorCertificate(this::operatorCertificate, Instant::now));
           checks.add(new RemoteSettings(this::remoteSettings, members));
           Stream.of(

@@ -20,12 +20,14 @@ import dev.regent.node.network.messaging.RequestRouter;
 import dev.regent.node.network.messaging.RetryingRequest;
 import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
+import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.report.MemberFindings;
 import dev.regent.node.postgres.actors.CaveatProbe;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
@@ -300,7 +302,12 @@ final class Guardian {
 
   /** Completes the status with details that the coordinator does not know. */
   private MemberStatus complete(MemberStatus status) {
-    MemberStatus known = status.withFindings(witnessFindings).withFindings(certificate);
+    MemberStatus known =
+        MemberStatusBuilder.from(status)
+            .nearMisses(Optional.of(Environment.ofProcess().nearMisses()))
+            .build()
+            .withFindings(witnessFindings)
+            .withFindings(certificate);
     return addOns.describe(data.map(side -> side.describe(known)).orElse(known));
   }
 

@@ -28,6 +28,7 @@ import dev.regent.node.http.port.HttpPort;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.HttpTls;
+import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.LastHour;
 import dev.regent.node.observation.metrics.Metrics;
 import dev.regent.node.observation.status.FindingsWatch;
@@ -173,9 +174,7 @@ final class HttpWiring {
                                     new ShortCommands(
                                         node.services().addOns(), node.services().configuration()))
                                 .routes(),
-                            new DoctorWiring(
-                                    node, data, member::observe, observers.history(), addOns)
-                                .routes(),
+                            new DoctorWiring(node, data, member::observe, addOns).routes(),
                             anyOf(addOns.collect(MemberExtension::routes)),
                             new OperatorRoutes(
                                     addOns.guarding(ring), new CommandAudit(observers::record))
@@ -195,6 +194,7 @@ final class HttpWiring {
         hour::lags);
     node.credentials()
         .ifPresent(folder -> metrics.withCertificate(() -> folder.current().expire()));
+    Environment.ofProcess().register(metrics.registry());
     addOns.registerMetrics(metrics.registry());
     return metrics;
   }

@@ -10,6 +10,7 @@ import dev.regent.node.core.witness.Witness;
 import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.network.gossip.Membership;
 import dev.regent.node.network.pekko.ActorSystems;
+import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.History;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.DataMove;
@@ -132,12 +133,14 @@ public final class Node {
       LOG.error("{}", e.getMessage());
       return e.status();
     }
+    Environment.ofProcess().start(settings.witnessDirectory());
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> node.stop(ended), "stop"));
     node.observers.systemd().ready();
     Effect.Exit last = node.exit.join();
     node.observers.systemd().stopping();
     node.close();
+    Environment.ofProcess().awaitSaved(HISTORY_TIMEOUT);
     LogQueue.drain();
     ended.complete(last.status());
     return last.status();

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.node.http.health.HealthPolicy;
 import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.NearMisses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -61,6 +64,12 @@ class ApiDocumentTest {
     document.describes(
         Statuses.document(Statuses.primary(true), Statuses.standby(Statuses.COPY_OF_S)), "Status");
     document.describes(Statuses.document(), "Status");
+    document.describes(
+        Statuses.document(
+            MemberStatusBuilder.from(Statuses.arbiter())
+                .nearMisses(Optional.of(new NearMisses(0, 0, 2100, 0, 0, 0)))
+                .build()),
+        "Status");
   }
 
   @ParameterizedTest

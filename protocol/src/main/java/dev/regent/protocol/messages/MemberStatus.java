@@ -3,6 +3,7 @@ package dev.regent.protocol.messages;
 import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.LegacyText;
+import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.text.PlainText;
 import dev.regent.protocol.values.ClusterState;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
  * @param phaseCode the stable name of the {@code phase}
  * @param findings the problems that this member has found on itself
  * @param backups what the backup repository can restore; empty if none is configured
+ * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
  */
 @RecordBuilder
 public record MemberStatus(
@@ -68,7 +70,8 @@ public record MemberStatus(
     String upstream,
     PhaseCode phaseCode,
     List<Finding> findings,
-    Optional<BackupStatus> backups) {
+    Optional<BackupStatus> backups,
+    Optional<NearMisses> nearMisses) {
 
   /**
    * The maximum length of {@code trouble} and {@code loss}, in characters. The limit is needed
@@ -88,6 +91,7 @@ public record MemberStatus(
     upstream = upstream == null ? "" : upstream;
     lastBackup = lastBackup == null ? "" : lastBackup;
     backups = backups == null ? Optional.empty() : backups;
+    nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;

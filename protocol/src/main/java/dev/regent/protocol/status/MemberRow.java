@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param upstream the source of its WAL if it is not the primary: a member, or {@code archive}
  * @param phaseCode the stable name of the {@code phase}
  * @param findings the problems that the member reports about itself
+ * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
  */
 @RecordBuilder
 public record MemberRow(
@@ -65,7 +66,8 @@ public record MemberRow(
     Optional<Long> replayDelayMillis,
     Optional<String> upstream,
     PhaseCode phaseCode,
-    List<Finding> findings) {
+    List<Finding> findings,
+    Optional<NearMisses> nearMisses) {
 
   /** Fills in the fields that another version does not send. */
   public MemberRow {
@@ -77,6 +79,7 @@ public record MemberRow(
     role = text(role);
     phase = text(phase);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
+    nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     trouble = trouble == null ? Optional.empty() : trouble;
     findings =
         findings == null || findings.isEmpty()

@@ -1,6 +1,7 @@
 package dev.regent.protocol.messages;
 
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterHash;
@@ -175,7 +176,8 @@ final class Samples {
         "pg-slave",
         PhaseCode.ACCEPTING_CLIENTS,
         List.of(Finding.warning(ProblemCode.DISK_ALMOST_FULL, "the disk is full", "enlarge it")),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(new NearMisses(3, 1, 2100, 0, 400, 300)));
   }
 
   private static MemberStatus arbiter() {
@@ -204,6 +206,7 @@ final class Samples {
         "",
         PhaseCode.VOTING,
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 }

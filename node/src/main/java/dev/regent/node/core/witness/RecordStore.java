@@ -1,6 +1,7 @@
 package dev.regent.node.core.witness;
 
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.runtime.Timings;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.MemberId;
 import java.io.UncheckedIOException;
@@ -61,9 +62,11 @@ final class RecordStore {
    * the record only after a successful write (S2).
    */
   CompletableFuture<Boolean> keep(WitnessRecord record) {
+    long begin = System.nanoTime();
     return kept.write(record)
         .handle(
             (done, failure) -> {
+              Timings.syncedSince(begin);
               log.wrap(() -> reportError(failure == null ? "" : reason(failure))).run();
               return failure == null;
             });

@@ -84,6 +84,7 @@ public final class StatusBuilder {
             state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "",
             phase.code(),
             List.of(),
+            Optional.empty(),
             Optional.empty());
     return status.withFindings(finding(rules, state, now).stream().toList());
   }

@@ -188,6 +188,7 @@ public final class StatusDocument {
         .lastBackup(nonEmpty(answer.lastBackup()))
         .slots(Optional.of(answer.slots().stream().map(this::slot).toList()))
         .trouble(nonEmpty(answer.trouble()))
+        .nearMisses(answer.nearMisses())
         .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))
         .upstream(nonEmpty(answer.upstream()));

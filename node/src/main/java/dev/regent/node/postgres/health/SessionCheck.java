@@ -5,6 +5,7 @@ import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.sql.WalWrite;
+import dev.regent.node.runtime.Timings;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.sql.ResultSet;
@@ -107,7 +108,9 @@ final class SessionCheck {
     if (known && wal.flushed().isAfter(before)) {
       provenAt = System.nanoTime();
     } else if (!wal.inserted().equals(Lsn.ZERO) && (due || hasUnflushedWal)) {
+      long begin = System.nanoTime();
       session.use(WalWrite::flush);
+      Timings.syncedSince(begin);
       provenAt = System.nanoTime();
     }
     flushed = wal.flushed();

@@ -13,6 +13,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatusBuilder;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
+import dev.regent.protocol.status.NearMisses;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,24 @@ class StatusTableTest {
             sales    p   -                     1.1GB    local
 
             """);
+  }
+
+  @Test
+  void nearMissesAreListedWithoutChangingTheVerdict() {
+    ClusterStatus status =
+        Statuses.status(
+            MemberStatusBuilder.from(Statuses.primary(true))
+                .nearMisses(Optional.of(new NearMisses(3, 1, 2100, 0, 300, 0)))
+                .build(),
+            MemberStatusBuilder.from(Statuses.standby(COPY_OF_S))
+                .nearMisses(Optional.of(new NearMisses(0, 0, 300, 0, 0, 0)))
+                .build(),
+            Statuses.arbiter());
+
+    assertThat(new StatusTable(status, false).render().lines().filter(it -> it.startsWith("near")))
+        .containsExactly(
+            "near misses of p in 24 h: 1 lease lapse, 3 late renewals, longest pause 2.1 s");
+    assertThat(status.findings()).isEmpty();
   }
 
   @Test

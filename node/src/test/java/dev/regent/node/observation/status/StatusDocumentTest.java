@@ -97,7 +97,8 @@ class StatusDocumentTest {
                 "replayDelayMillis": null,
                 "upstream": null,
                 "phaseCode": "ACCEPTING_CLIENTS",
-                "findings": [ ]
+                "findings": [ ],
+                "nearMisses": null
               }, {
                 "member": "s",
                 "host": "127.0.0.2",
@@ -139,7 +140,8 @@ class StatusDocumentTest {
                 "replayDelayMillis": null,
                 "upstream": null,
                 "phaseCode": "FOLLOWING",
-                "findings": [ ]
+                "findings": [ ],
+                "nearMisses": null
               }, {
                 "member": "a",
                 "host": "127.0.0.3",
@@ -181,7 +183,8 @@ class StatusDocumentTest {
                 "replayDelayMillis": null,
                 "upstream": null,
                 "phaseCode": "VOTING",
-                "findings": [ ]
+                "findings": [ ],
+                "nearMisses": null
               } ],
               "summary": [ {
                 "title": "Primary",

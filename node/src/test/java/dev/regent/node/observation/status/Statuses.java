@@ -114,6 +114,7 @@ public final class Statuses {
         "",
         PhaseCode.ACCEPTING_CLIENTS,
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -143,6 +144,7 @@ public final class Statuses {
         "",
         PhaseCode.FOLLOWING,
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -173,6 +175,7 @@ public final class Statuses {
         "",
         PhaseCode.VOTING,
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 }

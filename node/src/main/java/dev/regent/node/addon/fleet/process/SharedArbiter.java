@@ -9,6 +9,7 @@ import dev.regent.node.addon.fleet.journal.Journal;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.EventLoop;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -117,6 +119,7 @@ public final class SharedArbiter {
       // Create the journal only after binding the port, so that a failed start leaves no file
       // behind.
       fleet.journal.begin();
+      Environment.ofProcess().start(folder.path());
       Durable.write(folder.page(), MemberRow.address(localHost(page), server.port()));
       folder
           .path()
@@ -131,6 +134,7 @@ public final class SharedArbiter {
                   () -> {
                     systemd.stopping();
                     fleet.close();
+                    Environment.ofProcess().awaitSaved(Duration.ofSeconds(1));
                     LogQueue.drain();
                     Runtime.getRuntime().halt(ExitStatus.OK);
                   },

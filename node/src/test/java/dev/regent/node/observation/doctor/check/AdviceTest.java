@@ -3,12 +3,10 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.network.tls.TestCertificates;
-import dev.regent.node.observation.history.Entry;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.MemberId;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,45 +65,5 @@ class AdviceTest {
                 .findings())
         .extracting(Finding::code)
         .containsExactly(ProblemCode.CERTIFICATE_INVALID);
-  }
-
-  @Test
-  void lapsesCountOnlyIfTheyAreRecentAndThePrimaryStayed() throws IOException {
-    List<Entry> two =
-        List.of(access(true), access(false), access(true), access(false), access(true));
-    List<Entry> one =
-        List.of(
-            access(false),
-            new Entry(0, "demotion", "{}"),
-            access(true),
-            access(false),
-            access(true));
-
-    assertThat(lapses(two, NOW))
-        .singleElement()
-        .satisfies(hint -> assertThat(hint.problem()).contains("2 times", "900 ms"));
-    assertThat(lapses(two, NOW.plus(Duration.ofDays(2)))).isEmpty();
-    assertThat(lapses(one, NOW)).isEmpty();
-  }
-
-  @Test
-  void upgradesAreNotCountedAsLapses() throws IOException {
-    Entry upgrade = new Entry(0, "demotion", "{}");
-    Entry blocked = access(false);
-    Entry open = access(true);
-
-    assertThat(lapses(List.of(upgrade, blocked, open, upgrade, blocked, open), NOW)).isEmpty();
-    assertThat(lapses(List.of(upgrade, blocked, open, blocked, open, blocked, open), NOW))
-        .singleElement()
-        .satisfies(hint -> assertThat(hint.problem()).contains("2 times"));
-  }
-
-  private static List<Finding> lapses(List<Entry> history, Instant now) throws IOException {
-    return new LeaseLapses(() -> history, () -> now, Duration.ofMillis(900)).findings();
-  }
-
-  private static Entry access(boolean open) {
-    return new Entry(
-        0, "access", "{\"at\": \"%s\", \"facts\": {\"open\": %s}}".formatted(NOW, open));
   }
 }

@@ -1,0 +1,50 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Status;
+import dev.regent.playground.machine.Pause;
+import dev.regent.playground.machine.Signals;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.testing.Slow;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The doctor explains a failover that a pause of the primary's machine has caused. */
+@OnPlayground
+@Slow
+final class NearMissesIT {
+  /** A node measures no pauses in its first 10 s. */
+  private static final Duration WARM_UP = Duration.ofSeconds(12);
+
+  @Test
+  void aPausedPrimaryRemembersItsFailoverAcrossARestart(TestCluster trial) throws Exception {
+    trial.redundant();
+    Pause.of(WARM_UP);
+    Status before = trial.redundant();
+    Member primary = trial.primary();
+    List<ProcessHandle> machine =
+        primary
+            .processes()
+            .sorted(Comparator.comparing(each -> each.info().command().orElse("").endsWith("java")))
+            .toList();
+
+    Signals.sendAll("STOP", machine.stream());
+    trial.await("another member serves", now -> now.servedAfter(before));
+    Signals.sendAll("CONT", machine.stream());
+    trial.redundant();
+    primary.stop();
+    primary.start();
+    Status after = trial.redundant();
+
+    assertThat(after.row(primary.name()).flatMap(MemberRow::nearMisses).orElseThrow().lapses())
+        .isPositive();
+    Operator operator = new Operator(trial.cluster(), "arbiter");
+    assertThat(operator.types("status").out()).contains("near misses of " + primary.name());
+    assertThat(operator.types("doctor").out())
+        .containsPattern("Hint for " + primary.name() + ": the node paused .* no failover");
+  }
+}
