@@ -2,29 +2,26 @@ package dev.regent.node.fencing;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A virtual IPv4 address for the primary. This machine holds the address only while its lease is
- * being renewed: the kernel removes the address one second after the last renewal, even if this
- * process hangs or dies. The address only routes clients; the fence decides whether they are
- * admitted.
+ * A virtual IPv4 address for the primary. This machine has the address only during its lease: the
+ * kernel removes the address soon after the lease has ended, even if this process hangs or dies.
+ * The address only routes clients; the fence decides whether they are admitted.
+ *
+ * <p>The address is not kept while sessions are held, because a successor may have it by then. TCP
+ * connections survive the removal of their address, and continue when it returns.
  */
 public final class VirtualAddress {
   private static final Logger LOG = LoggerFactory.getLogger(VirtualAddress.class);
@@ -32,38 +29,54 @@ public final class VirtualAddress {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The number of initial renewals that also announce the address by ARP. One announcement is not
-   * enough, because a neighbour ignores an ARP update that arrives within a second of the previous
-   * update.
+   * When the announcement is repeated, in milliseconds. A packet may be lost, and the machine of a
+   * hung primary may answer ARP requests for up to two seconds after its lease has ended.
    */
-  private static final int ANNOUNCEMENTS = 10;
+  private static final List<Integer> REPEAT_AFTER = List.of(250, 1000, 2000, 3000);
 
-  /** The discard port. The datagram only serves to make the kernel send an ARP request. */
-  private static final int DISCARD_PORT = 9;
+  /** How long the kernel gets to send an ARP request, which it does at its next timer tick. */
+  private static final Duration SEND_TIME = Duration.ofMillis(30);
+
+  /** The kernel may remove an address up to 20 ms before its lifetime has ended. */
+  private static final Duration LIFETIME_MARGIN = Duration.ofMillis(50);
 
   private final String address;
   private final String own;
-  private final List<String> neighbours;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("virtual address").factory());
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile boolean wanted;
-  private int announced;
+  private volatile long leaseEnd = System.nanoTime();
+  private boolean assigned;
   private @Nullable Process renewing;
   private String lastError = "";
+
+  private interface Step {
+    void run() throws IOException, InterruptedException;
+  }
 
   /**
    * Creates the object without assigning the virtual IP.
    *
    * @param own an IP address or host name of this machine in the virtual IP's network
-   * @param neighbours the IP addresses or host names of other machines in that network; at least
-   *     one
    */
-  public VirtualAddress(String address, String own, List<String> neighbours) {
+  public VirtualAddress(String address, String own) {
     this.address = address;
     this.own = own;
-    this.neighbours = List.copyOf(neighbours);
+  }
+
+  /**
+   * Removes the address if an earlier node process has left it behind. A successor may be elected
+   * before the address expires, because a restarted primary can resign. Does not block.
+   */
+  public void removeLeftover() {
+    thread.execute(() -> attempt(() -> run(removal())));
+  }
+
+  /** Sets the end of the lease for later calls of {@link #follow}, by {@link System#nanoTime}. */
+  public void leaseEndsAt(long nanos) {
+    leaseEnd = nanos;
   }
 
   /**
@@ -73,24 +86,90 @@ public final class VirtualAddress {
   public void follow(boolean open) {
     wanted = open;
     if (!due.getAndSet(true)) {
-      thread.execute(this::apply);
+      thread.execute(() -> attempt(this::apply));
     }
   }
 
-  private void apply() {
+  private void apply() throws IOException, InterruptedException {
     due.set(false);
-    try {
-      if (wanted) {
-        hold();
-      } else if (announced > 0) {
-        announced = 0;
-        run("addr del %s/32 dev %s\n".formatted(address, network()));
+    if (!wanted) {
+      if (assigned) {
+        assigned = false;
+        send(removal());
       }
+      return;
+    }
+    if (!assigned) {
+      assign();
+    }
+    send(renewal());
+  }
+
+  private void assign() throws IOException, InterruptedException {
+    String output = announce(renewal());
+    if (NetworkInterface.getByInetAddress(InetAddress.getByName(address)) == null) {
+      throw new IOException(output.lines().findFirst().orElse("the kernel did not keep it"));
+    }
+    assigned = true;
+    if (!output.isEmpty()) {
+      LOG.warn(
+          "cannot announce the virtual IP {}, so clients find it only when their ARP entries expire: {}",
+          address,
+          output.lines().findFirst().orElseThrow());
+    }
+    for (int millis : REPEAT_AFTER) {
+      var unused =
+          thread.schedule(() -> attempt(this::announceAgain), millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void announceAgain() throws IOException, InterruptedException {
+    if (assigned && wanted && leaseEnd - System.nanoTime() > 0) {
+      announce("");
+    }
+  }
+
+  /**
+   * Runs the given commands, sends a gratuitous ARP request, and returns the error messages.
+   *
+   * <p>The node may not open raw sockets, so it makes the kernel probe the virtual IP like a
+   * neighbor that has the broadcast MAC address. The sender of such a probe is the interface's
+   * first address whose network contains the target, whatever {@code arp_announce} is. An address
+   * with link scope comes first, so the virtual IP is briefly added a second time with that scope.
+   */
+  private String announce(String before) throws IOException, InterruptedException {
+    String device = network();
+    String output =
+        run(
+            before
+                + "addr replace %s/31 dev %s scope link noprefixroute valid_lft 1 preferred_lft 1\n"
+                    .formatted(address, device)
+                + "neigh replace %s dev %s lladdr ff:ff:ff:ff:ff:ff nud probe\n"
+                    .formatted(address, device));
+    Thread.sleep(SEND_TIME);
+    send("neigh del %1$s dev %2$s\naddr del %1$s/31 dev %2$s\n".formatted(address, device));
+    return output;
+  }
+
+  private String renewal() throws IOException {
+    long left = leaseEnd - System.nanoTime() + LIFETIME_MARGIN.toNanos();
+    long seconds = Math.max(1, Math.ceilDiv(left, TimeUnit.SECONDS.toNanos(1)));
+    return "addr replace %1$s/32 dev %2$s valid_lft %3$d preferred_lft %3$d\n"
+        .formatted(address, network(), seconds);
+  }
+
+  private String removal() throws IOException {
+    return "addr del %s/32 dev %s\n".formatted(address, network());
+  }
+
+  private void attempt(Step step) {
+    try {
+      step.run();
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage());
       if (!reason.equals(lastError)) {
         LOG.error(
-            "cannot assign the virtual IP {}, so clients cannot reach this primary there: {}",
+            "cannot assign the virtual IP {}, so clients cannot reach this member there while it is the primary: {}",
             address,
             reason);
         lastError = reason;
@@ -98,38 +177,6 @@ public final class VirtualAddress {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private void hold() throws IOException, InterruptedException {
-    String network = network();
-    String renewal =
-        "addr replace %s/32 dev %s valid_lft 1 preferred_lft 1\n".formatted(address, network);
-    if (announced >= ANNOUNCEMENTS) {
-      renew(renewal);
-      return;
-    }
-    List<InetSocketAddress> known =
-        neighbours.stream()
-            .map(neighbour -> new InetSocketAddress(neighbour, DISCARD_PORT))
-            .filter(neighbour -> !neighbour.isUnresolved())
-            .toList();
-    // Deleting the neighbour entries makes the kernel broadcast ARP requests from the virtual IP.
-    String forgotten =
-        known.stream()
-            .map(
-                neighbour ->
-                    "neigh del %s dev %s\n"
-                        .formatted(neighbour.getAddress().getHostAddress(), network))
-            .collect(Collectors.joining());
-    String output = run(renewal + forgotten);
-    try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(address, 0))) {
-      for (InetSocketAddress neighbour : known) {
-        socket.send(new DatagramPacket(new byte[0], 0, neighbour));
-      }
-    } catch (SocketException e) {
-      throw new IOException(output.lines().findFirst().orElse(String.valueOf(e.getMessage())), e);
-    }
-    announced++;
   }
 
   private String network() throws IOException {
@@ -141,17 +188,17 @@ public final class VirtualAddress {
   }
 
   /**
-   * Renews the address through one long-running process, because this happens several times a
-   * second.
+   * Passes commands to one long-running process, because renewals happen several times a second.
+   * That process also keeps a removal from overtaking a renewal.
    */
-  private void renew(String renewal) throws IOException {
+  private void send(String batch) throws IOException {
     Process current = renewing;
     if (current == null || !current.isAlive()) {
       current = start();
       renewing = current;
     }
     try {
-      write(current.getOutputStream(), renewal);
+      write(current.getOutputStream(), batch);
     } catch (IOException e) {
       current.destroyForcibly();
       throw e;

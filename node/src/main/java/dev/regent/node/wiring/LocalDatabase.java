@@ -268,23 +268,11 @@ record LocalDatabase(
    * Returns the listener that is called each time client access is renewed (true) or blocked
    * (false).
    */
-  private Consumer<Boolean> accessListener() {
-    return settings
-        .fence()
-        .virtualAddress()
-        .map(
-            it ->
-                new VirtualAddress(
-                    it,
-                    settings.me().host(),
-                    settings.others().stream().map(Member::host).toList()))
-        .<Consumer<Boolean>>map(
-            address ->
-                open -> {
-                  postgres.admitInside(open);
-                  address.follow(open);
-                })
-        .orElse(postgres::admitInside);
+  private Consumer<Boolean> accessListener(Optional<VirtualAddress> address) {
+    return open -> {
+      postgres.admitInside(open);
+      address.ifPresent(it -> it.follow(open));
+    };
   }
 
   private Upstream upstream(Member member, CurrentMembers currentMembers) {
@@ -331,12 +319,15 @@ record LocalDatabase(
                 .findFirst());
     ActorRef<ServerActuator.Command> server =
         context.spawn(ServerActuator.create(postgres, upstreams, events), "server-orders");
+    Optional<VirtualAddress> address =
+        settings.fence().virtualAddress().map(it -> new VirtualAddress(it, settings.me().host()));
+    address.ifPresent(VirtualAddress::removeLeftover);
     ActorRef<Fencing.Command> fencing =
         context.spawn(
             Fencing.create(
                 fence,
                 member -> currentMembers.member(member).orElseThrow().host(),
-                accessListener(),
+                accessListener(address),
                 events),
             "fencing");
     context.spawn(
@@ -366,6 +357,9 @@ record LocalDatabase(
     return new Actuators() {
       @Override
       public void execute(Effect.ToDatabase effect) {
+        if (effect instanceof Effect.OpenClientAccess open) {
+          address.ifPresent(it -> it.leaseEndsAt(open.until().nanos()));
+        }
         switch (effect) {
           case Effect.ToFence it -> fencing.tell(new Fencing.Execute(it));
           case Effect.ToServer it -> {

@@ -1,20 +1,28 @@
 package dev.regent.node.fencing;
 
-import java.util.List;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** Holds a virtual IP in a network namespace, as a primary's node does. */
 final class AddressHolder {
   private AddressHolder() {}
 
   /**
-   * Renews an address until the process exits. The arguments are that address, an address of this
-   * machine, and a neighbor's address.
+   * The arguments are the virtual IP and an address of this machine. Each line of the input is a
+   * lease in seconds, or 0 when clients are blocked.
    */
-  public static void main(String[] arguments) throws InterruptedException {
-    VirtualAddress address = new VirtualAddress(arguments[0], arguments[1], List.of(arguments[2]));
-    while (true) {
-      address.follow(true);
-      Thread.sleep(250);
+  public static void main(String[] arguments) throws IOException {
+    VirtualAddress address = new VirtualAddress(arguments[0], arguments[1]);
+    address.removeLeftover();
+    BufferedReader input =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      Duration lease = Duration.ofSeconds(Long.parseLong(line));
+      address.leaseEndsAt(System.nanoTime() + lease.toNanos());
+      address.follow(!lease.isZero());
     }
   }
 }
