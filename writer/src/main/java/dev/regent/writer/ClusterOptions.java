@@ -62,10 +62,10 @@ final class ClusterOptions {
   @Option(
       names = "--socket-timeout",
       paramLabel = "SECONDS",
-      defaultValue = "5",
       description =
-          "How long a server may be unresponsive before its session is dropped. Default: ${DEFAULT-VALUE}")
-  int socketTimeout;
+          "How long a server may be unresponsive before its session is dropped. Default: 5; a write"
+              + " waits as long as the primary's TCP keepalives, which follow from its lease.")
+  @Nullable Integer socketTimeout;
 
   @Option(
       names = "--progress",
@@ -87,7 +87,7 @@ final class ClusterOptions {
     if (url != null && command.commandLine().getParseResult().hasMatchedOption("--hosts")) {
       throw usageError(command, "give --hosts or --url, not both");
     }
-    atLeast(command, "--socket-timeout", socketTimeout, 1);
+    atLeast(command, "--socket-timeout", (int) socketTimeout().toSeconds(), 1);
     atLeast(command, "--settle", settle, 0);
     atLeast(command, "--progress", progress, 100);
     if (!Files.isReadable(passwordFile)) {
@@ -103,7 +103,7 @@ final class ClusterOptions {
   }
 
   Duration socketTimeout() {
-    return Duration.ofSeconds(socketTimeout);
+    return Duration.ofSeconds(socketTimeout == null ? 5 : socketTimeout);
   }
 
   Duration settle() {

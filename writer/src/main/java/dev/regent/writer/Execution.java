@@ -3,6 +3,7 @@ package dev.regent.writer;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.writer.load.LoadRun;
 import dev.regent.writer.load.postgres.JdbcDatabase;
+import dev.regent.writer.load.postgres.SocketTimeout;
 import dev.regent.writer.load.postgres.Target;
 import dev.regent.writer.report.Console;
 import dev.regent.writer.report.JsonReport;
@@ -38,7 +39,8 @@ final class Execution {
     CompletableFuture<Report> report = new CompletableFuture<>();
     LoadRun.Parts parts =
         new LoadRun.Parts(
-            new JdbcDatabase(target, options.socketTimeout()),
+            new JdbcDatabase(
+                target, new SocketTimeout(options.socketTimeout(), options.socketTimeout == null)),
             target.hosts(),
             statistics,
             new Console(System.err, Terminal.isStandardError(), options.progress()),

@@ -44,6 +44,7 @@ final class MemberAddOns {
         new MemberContext(
             node.settings(),
             node.inForce(),
+            () -> node.settingsWithCurrentTiming().timing(),
             node.services().configuration(),
             node.currentMembers(),
             observers.state(),

@@ -45,7 +45,7 @@ class RegentTest {
                 0,
                 """
                 JDBC      jdbc:postgresql://127.0.0.1:5432,127.0.0.2:5432/app?targetServerType=primary&connectTimeout=1&loginTimeout=30&tcpKeepAlive=true&hostRecheckSeconds=0&sslResponseTimeout=1000&sslmode=require
-                libpq     postgresql://app@127.0.0.1:5432,127.0.0.2:5432/app?target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&sslmode=require
+                libpq     postgresql://app@127.0.0.1:5432,127.0.0.2:5432/app?target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&keepalives_count=12&sslmode=require
                 user      app
                 password  in the file /run/regent/secrets/app on every data member
 

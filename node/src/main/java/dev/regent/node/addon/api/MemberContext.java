@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  *
  * @param settings the settings at startup
  * @param inForce the current value of every setting, including changes by {@code regent reload}
+ * @param timing the current timing, including changes by {@code regent reload}
  * @param configuration reads the configuration file again; blocks, and throws if it is invalid
  * @param state the member's current role and cluster state
  * @param server this member's PostgreSQL; empty on an arbiter
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 public record MemberContext(
     NodeSettings settings,
     SettingsInForce inForce,
+    Supplier<NodeSettings.Timing> timing,
     Supplier<Config> configuration,
     CurrentMembers members,
     CurrentState state,

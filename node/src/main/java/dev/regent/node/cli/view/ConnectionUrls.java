@@ -1,5 +1,6 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.settings.ConnectionTimeouts;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param proxied whether the only host is {@code regent proxy}, which holds new connections for up
  *     to 30 s during a failover
  * @param userTimeoutSeconds libpq's {@code tcp_user_timeout}; 0 to leave it out
+ * @param keepalive the TCP keepalives, for drivers that can set them
  * @see <a href="https://jdbc.postgresql.org/documentation/use/#connection-fail-over">pgjdbc</a>
  * @see <a href="https://www.postgresql.org/docs/17/libpq-connect.html">libpq</a>
  */
@@ -28,7 +30,8 @@ record ConnectionUrls(
     boolean encrypted,
     String authority,
     boolean proxied,
-    int userTimeoutSeconds) {
+    int userTimeoutSeconds,
+    ConnectionTimeouts.Keepalive keepalive) {
   /**
    * The connect timeout for clients of {@code regent proxy}, in seconds. It exceeds the 30 s for
    * which the proxy holds a new connection during a failover.
@@ -61,7 +64,8 @@ record ConnectionUrls(
   }
 
   /**
-   * Returns the libpq URL. Its keepalives detect a dead machine within seconds.
+   * Returns the libpq URL. Its keepalives detect a dead machine, but outlast the lease and the hold
+   * time.
    *
    * <p>By default the URL sets no {@code tcp_user_timeout}. Linux applies that timeout even if the
    * server is healthy and has only stopped reading, so it could abort a COPY that waits for a lock.
@@ -73,7 +77,8 @@ record ConnectionUrls(
 
   String libpqParameters() {
     return hostSelection()
-        + "&keepalives_idle=2&keepalives_interval=1&keepalives_count=3"
+        + "&"
+        + keepalive.libpq("&")
         + (userTimeoutSeconds == 0 ? "" : "&tcp_user_timeout=" + userTimeoutSeconds * 1000)
         + encryption();
   }

@@ -46,8 +46,8 @@ enum Library {
       if err != nil {
       \treturn err
       }
-      %s// Keepalives detect a dead server within seconds while a query is running.
-      alive := net.KeepAliveConfig{Enable: true, Idle: 2 * time.Second, Interval: time.Second, Count: 3}
+      %s// Keepalives detect a dead server while a query is running.
+      alive := net.KeepAliveConfig{Enable: true, Idle: %d * time.Second, Interval: %d * time.Second, Count: %d}
       config.ConnConfig.DialFunc = (&net.Dialer{%sKeepAliveConfig: alive}).DialContext
       pool, err := pgxpool.NewWithConfig(ctx, config)
       """
@@ -56,6 +56,9 @@ enum Library {
               urls.proxied()
                   ? ""
                   : "config.ConnConfig.ConnectTimeout = 10 * time.Second // Per server, including TLS and the login.\n",
+              urls.keepalive().idle(),
+              urls.keepalive().interval(),
+              urls.keepalive().count(),
               urls.proxied() ? "" : "Timeout: time.Second, ");
     }
   },
@@ -202,9 +205,9 @@ enum Library {
             username: %s
             target_session_attrs: %s
             connect_timeout: %d
-            keepalives_idle: 2
-            keepalives_interval: 1
-            keepalives_count: 3
+            keepalives_idle: %d
+            keepalives_interval: %d
+            keepalives_count: %d
           """
               .formatted(
                   joined(urls.hosts().stream().map(Library::hostOf).toList()),
@@ -212,7 +215,10 @@ enum Library {
                   urls.database(),
                   urls.user(),
                   urls.proxied() ? "any" : "read-write", // The proxy's port selects the server.
-                  urls.proxied() ? ConnectionUrls.PROXY_WAIT : 2)
+                  urls.proxied() ? ConnectionUrls.PROXY_WAIT : 2,
+                  urls.keepalive().idle(),
+                  urls.keepalive().interval(),
+                  urls.keepalive().count())
           + (urls.userTimeoutSeconds() == 0
               ? ""
               : "  tcp_user_timeout: %d\n".formatted(urls.userTimeoutSeconds() * 1000))

@@ -160,7 +160,14 @@ public final class UrlCommand extends ConfiguredCommand {
     }
     ConnectionUrls urls =
         new ConnectionUrls(
-            hosts, user, database, encrypted, authority, where == Hosts.proxy, userTimeout);
+            hosts,
+            user,
+            database,
+            encrypted,
+            authority,
+            where == Hosts.proxy,
+            userTimeout,
+            settings.timing().connections().sessions());
     String password = settings.postgres().secrets().resolve(DEFAULT_NAME).toString();
     PrintWriter out = spec.commandLine().getOut();
     if (library != null) {

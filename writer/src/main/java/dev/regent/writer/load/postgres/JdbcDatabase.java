@@ -41,12 +41,12 @@ public final class JdbcDatabase implements Database {
 
   private final Driver driver = new Driver();
   private final Target target;
-  private final Duration socketTimeout;
+  private final SocketTimeout socketTimeout;
 
   /**
    * @param socketTimeout how long a server may be unresponsive; pgjdbc supports whole seconds only
    */
-  public JdbcDatabase(Target target, Duration socketTimeout) {
+  public JdbcDatabase(Target target, SocketTimeout socketTimeout) {
     this.target = target;
     this.socketTimeout = socketTimeout;
   }
@@ -82,14 +82,14 @@ public final class JdbcDatabase implements Database {
     properties.setProperty("user", target.user());
     properties.setProperty("password", password());
     properties.setProperty("connectTimeout", "1");
-    properties.setProperty("socketTimeout", Long.toString(socketTimeout.toSeconds()));
+    properties.setProperty("socketTimeout", Long.toString(socketTimeout.usual().toSeconds()));
     properties.setProperty("tcpKeepAlive", "true");
     own.forEach(properties::setProperty);
     Connection connection = driver.connect(url(hosts), properties);
     if (connection == null) {
       throw new SQLException("pgjdbc does not accept the address " + hosts);
     }
-    int millis = (int) Math.min(socketTimeout.toMillis(), Integer.MAX_VALUE);
+    int millis = (int) Math.min(socketTimeout.usual().toMillis(), Integer.MAX_VALUE);
     connection.setNetworkTimeout(Runnable::run, millis);
     return connection;
   }

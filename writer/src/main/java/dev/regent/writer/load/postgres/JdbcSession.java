@@ -32,6 +32,14 @@ final class JdbcSession implements Session {
       create index if not exists regent_writes_run_id on regent_writes (run, id)
       """;
 
+  /** Also selects after how many seconds the server ends a silent session. */
+  private static final String ROLE =
+      """
+      select pg_is_in_recovery(), current_setting('tcp_keepalives_idle')::bigint
+        + current_setting('tcp_keepalives_interval')::bigint
+          * current_setting('tcp_keepalives_count')::bigint
+      """;
+
   private static final String INSERT =
       "insert into regent_writes (run, id, writer) values (?, ?, ?)";
   private static final String IDS = "select id from regent_writes where run = ?";
@@ -50,19 +58,21 @@ final class JdbcSession implements Session {
   private final Address host;
   private final PreparedStatement insert;
   private final PreparedStatement read;
+  private final SocketTimeout socketTimeout;
   private final Duration backstop;
 
   /**
    * Takes ownership of the connection. Calls are bounded by the socket timeout, with an additional
    * deadline as a backstop.
    */
-  JdbcSession(Connection connection, Duration socketTimeout) throws SQLException {
+  JdbcSession(Connection connection, SocketTimeout socketTimeout) throws SQLException {
     this.connection = connection;
     HostSpec chosen = connection.unwrap(BaseConnection.class).getQueryExecutor().getHostSpec();
     this.host = new Address(chosen.getHost(), chosen.getPort());
     this.insert = connection.prepareStatement(INSERT);
     this.read = connection.prepareStatement(READ);
-    this.backstop = socketTimeout.plusSeconds(1);
+    this.socketTimeout = socketTimeout;
+    this.backstop = socketTimeout.usual().plusSeconds(1);
   }
 
   @Override
@@ -76,8 +86,12 @@ final class JdbcSession implements Session {
         PROBE_DEADLINE,
         () -> {
           try (Statement statement = connection.createStatement();
-              ResultSet result = statement.executeQuery("select pg_is_in_recovery()")) {
-            return result.next() && !result.getBoolean(1);
+              ResultSet result = statement.executeQuery(ROLE)) {
+            boolean isPrimary = result.next() && !result.getBoolean(1);
+            if (isPrimary) {
+              socketTimeout.primaryWaits(result.getLong(2));
+            }
+            return isPrimary;
           }
         });
   }
@@ -96,10 +110,14 @@ final class JdbcSession implements Session {
 
   @Override
   public CompletionStage<Outcome> insert(Row row) {
-    return bounded(backstop, () -> send(row)).exceptionally(JdbcSession::outcomeOf);
+    Duration timeout = socketTimeout.forWrites();
+    return bounded(timeout.plusSeconds(1), () -> send(row, timeout))
+        .exceptionally(JdbcSession::outcomeOf);
   }
 
-  private Outcome send(Row row) throws SQLException {
+  private Outcome send(Row row, Duration timeout) throws SQLException {
+    connection.setNetworkTimeout(
+        Runnable::run, (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE));
     connection.clearWarnings();
     insert.setObject(1, row.run());
     insert.setLong(2, row.id());

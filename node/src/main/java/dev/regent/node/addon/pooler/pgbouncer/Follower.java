@@ -102,8 +102,15 @@ public final class Follower {
         // Wait for the first health checks. Without their results, this process would pause the
         // clients of a PgBouncer that is already running.
       }
+      files.setTimeouts(watch.timeouts());
+      files.update();
       while (true) {
-        route = route.next(watch.admitting(POLL_INTERVAL), watch.isUpgrading(), System.nanoTime());
+        route =
+            route.next(
+                watch.admitting(POLL_INTERVAL),
+                watch.isUpgrading(),
+                watch.timeouts(),
+                System.nanoTime());
         follow(route);
         if (System.nanoTime() - lastFileCheck >= FILE_CHECK_INTERVAL.toNanos()) {
           lastFileCheck = System.nanoTime();
@@ -163,6 +170,7 @@ public final class Follower {
           .append(Failures.describe(e))
           .append(". ");
     }
+    files.setTimeouts(watch.timeouts());
     try {
       if (files.update()) {
         bouncer.reload();

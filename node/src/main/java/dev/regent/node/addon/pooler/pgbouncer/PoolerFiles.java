@@ -5,6 +5,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.text.PasswordText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -35,18 +36,14 @@ final class PoolerFiles {
       log_connections = 0
       log_disconnections = 0
       log_stats = 0
-      ; These detect a dead server within seconds. tcp_user_timeout is not set, because it would
-      ; also disconnect a healthy peer that stops reading.
       server_connect_timeout = 2
       server_login_retry = 0.1
-      tcp_keepidle = 1
-      tcp_keepintvl = 1
-      tcp_keepcnt = 3
       """;
 
   private final PoolerSettings settings;
   private final PgBouncerVersion version;
   private OperatorSettings operator = OperatorSettings.NONE;
+  private ConnectionTimeouts.Keepalive keepalive = ConnectionTimeouts.DEFAULT.sessions();
   private boolean overridesResetQuery;
   private OperatorSettings lastChecked = OperatorSettings.NONE;
   private Optional<String> lastErrors = Optional.empty();
@@ -150,6 +147,11 @@ final class PoolerFiles {
     overridesResetQuery = needsResetOverride(next);
   }
 
+  /** Uses these timeouts from the next {@link #update} on, unless the operator has set others. */
+  void setTimeouts(ConnectionTimeouts timeouts) {
+    keepalive = timeouts.sessions();
+  }
+
   /**
    * Like {@link #use}, but throws if PgBouncer rejects the settings. A running PgBouncer would
    * apply such a file only up to the invalid line, and would stop reloading passwords.
@@ -248,6 +250,7 @@ final class PoolerFiles {
                 settings.users(),
                 settings.listen())
         + DEFAULTS
+        + keepalives()
         + (version.tracksPreparedStatements() ? "max_prepared_statements = 200\n" : "")
         + encryption()
         + own.main()
@@ -258,6 +261,17 @@ final class PoolerFiles {
         listen_port = %d
         """
             .formatted(settings.run(), settings.port());
+  }
+
+  private String keepalives() {
+    return """
+      ; These follow from the primary's timing.lease and timing.hold. tcp_user_timeout is not set,
+      ; because it would also disconnect a healthy peer that stops reading.
+      tcp_keepidle = %d
+      tcp_keepintvl = %d
+      tcp_keepcnt = %d
+      """
+        .formatted(keepalive.idle(), keepalive.interval(), keepalive.count());
   }
 
   private String encryption() {

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.polling;
 
+import dev.regent.node.settings.ConnectionTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -40,6 +41,7 @@ public final class MemberWatch implements AutoCloseable {
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
   private static final Pattern SEPARATOR = Pattern.compile(",");
+  private static final Pattern MILLIS = Pattern.compile("\\d{1,15}");
 
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -65,6 +67,7 @@ public final class MemberWatch implements AutoCloseable {
   private final Map<Endpoint, Thread> pollers = new ConcurrentHashMap<>();
   private volatile boolean paused;
   private KnownMembers known = KnownMembers.of(List.of());
+  private ConnectionTimeouts timeouts = ConnectionTimeouts.DEFAULT;
 
   /**
    * The result of one health check.
@@ -73,13 +76,15 @@ public final class MemberWatch implements AutoCloseable {
    * @param itself the member's own address, which older versions do not report
    * @param members all data members that the member knows
    * @param upgrading whether a major upgrade is running
+   * @param timeouts the member's timeouts, which older versions do not report
    */
   private record Answer(
       Endpoint member,
       int status,
       Optional<Endpoint> itself,
       List<Endpoint> members,
-      boolean upgrading) {}
+      boolean upgrading,
+      Optional<ConnectionTimeouts> timeouts) {}
 
   private MemberWatch(
       Function<Boolean, String> path, Duration interval, Consumer<String> checkRequests) {
@@ -157,6 +162,11 @@ public final class MemberWatch implements AutoCloseable {
     return !upgrading.isEmpty();
   }
 
+  /** Returns the timeouts that the primary reported last, or the defaults until it has done so. */
+  public ConnectionTimeouts timeouts() {
+    return timeouts;
+  }
+
   /** Whether the last health check of this member got no answer. */
   public boolean isSilent(Endpoint member) {
     return silent.contains(member);
@@ -190,6 +200,7 @@ public final class MemberWatch implements AutoCloseable {
     }
     if (answer.status() == OK) {
       admitting.add(answer.member());
+      timeouts = answer.timeouts().orElse(timeouts);
       known =
           known.withReported(
               answer.members()); // Only the primary's list is certain to be up to date.
@@ -258,10 +269,23 @@ public final class MemberWatch implements AutoCloseable {
           response.statusCode(),
           endpoints(headers, PoolerRoutes.MEMBER).stream().findFirst(),
           endpoints(headers, PoolerRoutes.MEMBERS),
-          headers.firstValue(PoolerRoutes.UPGRADE).isPresent());
+          headers.firstValue(PoolerRoutes.UPGRADE).isPresent(),
+          millis(headers, PoolerRoutes.LEASE)
+              .flatMap(
+                  lease ->
+                      millis(headers, PoolerRoutes.HOLD)
+                          .map(hold -> new ConnectionTimeouts(lease, hold))));
     } catch (IOException | IllegalArgumentException e) { // The address may not be a valid URI.
-      return new Answer(member, NO_ANSWER, Optional.empty(), List.of(), false);
+      return new Answer(member, NO_ANSWER, Optional.empty(), List.of(), false, Optional.empty());
     }
+  }
+
+  private static Optional<Duration> millis(HttpHeaders headers, String name) {
+    return headers
+        .firstValue(name)
+        .filter(MILLIS.asMatchPredicate())
+        .map(Long::parseLong)
+        .map(Duration::ofMillis);
   }
 
   private static List<Endpoint> endpoints(HttpHeaders headers, String name) {

@@ -32,7 +32,8 @@ public record PoolerExtension(MemberContext member, KnownPoolers known) implemen
                 member.state()::isUpgrading,
                 (pooler, paused) -> member.events().accept(new Event.PoolerSeen(pooler, paused)),
                 member.members(),
-                known)
+                known,
+                () -> member.timing().get().connections())
             .routes());
   }
 }

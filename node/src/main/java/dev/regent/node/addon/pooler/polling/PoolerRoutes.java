@@ -8,6 +8,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
 
 import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -37,6 +39,12 @@ public final class PoolerRoutes {
   /** The header that is present during a major upgrade, which takes longer than a switchover. */
   public static final String UPGRADE = "Regent-Upgrade";
 
+  /** The header with {@code timing.lease} in milliseconds. A pooler's timeouts follow from it. */
+  static final String LEASE = "Regent-Lease";
+
+  /** The header with {@code timing.hold} in milliseconds. */
+  static final String HOLD = "Regent-Hold";
+
   /** The header with which {@code regent doctor} asks a pooler to test its logins. */
   static final String CHECK = "Regent-Check";
 
@@ -54,6 +62,7 @@ public final class PoolerRoutes {
   private final Reports reports;
   private final CurrentMembers members;
   private final KnownPoolers known;
+  private final Supplier<ConnectionTimeouts> timeouts;
   private final Map<String, Report> last = new LinkedHashMap<>();
 
   /** Receives the state that each pooler reports. Must not block. */
@@ -75,7 +84,9 @@ public final class PoolerRoutes {
       BooleanSupplier upgrades,
       Reports reports,
       CurrentMembers members,
-      KnownPoolers known) {
+      KnownPoolers known,
+      Supplier<ConnectionTimeouts> timeouts) {
+    this.timeouts = timeouts;
     this.known = known;
     this.admits = admits;
     this.upgrades = upgrades;
@@ -119,6 +130,9 @@ public final class PoolerRoutes {
             .collect(joining(", "));
     List<HttpHeader> headers =
         new ArrayList<>(List.of(RawHeader.create(MEMBER, own), RawHeader.create(MEMBERS, all)));
+    ConnectionTimeouts current = timeouts.get();
+    headers.add(RawHeader.create(LEASE, Long.toString(current.lease().toMillis())));
+    headers.add(RawHeader.create(HOLD, Long.toString(current.hold().toMillis())));
     if (upgrades.getAsBoolean()) {
       headers.add(RawHeader.create(UPGRADE, "yes"));
     }

@@ -5,6 +5,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.addon.pooler.polling.MemberWatch;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.ConnectionTimeouts;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -48,6 +49,9 @@ public final class Proxy implements AutoCloseable {
   private volatile Optional<Endpoint> primary = Optional.empty();
 
   private volatile List<Endpoint> standbys = List.of();
+
+  /** The TCP keepalives of all sessions, which follow from the primary's lease and hold time. */
+  private volatile ConnectionTimeouts.Keepalive keepalive = ConnectionTimeouts.DEFAULT.sessions();
 
   /**
    * Where the proxy listens.
@@ -117,6 +121,10 @@ public final class Proxy implements AutoCloseable {
    */
   private String follow(MemberWatch watch) throws InterruptedException {
     Set<Endpoint> admitting = watch.admitting(POLL_INTERVAL);
+    if (!keepalive.equals(watch.timeouts().sessions())) {
+      keepalive = watch.timeouts().sessions();
+      sessions.forEach(session -> session.setKeepalive(keepalive));
+    }
     if (!admitting.isEmpty()) {
       Endpoint next = lastPrimary.filter(admitting::contains).orElse(admitting.iterator().next());
       lastPrimary = Optional.of(next);
@@ -192,6 +200,7 @@ public final class Proxy implements AutoCloseable {
         }
         Thread.sleep(RETRY_INTERVAL);
       }
+      session.setKeepalive(keepalive);
       session.forward(request -> cancelElsewhere(request, session));
     } catch (IOException | InterruptedException e) {
       // One side has disconnected. Closing the session tells the other side.

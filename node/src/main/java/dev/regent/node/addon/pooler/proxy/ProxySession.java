@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler.proxy;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.settings.ConnectionTimeouts.Keepalive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,15 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class ProxySession implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final int BUFFER_SIZE = 16 * 1024;
-
-  /**
-   * The TCP keepalive settings match those that Regent sets in PostgreSQL: a silent peer is dropped
-   * after 5 s.
-   */
-  private static final int KEEPALIVE_IDLE_SECONDS = 2;
-
-  private static final int KEEPALIVE_INTERVAL_SECONDS = 1;
-  private static final int KEEPALIVE_COUNT = 3;
 
   private final Socket client;
   private volatile Socket server = new Socket();
@@ -86,8 +78,8 @@ final class ProxySession implements AutoCloseable {
    */
   void forward(Consumer<byte[]> onCancel) throws IOException {
     Socket connected = server;
-    configure(client);
-    configure(connected);
+    client.setTcpNoDelay(true);
+    connected.setTcpNoDelay(true);
     Thread.startVirtualThread(() -> forwardRequests(connected, onCancel));
     copy(connected, client);
   }
@@ -143,12 +135,23 @@ final class ProxySession implements AutoCloseable {
     closeQuietly(client);
   }
 
-  private static void configure(Socket socket) throws IOException {
-    socket.setTcpNoDelay(true);
-    socket.setKeepAlive(true);
-    socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_IDLE_SECONDS);
-    socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_INTERVAL_SECONDS);
-    socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_COUNT);
+  /** Sets the TCP keepalives of both connections. Does nothing while the session has no server. */
+  void setKeepalive(Keepalive keepalive) {
+    if (member != null) {
+      setKeepalive(client, keepalive);
+      setKeepalive(server, keepalive);
+    }
+  }
+
+  private static void setKeepalive(Socket socket, Keepalive keepalive) {
+    try {
+      socket.setKeepAlive(true);
+      socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, keepalive.idle());
+      socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, keepalive.interval());
+      socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, keepalive.count());
+    } catch (IOException e) {
+      // The socket is closed, so the session is about to end.
+    }
   }
 
   private static void copy(Socket from, Socket to) throws IOException {

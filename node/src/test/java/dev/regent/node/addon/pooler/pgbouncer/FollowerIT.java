@@ -245,8 +245,14 @@ class FollowerIT {
     assertThat(setting("server_tls_sslmode")).isEqualTo("verify-full");
     assertThat(setting("tcp_user_timeout")).isEqualTo("0");
 
-    Files.writeString(ini, "default_pool_size = 7\n");
+    assertThat(setting("tcp_keepcnt")).isEqualTo("12");
+
+    first.leaseMillis = 10_000;
+    await(() -> setting("tcp_keepcnt").equals("21"));
+
+    Files.writeString(ini, "default_pool_size = 7\ntcp_keepcnt = 5\n");
     await(() -> setting("default_pool_size").equals("7"));
+    assertThat(setting("tcp_keepcnt")).isEqualTo("5");
     Files.writeString(ini, "default_pool_sise = 8\n");
     awaitLog("default_pool_sise");
     try (Session superuser = database.superuser()) {

@@ -13,6 +13,7 @@ import org.apache.pekko.http.javadsl.model.Uri;
 public final class FakeMember implements AutoCloseable {
   public volatile String role;
   public volatile boolean upgrading;
+  public volatile int leaseMillis = 900;
 
   /** Whether health checks end without an answer. */
   public volatile boolean silent;
@@ -34,6 +35,8 @@ public final class FakeMember implements AutoCloseable {
             return;
           }
           exchange.getResponseHeaders().add(PoolerRoutes.MEMBER, address());
+          exchange.getResponseHeaders().add(PoolerRoutes.LEASE, Integer.toString(leaseMillis));
+          exchange.getResponseHeaders().add(PoolerRoutes.HOLD, "10000");
           String wanted =
               exchange.getRequestURI().getPath().equals("/replica") ? "standby" : "primary";
           Map<String, String> query = query(exchange.getRequestURI());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.http.Pages;
 import dev.regent.node.observation.status.Statuses;
+import dev.regent.node.settings.ConnectionTimeouts;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -22,12 +23,15 @@ class PoolerRoutesTest {
             () -> !admits,
             (pooler, paused) -> seen.add(pooler + " " + paused),
             Statuses.currentMembers(Statuses.settings(17626)),
-            new KnownPoolers(() -> true, Duration.ZERO));
+            new KnownPoolers(() -> true, Duration.ZERO),
+            () -> ConnectionTimeouts.DEFAULT);
     try (Pages pages = Pages.open(routes.routes())) {
       HttpResponse<String> answer = pages.get("/pooler?name=web-1");
       assertThat(answer.statusCode()).isEqualTo(200);
       assertThat(answer.headers().map())
           .doesNotContainKey("regent-upgrade")
+          .containsEntry("regent-lease", List.of("900"))
+          .containsEntry("regent-hold", List.of("10000"))
           .containsEntry("regent-member", List.of("127.0.0.1:5432:17626"))
           .containsEntry("regent-members", List.of("127.0.0.1:5432:17626, 127.0.0.2:5432:7626"));
       assertThat(pages.get("/pooler?name=web-1&paused=no").statusCode()).isEqualTo(200);
