@@ -52,7 +52,7 @@ class ArchitectureTest {
           it ->
               it.getName()
                   .matches(
-                      "dev\\.regent\\.node\\.core\\.witness\\.(Voter|MemoryBuilder|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
+                      "dev\\.regent\\.node\\.core\\.witness\\.(Voter|GrantedLease|MemoryBuilder|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
 
   /** The classes that run in the guard process. */
   private static final DescribedPredicate<JavaClass> OF_THE_GUARD =
