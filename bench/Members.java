@@ -240,7 +240,7 @@ class Members {
           Lsn.ZERO,
           "",
           0,
-          new MemberStatus.Fence("", false, 0, ""),
+          new MemberStatus.Fence("", false, 0, "", false),
           List.of(),
           Set.of(),
           "17",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,8 +27,18 @@ final class PartitionIT {
     try (Client client = cluster.clientOf(old)) {
       cluster.waiting().until("it answers", Cluster.TIMEOUT, client::isAnswered);
       Instant begin = cluster.network().isolate(old);
-      cluster.waiting().until("it is fenced", Cluster.TIMEOUT, () -> !client.isAnswered());
-      Duration shutOut = Duration.between(begin, Instant.now());
+      // The session is held, so its last query ends only with the client's own timeout.
+      AtomicReference<Instant> lastAsked = new AtomicReference<>(begin);
+      cluster
+          .waiting()
+          .until(
+              "it is fenced",
+              Cluster.TIMEOUT,
+              () -> {
+                lastAsked.set(Instant.now());
+                return !client.isAnswered();
+              });
+      Duration shutOut = Duration.between(begin, lastAsked.get());
       Output.measured("primary isolated: clients shut out", shutOut, FENCE_LIMIT);
     }
     run.goesOn();

@@ -3,6 +3,7 @@ package dev.regent.node.fencing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,8 +33,32 @@ public interface Fence {
    */
   default void renewed(long untilNanos) {}
 
+  /** The times of a hold; empty if this fence ends sessions as soon as the lease expires. */
+  default Optional<HoldTimes> holdTimes() {
+    return Optional.empty();
+  }
+
   /**
-   * Blocks client access at once, and resets client sessions. The other members still have access.
+   * When a hold is armed, and how long it lasts.
+   *
+   * @param notice a renewal is overdue when no more than this remains of the lease
+   * @param limit how long sessions are held after the lease has expired
+   */
+  record HoldTimes(Duration notice, Duration limit) {}
+
+  /**
+   * Arms the hold: until the given time, established sessions receive no data while there is no
+   * lease, but are not reset. New connections are still refused. A time in the past ends the hold.
+   *
+   * @param untilNanos the end of the hold, by {@link System#nanoTime}
+   */
+  default CompletionStage<Void> hold(long untilNanos) {
+    return CompletableFuture.completedStage(null);
+  }
+
+  /**
+   * Blocks client access at once, and resets client sessions, including held ones. The other
+   * members still have access.
    */
   CompletionStage<Void> close();
 

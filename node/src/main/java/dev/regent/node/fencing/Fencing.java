@@ -22,11 +22,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that sends commands to the fence one at a time, and reports whether client access is
- * open. A command to open or block access replaces an older such command that is still queued.
+ * open. A command replaces an older command of the same kind that is still queued.
  *
- * <p>A failed command to open access is not retried. Any other failed command is retried until a
- * newer command replaces it. Even if the command to block access fails, access ends when the lease
- * expires.
+ * <p>A failed command to open access or to change the hold is not retried. Any other failed command
+ * is retried until a newer command replaces it. Even if the command to block access fails, access
+ * ends when the lease expires.
  */
 public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
@@ -47,7 +47,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
   private enum Timer implements Command {
     VERIFY,
+    RENEWAL_OVERDUE,
+    SUSPEND_WRITERS,
     LEASE_EXPIRED,
+    HOLD_EXPIRED,
     RETRY_COMMAND,
     RETRY_PEERS
   }
@@ -65,9 +68,17 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
    */
   private static final Duration PEERS_RETRY_DELAY = Duration.ofSeconds(5);
 
+  /**
+   * How long before the end of the lease the backends are suspended if the hold is armed. The
+   * kernel then rarely has to drop a response, which TCP would send again only after a growing
+   * delay.
+   */
+  private static final Duration SUSPENSION_LEAD = Duration.ofMillis(200);
+
   private final Fence fence;
   private final Function<MemberId, String> addresses;
   private final Consumer<Boolean> internalWriters;
+  private final Runnable suspendWriters;
   private final ActorRef<Event> coordinator;
   private final TimerScheduler<Command> timers;
   private final Deque<Effect.ToFence> waiting = new ArrayDeque<>();
@@ -76,10 +87,17 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   private boolean admitting;
   private String logged = "";
 
+  /** The end of the last lease that the fence accepted; empty if access was blocked since. */
+  private Optional<Long> leaseEnd = Optional.empty();
+
+  /** Whether the fence has a hold, which may have expired. */
+  private boolean hasHold;
+
   private Fencing(
       Fence fence,
       Function<MemberId, String> addresses,
       Consumer<Boolean> internalWriters,
+      Runnable suspendWriters,
       ActorRef<Event> coordinator,
       ActorContext<Command> context,
       TimerScheduler<Command> timers) {
@@ -87,6 +105,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     this.fence = fence;
     this.addresses = addresses;
     this.internalWriters = internalWriters;
+    this.suspendWriters = suspendWriters;
     this.coordinator = coordinator;
     this.timers = timers;
   }
@@ -97,11 +116,13 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
    * @param internalWriters receives whether background workers and other writers inside the server
    *     may run. They are controlled separately, because no fence can block them. This callback
    *     must not block
+   * @param suspendWriters suspends those writers ahead of a hold. It must not block
    */
   public static Behavior<Command> create(
       Fence fence,
       Function<MemberId, String> addresses,
       Consumer<Boolean> internalWriters,
+      Runnable suspendWriters,
       ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
@@ -111,7 +132,14 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
                   timers.startTimerWithFixedDelay(Timer.VERIFY, Duration.ofSeconds(1));
                   fence.onKill(() -> coordinator.tell(new Event.Killed()));
                   Fencing fencing =
-                      new Fencing(fence, addresses, internalWriters, coordinator, context, timers);
+                      new Fencing(
+                          fence,
+                          addresses,
+                          internalWriters,
+                          suspendWriters,
+                          coordinator,
+                          context,
+                          timers);
                   fence.onCut(() -> fencing.changed(false));
                   return fencing;
                 }));
@@ -129,20 +157,29 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       }
       case Done(Effect.ToFence effect, Optional<Boolean> open) -> {
         busy = false;
+        if (effect instanceof Effect.BlockClientAccess) {
+          onSessionsReset();
+        }
         open.ifPresent(this::changed);
+        if (effect instanceof Effect.HoldSessions(boolean armed)) {
+          onHoldChanged(armed);
+        }
         if (effect instanceof Effect.AdmitReaders(boolean admitted)) {
           coordinator.tell(new Event.ReaderAccessChanged(admitted));
         }
         if (effect instanceof Effect.OpenClientAccess(Moment until)) {
-          Duration left = Duration.ofNanos(Math.max(1, until.nanos() - System.nanoTime()));
-          timers.startSingleTimer(
-              Timer.LEASE_EXPIRED, left); // The kernel blocks access at that time.
+          startTimer(Timer.LEASE_EXPIRED, until.nanos()); // The kernel blocks access at that time.
+          if (open.orElse(false)) {
+            onRenewed(until.nanos());
+          }
         }
       }
       case Failed(Effect.ToFence effect, Throwable failure) -> {
         getContext().getLog().error("the fence failed: {}", Failures.describe(failure));
         boolean replaced = waiting.stream().anyMatch(later -> replaces(later, effect));
-        if (!replaced && !(effect instanceof Effect.OpenClientAccess)) {
+        if (!replaced
+            && !(effect instanceof Effect.OpenClientAccess
+                || effect instanceof Effect.HoldSessions)) {
           waiting.addFirst(effect);
         }
         // The actor stays busy until the retry is due.
@@ -162,6 +199,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
               .error(
                   "the fence was missing or had been changed, and Regent has restored it. Clients are"
                       + " blocked until the next heartbeat renews the lease");
+          onSessionsReset();
           changed(false);
         }
       }
@@ -182,7 +220,64 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     coordinator.tell(new Event.ClientAccessChanged(open));
   }
 
+  /**
+   * Schedules the next warning, and disarms the hold. The hold stays armed if the new lease is
+   * about to expire too, as when a witness answers an old heartbeat after a pause.
+   */
+  private void onRenewed(long until) {
+    leaseEnd = Optional.of(until);
+    timers.cancel(Timer.SUSPEND_WRITERS);
+    Optional<Long> overdueAt = fence.holdTimes().map(times -> until - times.notice().toNanos());
+    overdueAt.ifPresent(at -> startTimer(Timer.RENEWAL_OVERDUE, at));
+    if (hasHold && overdueAt.filter(at -> at - System.nanoTime() <= 0).isEmpty()) {
+      waiting.addFirst(new Effect.HoldSessions(false));
+    }
+  }
+
+  private void onHoldChanged(boolean armed) {
+    Optional<Fence.HoldTimes> times = fence.holdTimes();
+    hasHold = armed;
+    if (armed && times.isPresent() && leaseEnd.isPresent()) {
+      long lead = Math.min(SUSPENSION_LEAD.toNanos(), times.get().notice().toNanos());
+      startTimer(Timer.SUSPEND_WRITERS, leaseEnd.get() - lead);
+      startTimer(Timer.HOLD_EXPIRED, holdEnd());
+      coordinator.tell(new Event.HoldChanged(true));
+    } else {
+      timers.cancel(Timer.SUSPEND_WRITERS);
+      timers.cancel(Timer.HOLD_EXPIRED);
+      coordinator.tell(new Event.HoldChanged(false));
+    }
+  }
+
+  private void onSessionsReset() {
+    leaseEnd = Optional.empty();
+    timers.cancel(Timer.RENEWAL_OVERDUE);
+    if (hasHold) {
+      onHoldChanged(false);
+    }
+  }
+
+  /**
+   * Whether it is too late to arm the hold. That happens if this process was paused beyond the end
+   * of the lease, and the kernel has begun to reset sessions.
+   */
+  private boolean isTooLateToHold() {
+    return leaseEnd.filter(end -> hasHold || end - System.nanoTime() > 0).isEmpty();
+  }
+
+  private long holdEnd() {
+    Duration limit = fence.holdTimes().map(Fence.HoldTimes::limit).orElse(Duration.ZERO);
+    return leaseEnd.orElseThrow() + limit.toNanos();
+  }
+
+  private void startTimer(Timer timer, long atNanos) {
+    timers.startSingleTimer(timer, Duration.ofNanos(Math.max(1, atNanos - System.nanoTime())));
+  }
+
   private void next() {
+    if (!busy && isTooLateToHold()) {
+      waiting.remove(new Effect.HoldSessions(true));
+    }
     Effect.ToFence effect = busy ? null : waiting.poll();
     if (effect == null) {
       return;
@@ -200,6 +295,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       case Effect.OpenClientAccess(Moment until) ->
           fence.open(until.nanos()).thenApply(Optional::of);
       case Effect.BlockClientAccess close -> fence.close().thenApply(done -> Optional.of(false));
+      case Effect.HoldSessions(boolean armed) ->
+          fence.hold(armed ? holdEnd() : System.nanoTime()).thenApply(done -> Optional.empty());
       case Effect.AdmitReaders(boolean admitted) ->
           fence.readers(admitted).thenApply(done -> Optional.empty());
       case Effect.BlockUpstream(Optional<MemberId> upstream) ->
@@ -244,7 +341,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
   private void onTimer(Timer at) {
     switch (at) {
+      case RENEWAL_OVERDUE -> coordinator.tell(new Event.RenewalOverdue());
+      case SUSPEND_WRITERS -> suspendWriters.run();
       case LEASE_EXPIRED -> changed(false);
+      case HOLD_EXPIRED -> coordinator.tell(new Event.HoldChanged(false));
       case RETRY_COMMAND -> busy = false;
       case RETRY_PEERS -> admitPeers();
       case VERIFY ->
@@ -256,11 +356,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     }
   }
 
+  /** A command to block access is never skipped, because it also ends held sessions (S10). */
   private static boolean replaces(Effect.ToFence later, Effect.ToFence earlier) {
-    return isLease(later) ? isLease(earlier) : later.getClass().equals(earlier.getClass());
-  }
-
-  private static boolean isLease(Effect.ToFence effect) {
-    return effect instanceof Effect.OpenClientAccess || effect instanceof Effect.BlockClientAccess;
+    return later.getClass().equals(earlier.getClass())
+        || (later instanceof Effect.BlockClientAccess
+            && earlier instanceof Effect.OpenClientAccess);
   }
 }

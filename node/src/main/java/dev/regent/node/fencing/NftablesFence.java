@@ -3,9 +3,11 @@ package dev.regent.node.fencing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,10 +44,17 @@ public final class NftablesFence implements Fence {
     Nft.Outcome apply(Supplier<String> batch) throws IOException, InterruptedException;
   }
 
+  /** Finds the connections that exited PostgreSQL processes have left behind. */
+  interface Orphans {
+    Set<OrphanedSockets.Connection> find() throws IOException;
+  }
+
   private final Firewall nft;
   private final LongSupplier clock;
   private final Ruleset rules;
+  private final Orphans orphans;
   private volatile Duration lease;
+  private volatile Duration hold = Duration.ZERO;
   private final SerialCalls calls = new SerialCalls();
 
   private volatile List<Peer> peers;
@@ -55,6 +64,12 @@ public final class NftablesFence implements Fence {
 
   /** Whether client access is known to be blocked, so that there is no lease to extend. */
   private boolean blocked;
+
+  /** Whether a primary may have served clients here since the last search for orphaned sockets. */
+  private boolean mayHaveOrphans = true;
+
+  /** The orphaned sockets whose data the rules turn into resets. */
+  private Set<OrphanedSockets.Connection> knownOrphans = Set.of();
 
   /**
    * The expected duration of the next nft call, in nanoseconds. It is subtracted from the timeout,
@@ -79,11 +94,19 @@ public final class NftablesFence implements Fence {
         new Nft(nft, new Ruleset(port, primaryPort).adopt())::apply,
         System::nanoTime,
         new Ruleset(port, primaryPort),
+        new OrphanedSockets(Path.of("/proc/self/net"), port)::find,
         peers,
         lease);
   }
 
-  NftablesFence(Firewall nft, LongSupplier clock, Ruleset rules, List<Peer> peers, Duration lease) {
+  NftablesFence(
+      Firewall nft,
+      LongSupplier clock,
+      Ruleset rules,
+      Orphans orphans,
+      List<Peer> peers,
+      Duration lease) {
+    this.orphans = orphans;
     this.rules = rules;
     this.nft = nft;
     this.clock = clock;
@@ -101,6 +124,27 @@ public final class NftablesFence implements Fence {
     return calls.call("opening client access", () -> openUntil(untilNanos));
   }
 
+  /**
+   * Heartbeats renew the lease when at least half of it remains, so the hold is not armed in normal
+   * operation.
+   */
+  @Override
+  public Optional<HoldTimes> holdTimes() {
+    return Optional.of(new HoldTimes(lease.multipliedBy(2).dividedBy(5), hold))
+        .filter(times -> times.limit().isPositive());
+  }
+
+  /** A slow call only prolongs the hold, which is safe because a hold lets no data out. */
+  @Override
+  public CompletionStage<Void> hold(long untilNanos) {
+    return calls.run(
+        "changing the hold on sessions",
+        () -> {
+          long millis = Duration.ofNanos(untilNanos - clock.getAsLong()).toMillis();
+          apply(millis > 0 ? rules.hold(millis) : rules.endHold());
+        });
+  }
+
   @Override
   public CompletionStage<Void> close() {
     return calls.run("blocking clients", this::blockClients);
@@ -112,6 +156,7 @@ public final class NftablesFence implements Fence {
         "changing access for read-only clients",
         () -> {
           if (admitted) {
+            resetOrphans();
             apply(rules.readers(true));
           } else {
             applyOrInstall(rules.readers(false));
@@ -167,6 +212,8 @@ public final class NftablesFence implements Fence {
           if (!intact) {
             broken = Optional.of(System.nanoTime());
             installRules();
+          } else if (!knownOrphans.isEmpty()) {
+            forgetClosedOrphans();
           }
           return intact;
         });
@@ -190,6 +237,7 @@ public final class NftablesFence implements Fence {
   @Override
   public void setTiming(Duration lease, Duration hold) {
     this.lease = lease;
+    this.hold = hold;
   }
 
   @Override
@@ -202,8 +250,33 @@ public final class NftablesFence implements Fence {
   }
 
   private void blockClients() throws IOException, InterruptedException {
-    applyOrInstall(rules.close());
+    applyOrInstall(rules.close() + rules.endHold());
     blocked = true;
+  }
+
+  /**
+   * Keeps the responses of a former primary from reaching their clients (S10). This runs before
+   * clients are admitted again, when the processes of that primary have exited. The reset that
+   * ended a held session may have been lost in the network, so the client may still be waiting.
+   */
+  private void resetOrphans() throws IOException, InterruptedException {
+    if (mayHaveOrphans) {
+      setOrphans(orphans.find());
+      mayHaveOrphans = false;
+    }
+  }
+
+  /** Removes the sockets that the kernel has closed, because a client may reuse their ports. */
+  private void forgetClosedOrphans() throws IOException, InterruptedException {
+    setOrphans(orphans.find().stream().filter(knownOrphans::contains).collect(Collectors.toSet()));
+  }
+
+  private void setOrphans(Set<OrphanedSockets.Connection> found)
+      throws IOException, InterruptedException {
+    if (!found.equals(knownOrphans)) {
+      apply(rules.orphans(found));
+      knownOrphans = found;
+    }
   }
 
   private boolean openUntil(long untilNanos) throws IOException, InterruptedException {
@@ -214,8 +287,11 @@ public final class NftablesFence implements Fence {
       // The extension failed, so access was interrupted. Report that, even if the code below
       // reopens access at once.
       onCut.run();
+    } else {
+      resetOrphans();
     }
     blocked = false;
+    mayHaveOrphans = true;
     // Client access is blocked at this point, and opening it takes two batches. The first adds an
     // element to the set may_open, which expires with the lease. The second opens access, and
     // succeeds only while that element exists.
@@ -278,6 +354,8 @@ public final class NftablesFence implements Fence {
     }
     installed = listing();
     blocked = true;
+    knownOrphans = Set.of();
+    mayHaveOrphans = true;
   }
 
   private Nft.Outcome load(Ruleset.Peers known, boolean reserved)

@@ -155,7 +155,7 @@ public final class ProcessFence implements Fence {
         "no firewall: shortly before the lease of "
             + lease.toMillis()
             + " ms expires, a guard process suspends and then kills PostgreSQL if this node hangs or is dead. Not covered: node and guard stopped or killed together (PostgreSQL then serves clients until the node is started again), a suspended machine, and connections to an old primary, "
-            + "which no firewall blocks");
+            + "which no firewall blocks. This fence cannot hold sessions: they end with the lease, regardless of timing.hold");
   }
 
   /**

@@ -2,14 +2,16 @@ package dev.regent.node.fencing;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * Generates the {@code nft} commands that create and change the fence's nftables table.
  *
- * <p>The rules ignore the state of a connection, so that established sessions are blocked too. They
- * also apply to the loopback interface, because a connection pooler may connect from there. Each
- * cluster on a machine has its own table.
+ * <p>The rules ignore the state of a connection, so that established sessions are blocked too: they
+ * are held while the set {@code hold} has the port, and reset otherwise. The rules also apply to
+ * the loopback interface, because a connection pooler may connect from there. Each cluster on a
+ * machine has its own table.
  *
  * <p>Applications may run on the members' machines too, so the source address does not identify a
  * member. Members are recognized by reserved source ports (below 1024), which ordinary applications
@@ -36,7 +38,7 @@ final class Ruleset {
 
   private static final Pattern CHANGING_SET =
       Pattern.compile(
-          "(set (?:lease|may_open|readers|detached4|detached6) \\{[^}]*?)elements = \\{[^}]*\\}\\s*");
+          "(set (?:lease|may_open|hold|probes|readers|detached[46]|orphans[46]) \\{[^}]*?)elements = \\{[^}]*\\}\\s*");
 
   /**
    * Turns an outgoing TCP segment into a reset (S10). The first rule sets the RST flag, but some
@@ -49,6 +51,52 @@ final class Ruleset {
           tcp flags set rst
           tcp flags & rst != rst @th,104,8 set 4
           tcp flags & rst != rst drop
+        }
+      """;
+
+  /**
+   * Decides what happens to PostgreSQL's outgoing segments while there is no lease (S10).
+   *
+   * <p>During a hold, segments with data are dropped, and TCP sends them again later. Segments
+   * without data pass, so that the client's requests and keepalive probes are acknowledged. They
+   * still pass when the hold has expired: the client then answers the server's keepalive probe, and
+   * that answer is rejected with a reset. A client that only waits would not notice otherwise.
+   *
+   * <p>A segment has no data if the packet is as long as its headers. The three lengths cover a TCP
+   * header without options, with timestamps, and with timestamps and one SACK block.
+   */
+  private static final String NO_LEASE =
+      """
+        chain pass_empty {
+          tcp flags & (syn | fin) != 0 return
+          tcp doff 5 ip length 40 accept
+          tcp doff 8 ip length 52 accept
+          tcp doff 11 ip length 64 accept
+          tcp doff 5 ip6 length 20 accept
+          tcp doff 8 ip6 length 32 accept
+          tcp doff 11 ip6 length 44 accept
+        }
+        chain no_lease {
+          tcp sport @probes jump pass_empty
+          tcp sport @hold drop
+          goto to_reset
+        }
+      """;
+
+  /**
+   * Resets the connections of {@link OrphanedSockets}, even while clients are admitted. The chain
+   * runs before address translation, so that it sees the same addresses as the socket.
+   */
+  private static final String ORPHANS =
+      """
+        chain orphan {
+          jump pass_empty
+          goto to_reset
+        }
+        chain orphans_out {
+          type filter hook output priority -150; policy accept;
+          tcp sport PORT ip saddr . ip daddr . tcp dport @orphans4 goto orphan
+          tcp sport PORT ip6 saddr . ip6 daddr . tcp dport @orphans6 goto orphan
         }
       """;
 
@@ -134,7 +182,11 @@ final class Ruleset {
         """
           set lease { type inet_service; flags timeout; }
           set may_open { type inet_service; flags timeout; }
+          set hold { type inet_service; flags timeout; }
+          set probes { type inet_service; }
           set readers { type inet_service; }
+          set orphans4 { type ipv4_addr . ipv4_addr . inet_service; }
+          set orphans6 { type ipv6_addr . ipv6_addr . inet_service; }
           set peers4 { type ipv4_addr; %s}
           set peers6 { type ipv6_addr; %s}
           set older4 { type ipv4_addr; %s}
@@ -147,6 +199,7 @@ final class Ruleset {
             ip6 saddr @peers6 tcp dport PORT tcp sport 512-1023 accept
             ip saddr @older4 tcp dport PORT accept
             ip6 saddr @older6 tcp dport PORT accept
+            tcp dport @hold tcp flags & syn != syn accept
             tcp dport PORT tcp dport != @lease tcp dport != @readers reject with tcp reset
           }
           chain clients_out {
@@ -158,7 +211,7 @@ final class Ruleset {
             ip6 daddr @peers6 tcp sport PORT tcp dport 512-1023 accept
             ip daddr @older4 tcp sport PORT accept
             ip6 daddr @older6 tcp sport PORT accept
-            tcp sport PORT tcp sport != @lease tcp sport != @readers goto to_reset
+            tcp sport PORT tcp sport != @lease tcp sport != @readers goto no_lease
           }
         """
             .formatted(
@@ -171,6 +224,8 @@ final class Ruleset {
     return ((owned ? OWNED : WITHOUT_OWNER)
             + TO_RESET
             + rules
+            + NO_LEASE
+            + ORPHANS
             + (reserving ? RESERVED_PORTS : "")
             + (primaryPort > 0 ? PRIMARY_PORT : "")
             + "}\n")
@@ -222,6 +277,26 @@ final class Ruleset {
 
   String close() {
     return flush("may_open") + flush("lease");
+  }
+
+  /** Returns the batch that holds established sessions for this long whenever there is no lease. */
+  String hold(long millis) {
+    return endHold()
+        + add("hold", List.of("%d timeout %dms".formatted(port, millis)))
+        + add("probes", List.of(Integer.toString(port)));
+  }
+
+  String endHold() {
+    return flush("hold") + flush("probes");
+  }
+
+  /** Returns the batch that resets exactly these connections. */
+  String orphans(Set<OrphanedSockets.Connection> connections) {
+    return replace(
+        "orphans",
+        connections.stream()
+            .map(it -> "%s . %s . %d".formatted(it.local(), it.client(), it.clientPort()))
+            .toList());
   }
 
   String readers(boolean admitted) {

@@ -115,6 +115,7 @@ record LocalDatabase(
     }
     postgres.refuseForeignServer().toCompletableFuture().join();
     Fence fence = fence(settings, postgres);
+    fence.setTiming(settings.timing().lease(), settings.timing().hold());
     fence.install().toCompletableFuture().join();
     Event.Directory found =
         FoundDirectory.of(
@@ -214,7 +215,11 @@ record LocalDatabase(
         .phase(progress.isEmpty() ? status.phase() : status.phase() + ": " + progress)
         .fence(
             new MemberStatus.Fence(
-                kind.kind(), status.fence().open(), status.fence().movedMillisAgo(), kind.note()))
+                kind.kind(),
+                status.fence().open(),
+                status.fence().movedMillisAgo(),
+                kind.note(),
+                status.fence().holdsSessions()))
         .standbys(timed(status.standbys()))
         .postgres(runningVersion())
         .starts(running.starts())
@@ -328,6 +333,7 @@ record LocalDatabase(
                 fence,
                 member -> currentMembers.member(member).orElseThrow().host(),
                 accessListener(address),
+                () -> postgres.admitInside(false),
                 events),
             "fencing");
     context.spawn(

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.network.messaging.MessagingFixture;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -24,15 +26,28 @@ import org.slf4j.LoggerFactory;
 /** Tests the actor that operates the fence, with a fake fence. */
 class FencingTest {
   private static final Duration AGAIN = Duration.ofSeconds(5);
+  private static final Duration LEASE = Duration.ofMinutes(10);
+  private static final Duration NOTICE = Duration.ofMinutes(4);
+  private static final Duration HOLD = Duration.ofMinutes(30);
   private static final Duration SILENCE = Duration.ofMillis(50);
 
   private final MessagingFixture stage = new MessagingFixture();
   private final TestProbe<Call> calls = stage.probe(Call.class);
   private final TestProbe<Event> events = stage.probe(Event.class);
+  private final TestProbe<Long> holds = stage.probe(Long.class);
+  private final AtomicInteger suspensions = new AtomicInteger();
   private final ActorRef<Fencing.Command> fencing =
-      stage.spawn(Fencing.create(new FakeFence(), Object::toString, open -> {}, events.getRef()));
+      stage.spawn(
+          Fencing.create(
+              new FakeFence(),
+              Object::toString,
+              open -> {},
+              suspensions::incrementAndGet,
+              events.getRef()));
 
   private volatile CompletionStage<Boolean> verified = CompletableFuture.completedStage(true);
+
+  private int syncs;
 
   private record Call(List<Fence.Peer> others, CompletableFuture<Void> end) {}
 
@@ -57,6 +72,79 @@ class FencingTest {
     let("slow.example");
     fencing.tell(new Fencing.Execute(new Effect.BlockClientAccess()));
     assertThat(events.receiveMessage()).isEqualTo(new Event.ClientAccessChanged(false));
+  }
+
+  @Test
+  void s10OverdueRenewalLeadsToAHoldOfLimitedLength() {
+    long end = renew(LEASE);
+    stage.passes(LEASE.minus(NOTICE));
+    assertThat(events.receiveMessage()).isEqualTo(new Event.RenewalOverdue());
+
+    assertThat(arm()).isEqualTo(end + HOLD.toNanos());
+    assertThat(suspensions).hasValue(0);
+
+    stage.passes(LEASE.plus(HOLD));
+    assertThat(events.receiveSeveralMessages(2))
+        .containsExactlyInAnyOrder(
+            new Event.ClientAccessChanged(false), new Event.HoldChanged(false));
+    sync();
+    assertThat(suspensions).hasValue(1);
+  }
+
+  @Test
+  void holdIsDisarmedOnlyByALeaseThatIsNotAboutToExpire() {
+    renew(LEASE);
+    arm();
+
+    renew(NOTICE.dividedBy(2));
+    holds.expectNoMessage(SILENCE);
+
+    renew(LEASE);
+    assertThat(events.receiveMessage()).isEqualTo(new Event.HoldChanged(false));
+    assertThat(holds.receiveMessage() - System.nanoTime()).isNotPositive();
+  }
+
+  @Test
+  void s10BlockingEndsTheHoldAndALateCommandDoesNotArmItAgain() {
+    renew(LEASE);
+    arm();
+
+    fencing.tell(new Fencing.Execute(new Effect.BlockClientAccess()));
+    fencing.tell(new Fencing.Execute(new Effect.HoldSessions(true)));
+
+    assertThat(events.receiveSeveralMessages(2))
+        .containsExactly(new Event.HoldChanged(false), new Event.ClientAccessChanged(false));
+    holds.expectNoMessage(SILENCE);
+  }
+
+  @Test
+  void holdIsNotArmedAfterTheLeaseHasExpired() {
+    renew(Duration.ZERO);
+
+    fencing.tell(new Fencing.Execute(new Effect.HoldSessions(true)));
+
+    holds.expectNoMessage(SILENCE);
+  }
+
+  /** Returns the end of the new lease, after the actor has started its timers. */
+  private long renew(Duration lease) {
+    long end = System.nanoTime() + lease.toNanos();
+    fencing.tell(new Fencing.Execute(new Effect.OpenClientAccess(new Moment(end))));
+    assertThat(events.receiveMessage()).isEqualTo(new Event.ClientAccessChanged(true));
+    sync();
+    return end;
+  }
+
+  /** Waits until the actor has handled all earlier messages. */
+  private void sync() {
+    let("member-" + ++syncs).end().complete(null);
+  }
+
+  /** Returns the end of the hold. */
+  private long arm() {
+    fencing.tell(new Fencing.Execute(new Effect.HoldSessions(true)));
+    assertThat(events.receiveMessage()).isEqualTo(new Event.HoldChanged(true));
+    return holds.receiveMessage();
   }
 
   @Test
@@ -122,6 +210,17 @@ class FencingTest {
     @Override
     public CompletionStage<Boolean> open(long untilNanos) {
       return CompletableFuture.completedStage(true);
+    }
+
+    @Override
+    public Optional<HoldTimes> holdTimes() {
+      return Optional.of(new HoldTimes(NOTICE, HOLD));
+    }
+
+    @Override
+    public CompletionStage<Void> hold(long untilNanos) {
+      holds.ref().tell(untilNanos);
+      return CompletableFuture.completedStage(null);
     }
 
     @Override

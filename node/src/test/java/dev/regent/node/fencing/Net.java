@@ -17,6 +17,7 @@ import java.util.List;
 final class Net implements AutoCloseable {
   static final String OUTSIDE = "198.51.100.1";
   static final String INSIDE = "198.51.100.2";
+  static final String INSIDE6 = "2001:db8:1::2";
   private static final String BEYOND = "198.51.100.9";
 
   /**
@@ -86,6 +87,17 @@ final class Net implements AutoCloseable {
     return script.toString();
   }
 
+  /** Adds IPv6 addresses, and returns whether the kernel supports them. */
+  static boolean addIpv6() throws InterruptedException {
+    return run("ip", "addr", "add", "2001:db8:1::1/64", "dev", "rg-out", "nodad")
+        && inside("ip", "addr", "add", INSIDE6 + "/64", "dev", "rg-in", "nodad");
+  }
+
+  /** Returns the orphaned sockets of the namespace. */
+  OrphanedSockets orphans() {
+    return new OrphanedSockets(Path.of("/proc", Long.toString(server.pid()), "net"), PORT);
+  }
+
   /** Kills the {@link #nft} process. The fence's table then has no owner, as on an older kernel. */
   static void endNft() throws IOException, InterruptedException {
     run(
@@ -127,7 +139,7 @@ final class Net implements AutoCloseable {
     return connect(port, INSIDE, to);
   }
 
-  private static Socket connect(int port, String host, int to) throws IOException {
+  static Socket connect(int port, String host, int to) throws IOException {
     Socket socket = new Socket();
     try {
       socket.setReuseAddress(true);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -346,7 +347,15 @@ class NftablesFenceIT {
   /** Creates a fence that replaces the previous one. */
   private Fence fence(String before, List<Fence.Peer> peers) throws Exception {
     Net.endNft();
-    return new NftablesFence(net.nft(before), Net.PORT, PRIMARY_PORT, peers, LEASE);
+    Ruleset rules = new Ruleset(Net.PORT, PRIMARY_PORT);
+    // The search for orphaned sockets is left out, because it would use up part of a short lease.
+    return new NftablesFence(
+        new Nft(net.nft(before), rules.adopt())::apply,
+        System::nanoTime,
+        rules,
+        Set::of,
+        peers,
+        LEASE);
   }
 
   private static <T> T done(CompletionStage<T> stage) {

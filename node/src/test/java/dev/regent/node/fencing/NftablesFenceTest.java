@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +24,7 @@ class NftablesFenceTest {
   private final SlowFirewall firewall = new SlowFirewall();
   private final Fence fence =
       new NftablesFence(
-          firewall::apply, () -> firewall.now, new Ruleset(5432, 0), List.of(), LEASE);
+          firewall::apply, () -> firewall.now, new Ruleset(5432, 0), Set::of, List.of(), LEASE);
   private int cuts;
 
   /** A firewall whose calls take the given times. The last time repeats. */

@@ -86,6 +86,8 @@ enum Clause {
       shell(ShellClause.S10_A_MAJORITY_ACKNOWLEDGES), Scenario.PRIMARY_ISOLATED),
   S10_THE_KERNEL_HOLDS_THE_LEASE(
       shell(ShellClause.S10_THE_KERNEL_HOLDS_THE_LEASE), Scenario.SUPERVISOR_HANGS),
+  S10_ORPHANED_SOCKETS_ARE_RESET(
+      shell(ShellClause.S10_ORPHANED_SOCKETS_ARE_RESET), Scenario.PRIMARY_ISOLATED),
   S10_HELD_FOR_A_WHOLE_LEASE(ballot(MutatedVoter.holdingTooShort()), Scenario.PRIMARY_ISOLATED),
   S10_HELD_FOR_THE_PRIMARYS_LEASE(
       ballot(MutatedVoter.holdingForItsOwnLease()), Scenario.ISOLATED_WITH_ANOTHER_LEASE),

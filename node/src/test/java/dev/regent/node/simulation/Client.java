@@ -2,7 +2,9 @@ package dev.regent.node.simulation;
 
 import dev.regent.node.simulation.engine.Life;
 import dev.regent.node.simulation.engine.Scheduler;
+import dev.regent.node.simulation.model.Point;
 import dev.regent.node.simulation.model.Server;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
 
@@ -30,6 +32,7 @@ final class Client {
 
   void next() {
     long mine = ++attempt;
+    hosts.forEach(member -> readInHeldSession(world.server(member)));
     for (int i = 0; i < hosts.size(); i++) {
       Server server = world.server(hosts.get(host));
       if (server.serves()) {
@@ -39,6 +42,27 @@ final class Client {
       host = (host + 1) % hosts.size();
     }
     scheduler.after(BLOCKED, this::next);
+  }
+
+  /** An established session gets a response that the fence holds. */
+  private void readInHeldSession(Server server) {
+    if (server.kernel().holdsSessions(scheduler.now())
+        && server.isPrimary()
+        && !server.kernel().hasHeldAnswers()) {
+      withhold(server, server.life(), () -> {});
+    }
+  }
+
+  private void withhold(Server server, Life life, Runnable delivered) {
+    Epoch epoch = server.promotionEpoch();
+    server
+        .kernel()
+        .withhold(
+            life,
+            () -> {
+              world.laws().heldAnswerArrived(server, epoch, world);
+              delivered.run();
+            });
   }
 
   private boolean passes(Server server) {
@@ -58,6 +82,10 @@ final class Client {
 
   /** The write counts as acknowledged once the fence has let the answer out. */
   private void answered(Server server, Life life, long index, long mine) {
+    if (life.runs(scheduler.now()) && server.kernel().holdsSessions(scheduler.now())) {
+      Point end = server.directory().written().at(index);
+      withhold(server, life, () -> world.laws().acknowledged(server, end, world));
+    }
     if (!life.runs(scheduler.now()) || !passes(server)) {
       return;
     }

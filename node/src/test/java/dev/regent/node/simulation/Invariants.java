@@ -5,6 +5,7 @@ import dev.regent.node.simulation.invariants.Invariant;
 import dev.regent.node.simulation.invariants.LastCopyIsKept;
 import dev.regent.node.simulation.invariants.ListCoversRecord;
 import dev.regent.node.simulation.invariants.LonePrimaryServes;
+import dev.regent.node.simulation.invariants.NoHeldAnswerAfterFailover;
 import dev.regent.node.simulation.invariants.NoStandbyWithAnotherPast;
 import dev.regent.node.simulation.invariants.OnePrimaryPerEpoch;
 import dev.regent.node.simulation.invariants.OneServesAtATime;
@@ -39,6 +40,7 @@ final class Invariants {
           new ListCoversRecord(),
           new AcknowledgedWritesStay(),
           new ReadsAreCurrent(),
+          new NoHeldAnswerAfterFailover(),
           new OnlyEligibleMembersArePromoted(),
           new ReadersSeeRecoveryOnly(),
           new PromotedToPrimary(),
@@ -83,6 +85,10 @@ final class Invariants {
 
   void read(Server from, Point seen, Overview overview) {
     check(each -> each.read(from, seen, overview));
+  }
+
+  void heldAnswerArrived(Server from, Epoch heldIn, Overview overview) {
+    check(each -> each.heldAnswerArrived(from, heldIn, overview));
   }
 
   void started(Server server, Overview overview) {

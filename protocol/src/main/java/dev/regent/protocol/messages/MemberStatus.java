@@ -123,8 +123,10 @@ public record MemberStatus(
    *
    * @param movedMillisAgo the time since client access was last opened or blocked, or since the
    *     node started if access has not changed
+   * @param holdsSessions whether the lease has expired and established sessions are held
    */
-  public record Fence(String kind, boolean open, long movedMillisAgo, String note) {}
+  public record Fence(
+      String kind, boolean open, long movedMillisAgo, String note, boolean holdsSessions) {}
 
   /**
    * A logical replication slot.

@@ -88,7 +88,8 @@ public record MemberRow(
   }
 
   /** The state of the member's fence, which is open while clients may write. */
-  public record Fence(String kind, boolean open, long movedMillisAgo, String note) {}
+  public record Fence(
+      String kind, boolean open, long movedMillisAgo, String note, boolean holdsSessions) {}
 
   /** A logical replication slot. */
   public record Slot(String slot, Optional<String> reader, long retainedBytes, String state) {}

@@ -158,7 +158,7 @@ final class Samples {
         new Lsn(-1),
         COPY.id(),
         900,
-        new MemberStatus.Fence("nftables", true, 1500, ""),
+        new MemberStatus.Fence("nftables", true, 1500, "", false),
         List.of(
             new MemberStatus.Standby(
                 COPY.applicationName(), SLAVE, "streaming", new Lsn(1), Long.MAX_VALUE, 1200)),
@@ -192,7 +192,7 @@ final class Samples {
         Lsn.ZERO,
         "",
         0,
-        new MemberStatus.Fence("", false, 0, "Umlaut ü and \"quotes\""),
+        new MemberStatus.Fence("", false, 0, "Umlaut ü and \"quotes\"", false),
         List.of(),
         Set.of(),
         "",

@@ -160,7 +160,7 @@ final class StatusTable {
             member
                 .fence()
                 .filter(fence -> !fence.kind().isEmpty() && !fence.kind().equals("none"))
-                .map(fence -> fence.open() ? "open" : "blocked")));
+                .map(fence -> fence.open() ? "open" : fence.holdsSessions() ? "held" : "blocked")));
   }
 
   private static String shown(Optional<?> value) {

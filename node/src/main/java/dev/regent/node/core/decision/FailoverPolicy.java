@@ -5,6 +5,7 @@ import dev.regent.node.core.decision.state.DecisionContext;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.HeldSessions;
 import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Arbiter;
@@ -62,6 +63,8 @@ public final class FailoverPolicy {
     SiteRestartPolicy.learn(state.phase(), event, context);
     SnapshotPolicy.learn(state, event, context);
     Phase next = next(state, event, context);
+    HeldSessions.between(state.facts().fence(), facts.fence())
+        .ifPresent(change -> change.log(context));
     return new Transition(new State(context.facts(), next), context.effects());
   }
 

@@ -113,6 +113,12 @@ final class ServingPolicy {
         }
         yield phase.withAccess(phase.access().changed(open));
       }
+      case Event.RenewalOverdue overdue -> {
+        // S10: only a running node that knows of no successor arms the hold. The sessions of a
+        // primary that hangs or has died are reset as soon as the lease expires.
+        context.emit(new Effect.HoldSessions(true));
+        yield phase;
+      }
       case Event.WitnessBehind(var witness, long revision)
           when phase.update().isEmpty() && phase.renewal().isEmpty() -> {
         context.ask(Set.of(witness), new Request.RecordClusterState(phase.committed()));

@@ -227,6 +227,10 @@ public final class Metrics {
   private void addLeaseMetrics(Tally tally) {
     value("regent_client_access", "1 while clients can write here.", now -> is(now.serves()));
     value(
+        "regent_sessions_held",
+        "1 while the lease has expired and established sessions are held.",
+        now -> is(now.status().fence().holdsSessions()));
+    value(
         "regent_lease_remaining_seconds",
         "The remaining time of the primary's lease.",
         now -> now.status().leaseLeftMillis() / MILLIS_PER_SECOND);

@@ -35,6 +35,12 @@ public final class Tally {
           .help("Entries in this member's history, by kind.")
           .labelNames("kind")
           .build();
+  private final Counter holds =
+      Counter.builder()
+          .name("regent_session_holds_total")
+          .help("How often held sessions continued or were reset.")
+          .labelNames("outcome")
+          .build();
   private final Counter refused =
       Counter.builder()
           .name("regent_requests_refused_total")
@@ -52,6 +58,8 @@ public final class Tally {
   public Tally() {
     // Start every series at zero, or Prometheus would miss its first increase.
     ChangeRecorder.causes().forEach((cause, kind) -> promotions.initLabelValues(kind.key(), cause));
+    holds.initLabelValues("continued");
+    holds.initLabelValues("reset");
     refused.initLabelValues("heartbeat");
     refused.initLabelValues("other");
     for (Kind kind : Kind.values()) {
@@ -63,6 +71,7 @@ public final class Tally {
     registry.register(promotions);
     registry.register(stages);
     registry.register(changes);
+    registry.register(holds);
     registry.register(refused);
     registry.register(rejected);
   }
@@ -92,6 +101,9 @@ public final class Tally {
   /** Counts a history entry. */
   public void count(Change change) {
     changes.labelValues(change.kind().key()).inc();
+    if (change.kind() == Kind.SESSIONS && !"held".equals(change.facts().get("state"))) {
+      holds.labelValues(String.valueOf(change.facts().get("state"))).inc();
+    }
     if (change.facts().get("stagesMillis") instanceof Map<?, ?> millis) {
       promotions
           .labelValues(change.kind().key(), String.valueOf(change.facts().get("cause")))

@@ -23,6 +23,8 @@ public record Change(Kind kind, String sentence, Map<String, Object> facts) {
     OUTAGE("outage"),
     /** Client access was opened or blocked. */
     ACCESS("access"),
+    /** Established sessions were held after the lease expired, continued, or were reset. */
+    SESSIONS("sessions"),
     /** A primary stepped down or was replaced. */
     DEMOTION("demotion"),
     /** The set of synchronous standbys changed. */

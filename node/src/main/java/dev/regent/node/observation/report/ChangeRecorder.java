@@ -2,6 +2,7 @@ package dev.regent.node.observation.report;
 
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Facts;
+import dev.regent.node.core.decision.state.HeldSessions;
 import dev.regent.node.core.decision.state.Pace;
 import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Candidate;
@@ -328,6 +329,13 @@ public final class ChangeRecorder {
           open ? "clients are let in" : "clients are blocked",
           Map.of("open", open, "lsn", lsn));
     }
+    HeldSessions.between(before.fence(), after.facts().fence())
+        .ifPresent(
+            held ->
+                add(
+                    Change.Kind.SESSIONS,
+                    held.sentence(),
+                    Map.of("state", held.name().toLowerCase(Locale.ROOT))));
   }
 
   private void health(State before, State after) {

@@ -70,7 +70,11 @@ public final class StatusBuilder {
             facts.copy().map(Copy::id).orElse(""),
             leaseLeft / 1_000_000,
             new MemberStatus.Fence(
-                "", admitsClients(state, now), now.since(fence.since()).toMillis(), ""),
+                "",
+                admitsClients(state, now),
+                now.since(fence.since()).toMillis(),
+                "",
+                fence.holdsSessions()),
             state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
             facts.lost(),
             "",

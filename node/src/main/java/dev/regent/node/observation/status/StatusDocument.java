@@ -178,7 +178,8 @@ public final class StatusDocument {
                     answer.fence().kind(),
                     answer.fence().open(),
                     answer.fence().movedMillisAgo(),
-                    answer.fence().note())))
+                    answer.fence().note(),
+                    answer.fence().holdsSessions())))
         .unreachable(
             Optional.of(answer.unreachable().stream().sorted().map(MemberId::name).toList()))
         .postgres(Optional.of(answer.postgres()))

@@ -485,6 +485,8 @@ final class SampleStates {
     all.put("arbiter lags", new Event.WitnessBehind(ARBITER, 1));
     all.put("client access is open", new Event.ClientAccessChanged(true));
     all.put("client access is blocked", new Event.ClientAccessChanged(false));
+    all.put("the renewal of the lease is overdue", new Event.RenewalOverdue());
+    all.put("the hold has expired", new Event.HoldChanged(false));
     all.put("read-only clients are let in", new Event.ReaderAccessChanged(true));
     all.put("the fence has killed PostgreSQL", new Event.Killed());
     all.put("read-only clients are blocked", new Event.ReaderAccessChanged(false));

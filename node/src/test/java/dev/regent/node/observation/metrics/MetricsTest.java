@@ -41,6 +41,8 @@ class MetricsTest {
             "",
             Map.of("cause", "silent", "stagesMillis", Map.of("voted", 20L))));
     tally.countRejected();
+    tally.count(new Change(Change.Kind.SESSIONS, "", Map.of("state", "held")));
+    tally.count(new Change(Change.Kind.SESSIONS, "", Map.of("state", "continued")));
     Metrics metrics =
         new Metrics(
             () -> Observations.primary(true),
@@ -63,6 +65,9 @@ class MetricsTest {
               "regent_database_xid_age{database=\"app\"} 90.0",
               "regent_database_multixact_age{database=\"app\"} 5.0",
               "regent_client_access 1.0",
+              "regent_sessions_held 0.0",
+              "regent_session_holds_total{outcome=\"continued\"} 1.0",
+              "regent_session_holds_total{outcome=\"reset\"} 0.0",
               "regent_lease_remaining_seconds 0.84",
               "regent_witnesses_answering 2.0",
               "regent_heartbeat_round_trip_seconds 0.002",

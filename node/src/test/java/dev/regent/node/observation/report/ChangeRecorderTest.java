@@ -118,6 +118,23 @@ class ChangeRecorderTest {
   }
 
   @Test
+  void heldSessionsAreRecordedWithTheirOutcome() {
+    Watched watched = watch(PrimaryFixtures.redundant());
+    watched.on(new Event.HoldChanged(true)).on(new Event.HoldChanged(false));
+    assertThat(changes).as("a late renewal within the lease").isEmpty();
+
+    watched.on(new Event.HoldChanged(true)).on(new Event.ClientAccessChanged(false));
+    watched.on(new Event.ClientAccessChanged(true)).on(new Event.HoldChanged(false));
+    watched.on(new Event.HoldChanged(true)).on(new Event.ClientAccessChanged(false));
+    watched.on(new Event.HoldChanged(false));
+
+    assertThat(changes)
+        .filteredOn(change -> change.kind() == Change.Kind.SESSIONS)
+        .extracting(change -> change.facts().get("state"))
+        .containsExactly("held", "continued", "held", "reset");
+  }
+
+  @Test
   void aPrimaryThatHandsOverTellsItWhenClientsAreBlocked() {
     Watched master = watch(PrimaryFixtures.redundant()).on(new Event.StopRequested());
     assertThat(changes).isEmpty();

@@ -83,7 +83,8 @@ class StatusDocumentTest {
                   "kind": "nftables",
                   "open": true,
                   "movedMillisAgo": 2000,
-                  "note": "clients of this host"
+                  "note": "clients of this host",
+                  "holdsSessions": false
                 },
                 "unreachable": [ ],
                 "postgres": "17.9",
@@ -126,7 +127,8 @@ class StatusDocumentTest {
                   "kind": "nftables",
                   "open": false,
                   "movedMillisAgo": 5000,
-                  "note": "clients of this host"
+                  "note": "clients of this host",
+                  "holdsSessions": false
                 },
                 "unreachable": [ ],
                 "postgres": "17.9",
@@ -169,7 +171,8 @@ class StatusDocumentTest {
                   "kind": "none",
                   "open": false,
                   "movedMillisAgo": 0,
-                  "note": ""
+                  "note": "",
+                  "holdsSessions": false
                 },
                 "unreachable": [ ],
                 "postgres": "",

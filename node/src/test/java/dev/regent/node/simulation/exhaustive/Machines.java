@@ -71,6 +71,8 @@ final class Machines {
         }
         play.soon(who, new Event.ReaderAccessChanged(admitted));
       }
+      case Effect.HoldSessions hold ->
+          throw new IllegalStateException("this model never reports an overdue renewal");
       case Effect.BlockUpstream(var upstream) -> play.firewall(who, it -> it.blocked(upstream));
     }
   }

@@ -17,6 +17,11 @@ public interface Invariant {
   /** A client has read from a primary. */
   default void read(Server from, Point seen, Overview all) {}
 
+  /**
+   * A response that the fence held has reached its client. Its server was promoted in that epoch.
+   */
+  default void heldAnswerArrived(Server from, Epoch heldIn, Overview all) {}
+
   /** A server has come up. */
   default void started(Server server, Overview all) {}
 

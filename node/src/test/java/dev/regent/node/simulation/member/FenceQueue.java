@@ -6,6 +6,7 @@ import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.simulation.engine.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -15,11 +16,18 @@ final class FenceQueue {
   private static final long AGAIN = 50 * Scheduler.MILLI;
   private static final long SLOW = 50 * Scheduler.MILLI;
 
+  /** The hold is short, so that it often expires before a fault ends. */
+  private static final long HOLD = 3 * Scheduler.SECOND;
+
   private final Node node;
   private final Scheduler scheduler;
   private final Deque<Effect.ToFence> waiting = new ArrayDeque<>();
   private boolean busy;
   private long leaseTimer;
+  private Optional<Long> leaseEnd = Optional.empty();
+  private boolean hasHold;
+  private boolean blocked = true;
+  private boolean mayHaveOrphans = true;
 
   FenceQueue(Node node) {
     this.node = node;
@@ -33,6 +41,9 @@ final class FenceQueue {
   }
 
   private void next() {
+    if (!busy && leaseEnd.filter(end -> hasHold || end > node.now()).isEmpty()) {
+      waiting.remove(new Effect.HoldSessions(true));
+    }
     if (busy || waiting.isEmpty()) {
       return;
     }
@@ -43,21 +54,48 @@ final class FenceQueue {
       return;
     }
     switch (effect) {
-      case Effect.OpenClientAccess(Moment(long until)) ->
-          beginLease(until, open -> opened(until, open));
+      case Effect.OpenClientAccess(Moment(long until)) -> {
+        if (blocked) {
+          resetOrphans();
+        }
+        blocked = false;
+        mayHaveOrphans = true;
+        beginLease(until, open -> opened(until, open));
+      }
+      case Effect.HoldSessions(boolean armed) -> {
+        long left = armed ? left(leaseEnd.orElseThrow()) + HOLD : 0;
+        apply(
+            () -> {
+              node.member().kernel().hold(end(Math.max(0, left)));
+              return true;
+            },
+            done -> {
+              holdChanged(armed);
+              done();
+            });
+      }
       case Effect.BlockClientAccess close ->
           apply(
               () -> {
                 node.member().kernel().close();
+                node.member().kernel().hold(Long.MIN_VALUE);
                 return true;
               },
               done -> {
+                blocked = true;
+                leaseEnd = Optional.empty();
+                if (hasHold) {
+                  holdChanged(false);
+                }
                 node.tell(new Event.ClientAccessChanged(false));
                 done();
               });
       case Effect.AdmitReaders(boolean admitted) ->
           apply(
               () -> {
+                if (admitted) {
+                  resetOrphans();
+                }
                 if (admitted || node.environment().keeps(ShellClause.S9_READERS_ARE_SHUT_OUT)) {
                   node.member().kernel().readers(admitted);
                 }
@@ -90,7 +128,37 @@ final class FenceQueue {
             node.tell(new Event.ClientAccessChanged(false));
           }
         });
+    if (open) {
+      renewed(until);
+    }
     done();
+  }
+
+  private void renewed(long until) {
+    leaseEnd = Optional.of(until);
+    long overdueIn = until - node.member().rules().lease().toNanos() * 2 / 5 - node.now();
+    node.later(
+        Math.max(1, node.member().clock().real(overdueIn)),
+        () -> {
+          if (leaseEnd.equals(Optional.of(until))) {
+            node.tell(new Event.RenewalOverdue());
+          }
+        });
+    if (hasHold && overdueIn > 0) {
+      waiting.addFirst(new Effect.HoldSessions(false));
+    }
+  }
+
+  private void holdChanged(boolean armed) {
+    hasHold = armed;
+    node.tell(new Event.HoldChanged(armed));
+  }
+
+  private void resetOrphans() {
+    if (mayHaveOrphans && node.environment().keeps(ShellClause.S10_ORPHANED_SOCKETS_ARE_RESET)) {
+      node.member().kernel().resetOrphans();
+    }
+    mayHaveOrphans = false;
   }
 
   private void done() {
@@ -100,7 +168,8 @@ final class FenceQueue {
 
   private void broke(Effect.ToFence effect) {
     boolean replaced = waiting.stream().anyMatch(later -> replaces(later, effect));
-    if (!replaced && !(effect instanceof Effect.OpenClientAccess)) {
+    if (!replaced
+        && !(effect instanceof Effect.OpenClientAccess || effect instanceof Effect.HoldSessions)) {
       waiting.addFirst(effect);
     }
     node.later(AGAIN, this::done);
@@ -216,10 +285,8 @@ final class FenceQueue {
   }
 
   private static boolean replaces(Effect.ToFence later, Effect.ToFence earlier) {
-    return isLease(later) ? isLease(earlier) : later.getClass().equals(earlier.getClass());
-  }
-
-  private static boolean isLease(Effect.ToFence effect) {
-    return effect instanceof Effect.OpenClientAccess || effect instanceof Effect.BlockClientAccess;
+    return later.getClass().equals(earlier.getClass())
+        || (later instanceof Effect.BlockClientAccess
+            && earlier instanceof Effect.OpenClientAccess);
   }
 }

@@ -1,6 +1,9 @@
 package dev.regent.node.simulation.model;
 
+import dev.regent.node.simulation.engine.Life;
 import dev.regent.protocol.values.MemberId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,9 +14,17 @@ public final class Kernel {
   private final boolean works;
   private long accessUntil = Long.MIN_VALUE;
   private long limitedUntil = Long.MIN_VALUE;
+  private long holdUntil = Long.MIN_VALUE;
+  private final List<HeldAnswer> held = new ArrayList<>();
   private boolean opened;
   private boolean readers;
   private Optional<MemberId> blocked = Optional.empty();
+
+  /**
+   * A response that waits in a socket. The model assumes the worst: every reset is lost, and the
+   * socket sends the response as soon as the fence lets it pass, even after its server has exited.
+   */
+  private record HeldAnswer(Life server, Runnable delivery) {}
 
   public Kernel(boolean works) {
     this.works = works;
@@ -22,6 +33,7 @@ public final class Kernel {
   /** Reinstalls the fence with client access blocked, as a starting node does first. */
   public void install() {
     close();
+    hold(Long.MIN_VALUE);
     readers = false;
     blocked = Optional.empty();
   }
@@ -46,6 +58,34 @@ public final class Kernel {
   public void open(long until) {
     accessUntil = until;
     opened = true;
+    deliver();
+  }
+
+  /** Sessions are held until then whenever there is no lease. */
+  public void hold(long until) {
+    holdUntil = until;
+  }
+
+  public boolean holdsSessions(long now) {
+    return now < holdUntil && !isAccessOpen(now);
+  }
+
+  public boolean hasHeldAnswers() {
+    return !held.isEmpty();
+  }
+
+  public void withhold(Life server, Runnable delivery) {
+    held.add(new HeldAnswer(server, delivery));
+  }
+
+  /** Discards the responses of servers that have exited. */
+  public void resetOrphans() {
+    held.removeIf(answer -> answer.server().isDead());
+  }
+
+  private void deliver() {
+    held.forEach(answer -> answer.delivery().run());
+    held.clear();
   }
 
   public void close() {
@@ -71,6 +111,9 @@ public final class Kernel {
 
   public void readers(boolean admitted) {
     readers = admitted;
+    if (admitted) {
+      deliver();
+    }
   }
 
   public void block(Optional<MemberId> upstream) {

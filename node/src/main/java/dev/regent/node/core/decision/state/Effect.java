@@ -75,7 +75,14 @@ public sealed interface Effect {
   /** Admits clients until this time. */
   record OpenClientAccess(Moment until) implements ToFence {}
 
+  /** Blocks clients at once, and resets their sessions even if they are held. */
   record BlockClientAccess() implements ToFence {}
+
+  /**
+   * Arms or disarms the hold. While it is armed, an expired lease holds established sessions for a
+   * limited time instead of resetting them (S10).
+   */
+  record HoldSessions(boolean armed) implements ToFence {}
 
   /** Admits or blocks the read-only clients of a standby (S9). */
   record AdmitReaders(boolean admitted) implements ToFence {}

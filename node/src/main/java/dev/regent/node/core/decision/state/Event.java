@@ -212,6 +212,12 @@ public sealed interface Event {
   /** Whether the fence admits clients now. */
   record ClientAccessChanged(boolean open) implements FromDatabase {}
 
+  /** The fence's lease is about to expire, and the fence is able to hold sessions. */
+  record RenewalOverdue() implements FromDatabase {}
+
+  /** Whether the fence holds established sessions whenever it has no lease. */
+  record HoldChanged(boolean armed) implements FromDatabase {}
+
   /**
    * The fence has killed PostgreSQL, because the lease had expired and clients could not be blocked
    * otherwise.

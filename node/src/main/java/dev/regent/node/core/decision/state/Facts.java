@@ -50,10 +50,18 @@ public record Facts(
     long round)
     implements FactsBuilder.With {
 
-  /** Whether the fence admits clients, and since when. */
-  public record FenceReport(boolean open, Moment since) {
+  /** Whether the fence admits clients, since when, and whether its hold is armed. */
+  public record FenceReport(boolean open, Moment since, boolean holdArmed) {
     public FenceReport moved(boolean isOpen, Moment now) {
-      return isOpen == open ? this : new FenceReport(isOpen, now);
+      return isOpen == open ? this : new FenceReport(isOpen, now, holdArmed);
+    }
+
+    public FenceReport withHoldArmed(boolean armed) {
+      return new FenceReport(open, since, armed);
+    }
+
+    public boolean holdsSessions() {
+      return holdArmed && !open;
     }
   }
 
@@ -170,7 +178,7 @@ public record Facts(
             Lsn.ZERO,
             ReplicationView.Remote.NONE),
         DatabaseHealth.NONE,
-        new FenceReport(false, now),
+        new FenceReport(false, now, false),
         Poolers.NONE,
         Optional.empty(),
         Optional.empty(),
@@ -260,6 +268,8 @@ public record Facts(
       case Event.Probed e -> with(health.probed(e.health(), now));
       case Event.ClientAccessChanged e ->
           FactsBuilder.from(this).fence(fence.moved(e.open(), now)).build();
+      case Event.HoldChanged e -> withFence(fence.withHoldArmed(e.armed()));
+      case Event.RenewalOverdue e -> this;
       case Event.PoolerSeen e ->
           FactsBuilder.from(this).poolers(poolers.seen(e.pooler(), e.paused(), now)).build();
       case Event.WalFetched e -> with(data.at(e.result().end(), false));

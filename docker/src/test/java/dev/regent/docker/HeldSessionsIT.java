@@ -1,0 +1,75 @@
+package dev.regent.docker;
+
+import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/** A session in psql while the primary has no lease (S10). */
+@OnContainers
+final class HeldSessionsIT {
+  /** On a busy machine, the node needs more time to arm the hold, and the test to end a pause. */
+  private static final String TIMING = "regent.timing {lease = 3s, hold = 2min}\n";
+
+  private static final String ENDLESS_STATEMENT =
+      "do $$ begin loop raise notice 'tick'; perform pg_sleep(0.05); end loop; end $$";
+
+  @Test
+  void statementSurvivesAPauseOfTheOtherMembersButGetsNothingAfterAFailover(Cluster cluster) {
+    cluster.redundant(REMOTE_APPLY);
+    ConfigurationFile.add(TIMING);
+    cluster.exec(Member.ARBITER, "regent", "reload");
+    Member old = cluster.primary();
+    Path output = Output.file("logs", "held-session.log");
+    Process psql = startStatement(cluster, old, output);
+    awaitMoreTicks(cluster, output);
+
+    Instant paused = Instant.now();
+    cluster.pause(Member.ARBITER);
+    cluster.pause(old.partner());
+    cluster.said(old, paused, "established sessions are held");
+    cluster.unpause(old.partner());
+    cluster.unpause(Member.ARBITER);
+    cluster.said(old, paused, "the held sessions continue");
+    assertThat(cluster.awaitRedundant().primary()).contains(old);
+    awaitMoreTicks(cluster, output);
+
+    Instant isolated = cluster.network().isolate(old);
+    cluster.said(old.partner(), isolated, "accepting client connections");
+    cluster.said(old, isolated, "established sessions are held");
+    long ticksAtFailover = ticks(output);
+    assertThat(psql.isAlive()).isTrue();
+    cluster.network().heal(old);
+    cluster.said(old, isolated, "the held sessions are reset");
+    cluster.waiting().until("psql exits", Cluster.TIMEOUT, () -> !psql.isAlive());
+    cluster.reload(REMOTE_APPLY);
+    cluster.awaitRedundant();
+
+    assertThat(ticks(output)).isEqualTo(ticksAtFailover);
+  }
+
+  private static Process startStatement(Cluster cluster, Member primary, Path output) {
+    String password = cluster.exec(primary, "cat", "/run/regent/secrets/app").output().strip();
+    String address =
+        "host=%s user=app dbname=app password=%s".formatted(primary.address(), password);
+    return cluster.start(primary, output, "psql", address, "-Xqc", ENDLESS_STATEMENT);
+  }
+
+  private static void awaitMoreTicks(Cluster cluster, Path output) {
+    long before = ticks(output);
+    cluster.waiting().until("the statement runs", Cluster.TIMEOUT, () -> ticks(output) > before);
+  }
+
+  private static long ticks(Path output) {
+    try {
+      return Files.readAllLines(output).stream().filter(line -> line.endsWith("tick")).count();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

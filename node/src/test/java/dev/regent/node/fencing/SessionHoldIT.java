@@ -1,0 +1,195 @@
+package dev.regent.node.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.NeedsRoot;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests held sessions against the real kernel, in a network namespace (S10). */
+@NeedsRoot
+@ResourceLock(Net.NAME)
+class SessionHoldIT {
+  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Duration SILENCE = Duration.ofMillis(300);
+  private static final int PRIMARY_PORT = Net.PORT + 1;
+  private static final int RESERVED = 778;
+
+  @TempDir Path folder;
+  private Net net;
+  private Fence fence;
+
+  @BeforeEach
+  void startServing() throws Exception {
+    net = Net.make(folder);
+    fence = installed();
+    renew();
+  }
+
+  @AfterEach
+  void removeNamespace() {
+    if (net != null) {
+      net.close();
+    }
+  }
+
+  @Test
+  void heldSessionsContinueWhenTheLeaseIsRenewed() throws Exception {
+    assumeTrue(Net.addIpv6(), "SKIPPED: this needs IPv6");
+    try (Socket direct = Net.connect();
+        Socket redirected = Net.connectTo(PRIMARY_PORT);
+        Socket ipv6 = Net.connect(0, Net.INSIDE6, Net.PORT);
+        Socket member = Net.connect(RESERVED)) {
+      List<Socket> clients = List.of(direct, redirected, ipv6);
+      holdFor(LONG);
+      for (Socket client : clients) {
+        assertHeld(client, 1);
+      }
+      assertThatThrownBy(Net::connect).isInstanceOf(ConnectException.class);
+      assertThatThrownBy(() -> Net.connectTo(PRIMARY_PORT)).isInstanceOf(ConnectException.class);
+      assertThatThrownBy(() -> Net.connect(0, Net.INSIDE6, Net.PORT))
+          .isInstanceOf(ConnectException.class);
+      member.getOutputStream().write(1);
+      assertThat(response(member)).as("replication is not held").isOne();
+      assertThat(done(fence.verify())).isTrue();
+
+      renew();
+
+      for (Socket client : clients) {
+        assertThat(response(client)).isOne();
+      }
+    }
+  }
+
+  /** The node does nothing after it has armed the hold, and the client only waits. */
+  @Test
+  void kernelResetsHeldSessionsWhenTheHoldExpires() throws Exception {
+    try (Socket waiting = Net.connect();
+        Socket idle = Net.connect()) {
+      long start = System.nanoTime();
+      Duration hold = Duration.ofSeconds(1);
+      holdFor(hold);
+      waiting.getOutputStream().write(1);
+
+      assertReset(waiting);
+      assertThat(System.nanoTime() - start).isGreaterThan(hold.minusMillis(50).toNanos());
+      assertReset(idle);
+    }
+  }
+
+  @Test
+  void blockingResetsHeldSessions() throws Exception {
+    try (Socket client = Net.connect()) {
+      holdFor(LONG);
+      assertHeld(client, 1);
+
+      done(fence.close());
+
+      assertReset(client);
+    }
+  }
+
+  /**
+   * The server closes its socket with a held response in it. The network is down while clients are
+   * blocked, so the client gets no reset and is still waiting when clients are admitted again.
+   */
+  @ParameterizedTest(name = "{0}, IPv6: {1}")
+  @CsvSource({"standby, false", "primary, true", "restarted node, false"})
+  void heldResponseOfAnExitedServerNeverArrives(String role, boolean ipv6) throws Exception {
+    assumeTrue(!ipv6 || Net.addIpv6(), "SKIPPED: this needs IPv6");
+    try (Socket client = Net.connect(0, ipv6 ? Net.INSIDE6 : Net.INSIDE, PRIMARY_PORT)) {
+      holdFor(LONG);
+      assertHeld(client, EchoServer.LAST);
+      assertThat(Polling.until(LONG, SILENCE, () -> net.orphans().find().size() == 1)).isTrue();
+      assertThat(
+              Net.inside(
+                  "nft",
+                  "add table inet cut; add chain inet cut out { type filter hook postrouting priority 0; };"
+                      + " add rule inet cut out meta l4proto tcp drop"))
+          .isTrue();
+
+      if (role.equals("restarted node")) {
+        fence = installed();
+      } else {
+        done(fence.close());
+      }
+      if (role.equals("primary")) {
+        renew();
+      } else {
+        done(fence.readers(true));
+      }
+      assertThat(done(fence.verify())).isTrue();
+      assertThat(Net.inside("nft", "delete table inet cut")).isTrue();
+
+      assertReset(client);
+      try (Socket next = Net.connect()) {
+        next.getOutputStream().write(1);
+        assertThat(response(next)).isOne();
+      }
+    }
+  }
+
+  /** Arms the hold, and ends the lease. */
+  private void holdFor(Duration hold) {
+    done(fence.hold(System.nanoTime() + hold.toNanos()));
+    assertThat(done(fence.open(System.nanoTime()))).isFalse();
+  }
+
+  private void renew() {
+    assertThat(done(fence.open(System.nanoTime() + LONG.toNanos()))).isTrue();
+  }
+
+  private static void assertHeld(Socket client, int request) throws IOException {
+    client.getOutputStream().write(request);
+    client.setSoTimeout((int) SILENCE.toMillis());
+    assertThatThrownBy(() -> client.getInputStream().read())
+        .isInstanceOf(SocketTimeoutException.class);
+  }
+
+  private static void assertReset(Socket client) {
+    assertThatThrownBy(() -> response(client))
+        .isInstanceOf(SocketException.class)
+        .hasMessageContaining("reset");
+  }
+
+  private static int response(Socket client) throws IOException {
+    client.setSoTimeout((int) LONG.dividedBy(2).toMillis());
+    return client.getInputStream().read();
+  }
+
+  private Fence installed() throws Exception {
+    Net.endNft();
+    Ruleset rules = new Ruleset(Net.PORT, PRIMARY_PORT);
+    Fence created =
+        new NftablesFence(
+            new Nft(net.nft(""), rules.adopt())::apply,
+            System::nanoTime,
+            rules,
+            net.orphans()::find,
+            List.of(new Fence.Peer(Net.OUTSIDE, true)),
+            LONG);
+    done(created.install());
+    return created;
+  }
+
+  private static <T> T done(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}
