@@ -61,6 +61,7 @@ public final class NftablesFence implements Fence {
   private Optional<String> detached = Optional.empty();
   private String installed = "";
   private volatile boolean reserving;
+  private volatile Optional<String> source = Optional.empty();
 
   /** Whether client access is known to be blocked, so that there is no lease to extend. */
   private boolean blocked;
@@ -360,8 +361,19 @@ public final class NftablesFence implements Fence {
 
   private Nft.Outcome load(Ruleset.Peers known, boolean reserved)
       throws IOException, InterruptedException {
-    Nft.Outcome owned = nft.apply(() -> rules.table(known, detached, true, reserved));
-    return owned.done() ? owned : nft.apply(() -> rules.table(known, detached, false, reserved));
+    String translation = source.filter(it -> reserved).map(rules::source).orElse("");
+    Nft.Outcome owned = nft.apply(() -> rules.table(known, detached, true, reserved) + translation);
+    return owned.done()
+        ? owned
+        : nft.apply(() -> rules.table(known, detached, false, reserved) + translation);
+  }
+
+  /**
+   * Makes connections to other members' servers come from this IP address of the machine. Call this
+   * before {@link #install}.
+   */
+  public void connectFrom(String address) {
+    source = Optional.of(address);
   }
 
   @Override

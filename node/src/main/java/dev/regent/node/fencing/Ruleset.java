@@ -164,6 +164,22 @@ final class Ruleset {
   }
 
   /**
+   * Returns the command that also translates the source address of connections to {@link
+   * #entrance}. The other members admit only the configured address, and libpq cannot choose one.
+   */
+  String source(String address) {
+    boolean ipv6 = address.contains(":");
+    return ("insert rule inet regent_%d from_reserved_port meta nfproto %s tcp dport %1$d"
+            + " ct original proto-dst %3$d snat %4$s to %5$s:512-1023\n")
+        .formatted(
+            port,
+            ipv6 ? "ipv6" : "ipv4",
+            entrance(),
+            ipv6 ? "ip6" : "ip",
+            ipv6 ? "[" + address + "]" : address);
+  }
+
+  /**
    * The IPv4 and IPv6 addresses of the other data members.
    *
    * @param older the addresses of those members that do not connect from reserved ports

@@ -28,6 +28,7 @@ import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
+import dev.regent.node.observation.doctor.check.SourceAddress;
 import dev.regent.node.observation.doctor.check.Stalls;
 import dev.regent.node.observation.doctor.check.StandbyDelay;
 import dev.regent.node.observation.doctor.check.UnsafeCommits;
@@ -43,6 +44,7 @@ import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.postgres.directory.Placement;
+import dev.regent.node.runtime.OwnAddress;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
@@ -133,6 +135,9 @@ record DoctorWiring(
         side -> {
           Postgres postgres = side.postgres();
           checks.add(new DataDirectoryPlacement(new Placement(directory())));
+          checks.add(
+              new SourceAddress(
+                  side::untranslatedAddress, members::otherData, OwnAddress::towards));
           checks.add(new FenceRules(side.fence()::lastBroken));
           checks.add(new Confirmations(this::confirmations, members));
           checks.add(new OperatorCertificate(this::operatorCertificate, Instant::now));

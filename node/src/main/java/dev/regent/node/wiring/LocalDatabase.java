@@ -28,6 +28,7 @@ import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.runtime.OwnAddress;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.messages.MemberStatus;
@@ -38,6 +39,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -116,6 +118,10 @@ record LocalDatabase(
     postgres.refuseForeignServer().toCompletableFuture().join();
     Fence fence = fence(settings, postgres);
     fence.setTiming(settings.timing().lease(), settings.timing().hold());
+    if (fence instanceof NftablesFence nftables) {
+      OwnAddress.of(settings.me().host())
+          .ifPresent(it -> nftables.connectFrom(it.getHostAddress()));
+    }
     fence.install().toCompletableFuture().join();
     Event.Directory found =
         FoundDirectory.of(
@@ -296,6 +302,14 @@ record LocalDatabase(
   boolean usesReservedPorts() {
     int port = settings.me().postgresPort();
     return fence.portTo(port) != port;
+  }
+
+  /**
+   * Returns this member's IP address if the routing table chooses the source address of its
+   * connections. A fence that translates the source port also translates the address.
+   */
+  Optional<InetAddress> untranslatedAddress() {
+    return usesReservedPorts() ? Optional.empty() : OwnAddress.of(settings.me().host());
   }
 
   /** Passes the coordinator's effects to PostgreSQL and the fence. */

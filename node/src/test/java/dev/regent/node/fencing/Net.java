@@ -129,10 +129,15 @@ final class Net implements AutoCloseable {
    * Connects to another machine through the namespace, which acts as a router but forwards nothing.
    */
   static Socket connectThrough(int port) throws IOException, InterruptedException {
-    if (!run("ip", "route", "replace", BEYOND + "/32", "via", INSIDE, "dev", "rg-out")) {
-      throw new IllegalStateException("cannot add a route to " + BEYOND);
-    }
+    route(BEYOND);
     return connect(0, BEYOND, port);
+  }
+
+  /** Sends the packets for this address into the namespace. */
+  static void route(String address) throws InterruptedException {
+    if (!run("ip", "route", "replace", address + "/32", "via", INSIDE, "dev", "rg-out")) {
+      throw new IllegalStateException("cannot add a route to " + address);
+    }
   }
 
   private static Socket connect(int port, int to) throws IOException {

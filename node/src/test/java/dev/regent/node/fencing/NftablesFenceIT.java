@@ -229,6 +229,34 @@ class NftablesFenceIT {
     }
   }
 
+  @Test
+  void memberWithTwoAddressesConnectsFromTheConfiguredOne() throws Exception {
+    String configured = "198.51.100.22";
+    assertThat(Net.inside("ip", "addr", "add", configured + "/32", "dev", "rg-in")).isTrue();
+    Net.route(configured);
+    NftablesFence friendly = fence("", List.of(member(Net.OUTSIDE)));
+    friendly.connectFrom("2001:db8:0:0:0:0:0:22");
+    done(friendly.install());
+    assertThat(friendly.portTo(Net.PORT)).as("the IPv6 rule is valid").isNotEqualTo(Net.PORT);
+    friendly.connectFrom(configured);
+    done(friendly.install());
+    assertThat(done(friendly.verify())).isTrue();
+    try (ServerSocket other = new ServerSocket(Net.PORT)) {
+      other.setSoTimeout(30_000);
+      Process program =
+          Net.start(
+              "bash",
+              "-c",
+              "exec 3<>/dev/tcp/%s/%d; cat <&3".formatted(Net.OUTSIDE, friendly.portTo(Net.PORT)));
+      try (Socket session = other.accept()) {
+        assertThat(session.getInetAddress().getHostAddress()).isEqualTo(configured);
+        assertThat(session.getPort()).isBetween(512, 1023);
+      } finally {
+        program.destroyForcibly();
+      }
+    }
+  }
+
   /** A member that is added or removed changes nothing about clients. */
   @Test
   void peersComeAndGoAndClientAccessStaysAsItIs() throws Exception {
@@ -345,7 +373,7 @@ class NftablesFenceIT {
   }
 
   /** Creates a fence that replaces the previous one. */
-  private Fence fence(String before, List<Fence.Peer> peers) throws Exception {
+  private NftablesFence fence(String before, List<Fence.Peer> peers) throws Exception {
     Net.endNft();
     Ruleset rules = new Ruleset(Net.PORT, PRIMARY_PORT);
     // The search for orphaned sockets is left out, because it would use up part of a short lease.

@@ -93,9 +93,9 @@ public sealed interface OperatorCommand {
   record Remove(MemberId member) implements OperatorCommand {}
 
   /**
-   * Stores the new host of an arbiter in the cluster state. The sender must move the arbiter's
-   * witness record to that host and stop the old arbiter, because two nodes with the same name
-   * would both vote (S1).
+   * Stores the new host of a member in the cluster state. The member's witness record must move to
+   * that host and the old node must stop, because two nodes with the same name would both vote
+   * (S1).
    */
   record Move(MemberId member, String host) implements OperatorCommand {}
 

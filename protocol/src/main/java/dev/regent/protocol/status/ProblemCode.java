@@ -57,6 +57,7 @@ public enum ProblemCode {
   // Network, clocks and certificates.
   PORT_UNREACHABLE,
   HOST_NOT_RESOLVED,
+  WRONG_SOURCE_ADDRESS,
   ADDRESS_NOT_RECORDED,
   FENCE_RULES_CHANGED,
   CLOCK_SKEW,

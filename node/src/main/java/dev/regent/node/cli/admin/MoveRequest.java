@@ -12,11 +12,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Asks a cluster to store its arbiter's new address in the cluster state.
+ * Asks a cluster to store this member's new address in the cluster state.
  *
- * <p>With TLS, the request is sent to a member other than the arbiter, because the arbiter could
- * not report the result. As soon as the new address is stored, the members stop answering the
- * arbiter at its old address.
+ * <p>With TLS, the request is sent to another member, because this one could not report the result.
+ * As soon as the new address is stored, the members stop answering this one at its old address.
  */
 public final class MoveRequest {
   private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(30);
@@ -26,7 +25,7 @@ public final class MoveRequest {
   /**
    * Sends the request and waits until the new address is in the cluster state.
    *
-   * @return the reason why the arbiter must stay at its old address, or empty if it may move
+   * @return the reason why the member must stay at its old address, or empty if it may move
    */
   public static Optional<String> send(NodeSettings settings, String host)
       throws InterruptedException {

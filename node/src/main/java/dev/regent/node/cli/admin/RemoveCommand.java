@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
       "",
       "The primary cannot be removed: run regent switchover first. You also"
           + " cannot remove a member that the cluster needs to survive a failure: add"
-          + " its replacement first.",
+          + " its replacement first. If the replacement does not have its data within 30 s, the"
+          + " command is refused: repeat it when the clone has finished.",
       "Also remove the member from application.conf on the other members. That"
           + " is not urgent, because the recorded member list overrides the file.",
       "Run this command on any other member.",

@@ -47,6 +47,7 @@ final class CommandPolicy {
           change(
               phase,
               primary -> MembershipPolicy.objection(command, context),
+              primary -> Optional.empty(),
               MembershipPolicy.wanted(command, context),
               event.replyId(),
               context);
@@ -54,6 +55,7 @@ final class CommandPolicy {
           change(
               phase,
               primary -> MembershipPolicy.objection(command, primary, context),
+              primary -> MembershipPolicy.reasonToWait(command, primary, context),
               MembershipPolicy.wanted(command, context),
               event.replyId(),
               context);
@@ -61,6 +63,7 @@ final class CommandPolicy {
           change(
               phase,
               primary -> MembershipPolicy.objection(command, primary, context),
+              primary -> MembershipPolicy.reasonToWait(command, context),
               MembershipPolicy.wanted(command, context),
               event.replyId(),
               context);
@@ -226,6 +229,7 @@ final class CommandPolicy {
   private static Phase change(
       Phase phase,
       Function<Primary, Optional<String>> objection,
+      Function<Primary, Optional<String>> reasonToWait,
       MemberList next,
       long replyId,
       DecisionContext context) {
@@ -246,6 +250,10 @@ final class CommandPolicy {
     }
     if (primary.committed().paused()) {
       return rejectWhilePaused(phase, replyId, context);
+    }
+    Optional<String> wait = reasonToWait.apply(primary);
+    if (wait.isPresent()) {
+      return context.decline(replyId, wait.get(), true).to(phase);
     }
     return context
         .accept(replyId, "waiting for a majority to record the change")

@@ -379,10 +379,16 @@ final class RejoinPolicy {
    * instead, because it may be the only standby that has some commits (S4).
    */
   private static Phase copyOfPrimary(DecisionContext context) {
-    return confirmed(context)
-        .filter(primary -> !context.facts().isNamed())
-        .map(primary -> copy(primary, Optional.empty(), context))
-        .orElseGet(() -> retryLater(context));
+    Optional<MemberId> primary = confirmed(context);
+    if (primary.isPresent() && !context.facts().isNamed()) {
+      return copy(primary.get(), Optional.empty(), context);
+    }
+    context.warn(
+        "the rebuild is cancelled, because %s. This member keeps its data: run regent reinit again",
+        primary.isEmpty()
+            ? "the primary is unreachable or has just changed"
+            : "this standby has rejoined the in-sync set");
+    return retryLater(context);
   }
 
   /**

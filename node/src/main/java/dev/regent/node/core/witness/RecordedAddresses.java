@@ -19,6 +19,19 @@ public final class RecordedAddresses {
   private RecordedAddresses() {}
 
   /**
+   * Whether the folder has this member's witness record, with a cluster state.
+   *
+   * @throws IllegalStateException if the record cannot be used or belongs to another member
+   */
+  public static boolean exist(Path folder, ClusterHash cluster, MemberId me) {
+    return find(folder, cluster, me).flatMap(WitnessRecord::clusterState).isPresent();
+  }
+
+  private static Optional<WitnessRecord> find(Path folder, ClusterHash cluster, MemberId me) {
+    return new RecordStore(new LocalRecord(folder), cluster, me, error -> {}).find();
+  }
+
+  /**
    * Gives each member in the record's member list the address that it has in the configuration.
    * Votes, epochs and the members' other properties stay as they are. The node must not be running.
    *
@@ -27,8 +40,7 @@ public final class RecordedAddresses {
    */
   public static List<Member> replace(
       Path folder, ClusterHash cluster, MemberId me, MemberList configured) {
-    Optional<WitnessRecord> record =
-        new RecordStore(new LocalRecord(folder), cluster, me, error -> {}).find();
+    Optional<WitnessRecord> record = find(folder, cluster, me);
     Optional<ClusterState> state = record.flatMap(WitnessRecord::clusterState);
     List<Member> recorded =
         state.flatMap(ClusterState::memberList).map(MemberList::members).orElse(List.of());

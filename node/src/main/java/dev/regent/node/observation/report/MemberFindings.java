@@ -76,7 +76,7 @@ public final class MemberFindings {
         "is configured with the address %s, but the cluster has recorded %s"
             .formatted(configured, recorded),
         "the other members send their messages to the recorded address",
-        "if the whole cluster has moved, stop all members and run regent readdress on each; otherwise correct the configuration");
+        "if the whole cluster has moved, stop all members and run regent readdress on each; if only this member has moved, stop it and run regent readdress --this-member; otherwise correct the configuration");
   }
 
   static Finding startFailed(String reason) {

@@ -105,6 +105,7 @@ public record Placement(Path data) {
             new Obstacle(
                 "the node's user cannot write to %s, where Regent creates clones"
                     .formatted(directory),
-                "run chown %s %s".formatted(System.getProperty("user.name"), directory)));
+                "if its disk is mounted, run chown %s %s"
+                    .formatted(System.getProperty("user.name"), directory)));
   }
 }

@@ -155,11 +155,45 @@ class MembershipPolicyTest {
         new OperatorCommand.Move(ARBITER, "elsewhere"),
         false,
         "the vote of arbiter is needed now, because these members are unreachable: [pg-slave]");
+  }
+
+  @Test
+  void s1AStandbyGetsAnotherAddressOnlyWhileItIsSilentAtTheOldOne() {
+    OperatorCommand move = new OperatorCommand.Move(SLAVE, "elsewhere");
+    assertDeclined(pair(), move, true, "pg-slave still answers at pg-slave: stop that node first");
     assertDeclined(
-        four(),
-        new OperatorCommand.Move(SLAVE, "elsewhere"),
+        pair(),
+        new OperatorCommand.Move(MASTER, "elsewhere"),
         false,
-        "pg-slave is not an arbiter and cannot be moved: add the new machine with regent add");
+        "pg-master is the primary: run regent switchover first");
+
+    TestNode node = pair().knows(new Event.WitnessesHeard(Set.of(MASTER, ARBITER), Set.of()));
+    assertThat(
+            proposed(ordered(node, move))
+                .flatMap(ClusterState::memberList)
+                .orElseThrow()
+                .member(SLAVE))
+        .map(Member::host)
+        .contains("elsewhere");
+  }
+
+  @Test
+  void deadStandbyIsRemovedOnlyWhenItsReplacementHasTheData() {
+    Event withoutSlave = new Event.WitnessesHeard(Set.of(MASTER, THIRD, ARBITER), Set.of());
+    OperatorCommand remove = new OperatorCommand.Remove(SLAVE);
+    TestNode cloning =
+        TestNode.primary(Fixtures.pair(MASTER), ofFour().withInSync(NOBODY)).knows(withoutSlave);
+    assertDeclined(
+        cloning,
+        remove,
+        true,
+        "no other standby has the data yet: repeat this command when regent status shows one of [pg-third] in sync");
+
+    TestNode cloned =
+        TestNode.primary(Fixtures.pair(MASTER), ofFour().withInSync(Fixtures.set(1, THIRDS)))
+            .knows(withoutSlave);
+    assertThat(proposed(ordered(cloned, remove)).orElseThrow().memberList())
+        .contains(leaving(SLAVE));
   }
 
   /** It may have been elected in the meantime, and then it could not be removed. */

@@ -20,6 +20,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,19 @@ class ReinitializeTest {
                 new Event.Stopped(Optional.empty()));
     assertThat(node.effects(Effect.Clone.class)).isEmpty();
     assertThat(node.phase(Phase.Standby.class).server()).isEqualTo(Phase.ServerState.FAILED);
+    assertThat(node.effects(Effect.Log.class))
+        .asString()
+        .contains("because this standby has rejoined");
+  }
+
+  @Test
+  void rebuildThatLosesThePrimaryLogsWhyItIsCancelled() {
+    TestNode node = slave(clusterState(1, 4, MASTER, NOBODY)).on(ordered(false));
+    node.later(Duration.ofSeconds(30)).on(new Event.Stopped(Optional.empty()));
+    assertThat(node.effects(Effect.Clone.class)).isEmpty();
+    assertThat(node.effects(Effect.Log.class))
+        .asString()
+        .contains("because the primary is unreachable");
   }
 
   /** Otherwise an operator's repeated attempts would be delayed by minutes. */

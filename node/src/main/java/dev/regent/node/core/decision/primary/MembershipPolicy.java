@@ -44,7 +44,7 @@ public final class MembershipPolicy {
         .orElse(now);
   }
 
-  /** The member list with the arbiter's new address. */
+  /** The member list with the member's new address. */
   public static MemberList wanted(OperatorCommand.Move command, DecisionContext context) {
     MemberList now = context.rules().memberList();
     return now.member(command.member())
@@ -53,7 +53,7 @@ public final class MembershipPolicy {
   }
 
   /**
-   * Why the arbiter cannot be moved; empty if it can. An arbiter does not vote while it is being
+   * Why the member cannot be moved; empty if it can. A member does not vote while it is being
    * moved, so the other voters must form a majority without it.
    */
   public static Optional<String> objection(
@@ -63,10 +63,8 @@ public final class MembershipPolicy {
     if (before.isEmpty() || before.get().leaving()) {
       return Optional.of("%s is not a member, or is being removed".formatted(member));
     }
-    if (before.get().role() != Role.ARBITER) {
-      return Optional.of(
-          "%s is not an arbiter and cannot be moved: add the new machine with regent add"
-              .formatted(member));
+    if (member.equals(context.me())) {
+      return Optional.of("%s is the primary: run regent switchover first".formatted(member));
     }
     Member after = MemberBuilder.from(before.get()).host(command.host()).build();
     Optional<String> taken = takenBy(after, context);
@@ -87,6 +85,54 @@ public final class MembershipPolicy {
     return Optional.of(
         "the vote of %s is needed now, because these members are unreachable: %s"
             .formatted(member, silent));
+  }
+
+  /**
+   * Why a data member's address cannot change yet; empty if it can. A node that still answers at
+   * the old address would share its name and its vote with the node at the new one (S1). An arbiter
+   * moves while it runs, because {@code regent arbiter move} stops it before the new node starts.
+   */
+  public static Optional<String> reasonToWait(
+      OperatorCommand.Move command, DecisionContext context) {
+    return context
+        .rules()
+        .memberList()
+        .member(command.member())
+        .filter(it -> it.role() == Role.DATA)
+        .filter(it -> context.facts().heard().answering().contains(it.name()))
+        .map(it -> "%s still answers at %s: stop that node first".formatted(it.name(), it.host()));
+  }
+
+  /**
+   * Why a standby cannot be removed yet; empty if it can. Another promotable standby must have the
+   * data first, or the primary would be left with the only copy.
+   */
+  public static Optional<String> reasonToWait(
+      OperatorCommand.Remove command, Primary primary, DecisionContext context) {
+    List<MemberId> standbys =
+        context.rules().memberList().members().stream()
+            .filter(it -> it.promotable() && !it.leaving())
+            .map(Member::name)
+            .filter(it -> !it.equals(context.me()) && !context.rules().isRemote(it))
+            .toList();
+    List<MemberId> others =
+        standbys.stream()
+            .filter(it -> !it.equals(command.member()))
+            .filter(context.facts().heard().answering()::contains)
+            .toList();
+    if (!standbys.contains(command.member())
+        || others.stream().anyMatch(other -> hasData(other, primary))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("no other standby has the data yet: repeat this command when regent status shows one of"
+                + " %s in sync")
+            .formatted(others));
+  }
+
+  private static boolean hasData(MemberId standby, Primary primary) {
+    return primary.committed().inSync().copyOf(standby).isPresent()
+        || primary.replication().standbys().streaming(standby).isPresent();
   }
 
   /**
