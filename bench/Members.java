@@ -209,6 +209,7 @@ class Members {
                         new PendingReplies(peers),
                         noted -> {},
                         () -> CompletableFuture.completedStage(status(me)),
+                        (request, reply) -> {},
                         (from, request) -> {},
                         () -> {})),
                 "request-router");

@@ -4,7 +4,7 @@ import {make, say} from './dom.js';
 const SHOWN = 50;
 
 /** These kinds are always shown. Consecutive rows of other kinds are collapsed. */
-const NOTEWORTHY = new Set(['failover', 'switchover', 'start', 'outage', 'database', 'order', 'cluster', 'hook']);
+const NOTEWORTHY = new Set(['failover', 'switchover', 'start', 'outage', 'database', 'order', 'cluster', 'setting', 'hook']);
 const CHANGES = new Set(['failover', 'switchover']);
 const FEW = 3;
 

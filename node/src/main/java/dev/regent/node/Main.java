@@ -10,6 +10,7 @@ import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.settings.cluster.Overlay;
 import dev.regent.node.wiring.Node;
 import java.util.List;
 
@@ -24,7 +25,8 @@ public final class Main {
   public static void main(String... arguments) {
     String first = arguments.length == 0 ? "" : arguments[0];
     System.exit(
-        Regent.commandLine(first, Main::runNode, addOns(), SettingsReader::loadOwn)
+        Regent.commandLine(
+                first, Main::runNode, addOns(), () -> Overlay.withStored(SettingsReader.loadOwn()))
             .execute(arguments));
   }
 

@@ -292,6 +292,9 @@ class ArchitectureTest {
           .and()
           .doNotHaveFullyQualifiedName(
               "dev.regent.node.fencing.GuardMain") // The guard's log has timestamps.
+          .and()
+          .doNotHaveFullyQualifiedName(
+              "dev.regent.node.http.ConfigRoutes") // The later of two concurrent changes wins.
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()

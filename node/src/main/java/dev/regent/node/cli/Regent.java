@@ -13,6 +13,7 @@ import dev.regent.node.cli.admin.RemoveCommand;
 import dev.regent.node.cli.admin.RestartCommand;
 import dev.regent.node.cli.admin.SwitchoverCommand;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.config.ConfigCommand;
 import dev.regent.node.cli.explain.ExplainCommand;
 import dev.regent.node.cli.view.DoctorCommand;
 import dev.regent.node.cli.view.EventsCommand;
@@ -22,6 +23,7 @@ import dev.regent.node.cli.view.UrlCommand;
 import dev.regent.node.cli.view.WatchCommand;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.settings.cluster.Overlay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
@@ -71,6 +73,7 @@ public final class Regent {
     commands.put("promote", () -> new PromoteCommand(configuration));
     commands.put("pause", () -> PauseCommand.pause(configuration));
     commands.put("resume", () -> PauseCommand.resume(configuration));
+    commands.put("config", () -> ConfigCommand.withSubcommands(configuration));
     commands.put("reload", () -> new ReloadCommand(configuration));
     commands.put("restart", () -> new RestartCommand(configuration));
     commands.put("add", () -> new AddCommand(configuration));
@@ -119,6 +122,13 @@ public final class Regent {
             (failure, command, parsed) -> {
               if (failure instanceof SettingsException wrong) {
                 command.getErr().println("regent: configuration: " + wrong.getMessage());
+                if (String.valueOf(wrong.getMessage()).contains(Overlay.ORIGIN)) {
+                  command
+                      .getErr()
+                      .println(
+                          "To remove a cluster setting, run regent config unset KEY. Add --offline"
+                              + " if the node is stopped.");
+                }
                 return ExitStatus.CONFIGURATION;
               }
               if (failure instanceof IOException || failure instanceof UncheckedIOException) {

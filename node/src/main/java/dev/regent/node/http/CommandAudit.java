@@ -25,14 +25,18 @@ public final class CommandAudit {
   }
 
   void add(OperatorCommand command, Operator operator) {
-    String sentence = "command: %s (%s)".formatted(describe(command), operator);
+    add(describe(command), operator);
+  }
+
+  void add(String command, Operator operator) {
+    String sentence = "command: %s (%s)".formatted(command, operator);
     if (!isRepeated(sentence, System.nanoTime())) {
       history.accept(
           new Change(
               Change.Kind.ORDER,
               sentence,
               Map.of(
-                  "order", describe(command),
+                  "order", command,
                   "by", operator.proof(),
                   "from", operator.from().getHostAddress())));
     }

@@ -69,7 +69,7 @@ public final class OperatorRoutes {
                           true,
                           "the members have read their configuration",
                           ReloadSummary.written(read)));
-              case Answer.StatusReported other -> unexpectedAnswer();
+              case Answer.ToOperator other -> unexpectedAnswer();
               case Answer.WithRecord other -> unexpectedAnswer();
               case Answer.Confirmation other -> unexpectedAnswer();
             });

@@ -338,6 +338,20 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
+  public CompletionStage<Boolean> validate(PostgresSettings next) {
+    return Calls.call(
+        "validating PostgreSQL's settings",
+        Timeouts.SHORT,
+        () -> components.reconfiguration.validate(next));
+  }
+
+  @Override
+  public CompletionStage<List<PendingSetting>> pendingSettings() {
+    return Calls.call(
+        "reading PostgreSQL's settings", Timeouts.SHORT, components.reconfiguration::pending);
+  }
+
+  @Override
   public CompletionStage<Void> confirmFromMemory() {
     return replication.confirmFromMemory();
   }

@@ -23,7 +23,7 @@ public final class FormerNames {
   private FormerNames() {}
 
   /** Replaces former keys by the current ones. If both are set, the current one is used. */
-  static Config replaced(Config config) {
+  public static Config replaced(Config config) {
     Config replaced = config;
     for (Map.Entry<String, String> name : SETTINGS.entrySet()) {
       if (config.hasPath(name.getKey())) {

@@ -18,7 +18,7 @@ public final class SettingsException extends RuntimeException {
   }
 
   /** Also carries the part of the configuration that could be parsed. */
-  SettingsException(String message, Config rest) {
+  public SettingsException(String message, Config rest) {
     this(message, Optional.of(rest));
   }
 

@@ -66,7 +66,8 @@ record DoctorWiring(
     NodeContext node,
     Optional<LocalDatabase> data,
     Supplier<Observation> member,
-    MemberAddOns addOns) {
+    MemberAddOns addOns,
+    Check appliedSettings) {
 
   Route routes() {
     Optional<InstalledSoftware> installed =
@@ -120,6 +121,7 @@ record DoctorWiring(
         new ConfigurationFile(
             node.services().configuration(),
             () -> data.flatMap(it -> it.postgres().settingsProblem())));
+    checks.add(appliedSettings);
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(new Ports(member, members));
     checks.add(new DiskSpeed(new LocalDisk(), folders()));

@@ -19,6 +19,7 @@ import dev.regent.node.network.messaging.PendingReplies;
 import dev.regent.node.network.messaging.RequestRouter;
 import dev.regent.node.network.messaging.RetryingRequest;
 import dev.regent.node.network.messaging.ScatterGather;
+import dev.regent.node.network.settings.SettingsReplica;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.report.MemberFindings;
@@ -71,6 +72,7 @@ final class Guardian {
   private final Optional<LocalDatabase> data;
   private final DecisionObservers observers;
   private final MemberAddOns addOns;
+  private final SettingsReplica replica;
   private final CompletableFuture<Handles> started;
   private final CompletableFuture<Effect.Exit> exit;
   // The witness's write error is cached here, so that a status request never waits for a hung disk.
@@ -82,9 +84,11 @@ final class Guardian {
       Optional<LocalDatabase> data,
       DecisionObservers observers,
       MemberAddOns addOns,
+      SettingsReplica replica,
       CompletableFuture<Handles> started,
       CompletableFuture<Effect.Exit> exit) {
     this.addOns = addOns;
+    this.replica = replica;
     this.node = node;
     this.settings = node.settings();
     this.currentMembers = node.currentMembers();
@@ -106,11 +110,12 @@ final class Guardian {
       Optional<LocalDatabase> data,
       DecisionObservers observers,
       MemberAddOns addOns,
+      SettingsReplica replica,
       CompletableFuture<Handles> started,
       CompletableFuture<Effect.Exit> exit) {
     return Behaviors.setup(
         context -> {
-          Guardian guardian = new Guardian(node, data, observers, addOns, started, exit);
+          Guardian guardian = new Guardian(node, data, observers, addOns, replica, started, exit);
           ActorRef<Coordinator.Command> coordinator =
               context.spawn(
                   Coordinator.create(rules(node.settings()), observers, guardian::startActors),
@@ -174,10 +179,12 @@ final class Guardian {
     Optional<LocalDatabase.Actuators> database =
         data.map(side -> side.spawn(context, currentMembers, events));
     database.ifPresent(it -> currentMembers.onReservedPorts(it::membersChanged));
+    ConfigurationSources sources = new ConfigurationSources(node.services(), replica);
     ActorRef<SettingsReload.Command> settingsReload =
         context.spawn(
             SettingsReload.create(
                 node,
+                sources,
                 data.map(LocalDatabase::postgres),
                 addOns::isReloadable,
                 next -> setTiming(next, coordinator, heartbeat),
@@ -187,6 +194,10 @@ final class Guardian {
                 pendingReplies),
             "settings-reload",
             DispatcherSelector.blocking());
+    ClusterSettingsWiring clusterSettings =
+        new ClusterSettingsWiring(
+            context.getSystem(), currentMembers, replica, scatterGather, settingsReload, status);
+    clusterSettings.start();
     RingRoutes pages = new RingRoutes();
     Liveness liveness = new Liveness(currentMembers, context.getSystem(), data.isPresent());
     RingWiring ring =
@@ -198,7 +209,7 @@ final class Guardian {
             observers,
             new StatusRoutes(node::settingsWithCurrentTiming, currentMembers, ring),
             addOns);
-    http.open(context.getSystem(), ring, pages);
+    http.open(context.getSystem(), ring, pages, clusterSettings, sources::findings);
     context.spawn(
         RequestRouter.create(
             peers,
@@ -213,7 +224,9 @@ final class Guardian {
                 pendingReplies,
                 noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
                 status,
+                clusterSettings::answer,
                 (from, request) -> {
+                  clusterSettings.heard(from, request);
                   if (node.services().monitorsHeartbeats()) {
                     ring.heard(from, request);
                   }

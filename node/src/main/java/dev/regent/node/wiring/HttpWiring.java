@@ -10,6 +10,7 @@ import dev.regent.node.http.ApiRoutes;
 import dev.regent.node.http.Authorization;
 import dev.regent.node.http.CommandAudit;
 import dev.regent.node.http.CommandRoutes;
+import dev.regent.node.http.ConfigRoutes;
 import dev.regent.node.http.CrossSiteProtection;
 import dev.regent.node.http.HistoryRoutes;
 import dev.regent.node.http.HourRoutes;
@@ -28,6 +29,7 @@ import dev.regent.node.http.port.HttpPort;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.HttpTls;
+import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.LastHour;
 import dev.regent.node.observation.metrics.Metrics;
@@ -95,9 +97,14 @@ final class HttpWiring {
   }
 
   /** Opens the port after a short delay, and keeps it open until the actor system stops. */
-  void open(ActorSystem<?> system, RingWiring ring, RingRoutes pages) {
+  void open(
+      ActorSystem<?> system,
+      RingWiring ring,
+      RingRoutes pages,
+      ClusterSettingsWiring clusterSettings,
+      Check appliedSettings) {
     Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
-        () -> routes(ring, pages).handler(system);
+        () -> routes(ring, pages, clusterSettings, appliedSettings).handler(system);
     ProcessServices services = node.services();
     NodeSettings.Management at = settings.management();
     var unused =
@@ -146,7 +153,12 @@ final class HttpWiring {
         .orElseGet(() -> CompletableFuture.completedStage(List.of()));
   }
 
-  private Route routes(RingWiring ring, RingRoutes pages) {
+  private Route routes(
+      RingWiring ring,
+      RingRoutes pages,
+      ClusterSettingsWiring clusterSettings,
+      Check appliedSettings) {
+    CommandAudit audit = new CommandAudit(observers::record);
     CurrentState member = observers.state();
     CrossSiteProtection sites = new CrossSiteProtection(settings.management(), currentMembers);
     return concat(
@@ -174,11 +186,11 @@ final class HttpWiring {
                                     new ShortCommands(
                                         node.services().addOns(), node.services().configuration()))
                                 .routes(),
-                            new DoctorWiring(node, data, member::observe, addOns).routes(),
-                            anyOf(addOns.collect(MemberExtension::routes)),
-                            new OperatorRoutes(
-                                    addOns.guarding(ring), new CommandAudit(observers::record))
+                            new DoctorWiring(node, data, member::observe, addOns, appliedSettings)
                                 .routes(),
+                            anyOf(addOns.collect(MemberExtension::routes)),
+                            new OperatorRoutes(addOns.guarding(ring), audit).routes(),
+                            new ConfigRoutes(clusterSettings::command, audit).routes(),
                             pages.routes())))));
   }
 

@@ -10,6 +10,7 @@ import dev.regent.node.core.witness.Witness;
 import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.network.gossip.Membership;
 import dev.regent.node.network.pekko.ActorSystems;
+import dev.regent.node.network.settings.SettingsReplica;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.History;
 import dev.regent.node.postgres.api.PostgresException;
@@ -20,7 +21,10 @@ import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
+import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.settings.cluster.ClusterSettings;
+import dev.regent.node.settings.cluster.ClusterSettingsFile;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -164,10 +168,13 @@ public final class Node {
                         by ->
                             LOG.warn(
                                 "{} = {} is set by {}, which overrides the file", key, value, by)));
+    ClusterSettingsFile settingsFile = ClusterSettingsFile.in(settings.witnessDirectory());
+    ClusterSettings stored;
     try {
+      stored = settingsFile.read();
       Witness.verify(Guardian.identity(settings, Optional.empty(), services.record()));
       StoredFormat.verify(List.of(settings.witnessDirectory().resolve(History.FILE)));
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException | SettingsException e) {
       throw StartException.of(settings, String.valueOf(e.getMessage()));
     }
     NodeContext node;
@@ -196,8 +203,9 @@ public final class Node {
     CompletableFuture<Handles> started = new CompletableFuture<>();
     CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
     MemberAddOns addOns = MemberAddOns.of(node, data, observers, started);
+    SettingsReplica replica = new SettingsReplica(settingsFile, stored, observers::record);
     ActorSystem<Void> control =
-        startControl(node, Guardian.create(node, data, observers, addOns, started, exit));
+        startControl(node, Guardian.create(node, data, observers, addOns, replica, started, exit));
     try {
       Handles handles = started.join();
       addOns.startJobs();

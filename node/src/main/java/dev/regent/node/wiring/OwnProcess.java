@@ -41,8 +41,13 @@ record OwnProcess(
   }
 
   @Override
-  public Supplier<Config> configuration() {
-    return AddOn.configured(addOns, SettingsReader::loadOwn);
+  public Config files() {
+    return SettingsReader.loadOwn();
+  }
+
+  @Override
+  public Config withDerived(Config configuration) {
+    return AddOn.configured(addOns, () -> configuration).get();
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.hooks.Systemd;
+import dev.regent.node.settings.cluster.Overlay;
 import dev.regent.protocol.values.Member;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +21,16 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /** The services that a member gets from the process that it runs in. */
 public interface ProcessServices {
-  /** Returns a supplier that loads the member's configuration again. */
-  Supplier<Config> configuration();
+  /** Loads the member's configuration files again, without the cluster settings. */
+  Config files();
+
+  /** Adds the settings that the add-ons derive from this configuration. */
+  Config withDerived(Config configuration);
+
+  /** Returns a supplier that loads the configuration with which the member would start now. */
+  default Supplier<Config> configuration() {
+    return () -> withDerived(Overlay.withStored(files()));
+  }
 
   List<AddOn> addOns();
 

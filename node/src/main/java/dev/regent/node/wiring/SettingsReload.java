@@ -16,12 +16,17 @@ import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsInForce;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.settings.cluster.Overlay;
+import dev.regent.node.settings.cluster.SettingKeys;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.messages.SettingChange;
 import dev.regent.protocol.messages.SettingChange.Result;
+import dev.regent.protocol.status.Finding;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,6 +56,9 @@ final class SettingsReload {
 
   /** How often to retry enabling {@code remote_write} while other members are not ready for it. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  /** The longest pause between attempts to apply the cluster settings. */
+  private static final Duration MAX_APPLY_DELAY = Duration.ofMinutes(1);
 
   /**
    * The settings that can change at run time, besides PostgreSQL's own ({@code postgres.settings}).
@@ -77,6 +86,21 @@ final class SettingsReload {
    */
   record Read(long replyId) implements Command {}
 
+  /** Applies the cluster settings to the files as they were last loaded. */
+  enum ApplyClusterSettings implements Command {
+    NOW
+  }
+
+  /** Tests a new cluster setting. */
+  record Check(Request.CheckSetting request, Consumer<Answer> reply) implements Command {}
+
+  /** Describes one setting, or all settings if the key is empty. */
+  record Describe(String key, Consumer<Answer> reply) implements Command {}
+
+  private enum Start implements Command {
+    NOW
+  }
+
   private enum Retry implements Command {
     DUE
   }
@@ -88,13 +112,19 @@ final class SettingsReload {
   private final SettingsInForce inForce;
   private final Predicate<String> reloadedByAddOn;
   private final Consumer<NodeSettings.Timing> setTiming;
-  private final Supplier<Config> configuration;
+  private final ConfigurationSources sources;
+
+  /**
+   * The pause before the next attempt to apply the cluster settings. It grows with each failure.
+   */
+  private Duration applyDelay = RETRY_INTERVAL;
 
   /** Why the configured {@code synchronous_commit} level is not in effect yet; empty if it is. */
   private Optional<String> waitsFor = Optional.empty();
 
   private SettingsReload(
       NodeContext node,
+      ConfigurationSources sources,
       Optional<Postgres> postgres,
       Predicate<String> reloadedByAddOn,
       Consumer<NodeSettings.Timing> setTiming,
@@ -105,7 +135,7 @@ final class SettingsReload {
     this.remoteWrite =
         postgres.map(it -> new RemoteWrite(it, node.currentMembers(), scatterGather, status));
     this.inForce = node.inForce();
-    this.configuration = node.services().configuration();
+    this.sources = sources;
     this.postgres = postgres;
     this.reloadedByAddOn = reloadedByAddOn;
     this.setTiming = setTiming;
@@ -117,6 +147,7 @@ final class SettingsReload {
    */
   static Behavior<Command> create(
       NodeContext node,
+      ConfigurationSources sources,
       Optional<Postgres> postgres,
       Predicate<String> reloadedByAddOn,
       Consumer<NodeSettings.Timing> setTiming,
@@ -131,12 +162,14 @@ final class SettingsReload {
                   SettingsReload reload =
                       new SettingsReload(
                           node,
+                          sources,
                           postgres,
                           reloadedByAddOn,
                           setTiming,
                           coordinator,
                           scatterGather,
                           status);
+                  context.getSelf().tell(Start.NOW);
                   // Apply the commit level at startup too, because it may have changed while the
                   // node was stopped.
                   context.getSelf().tell(Retry.DUE);
@@ -144,10 +177,20 @@ final class SettingsReload {
                       command -> {
                         switch (command) {
                           case Read(long replyId) -> {
-                            Answer answer = reload.read();
+                            Answer answer =
+                                reload.read(sources::onDisk, SettingsReader::readStrictly);
                             context.getLog().info("configuration read again: {}", describe(answer));
                             replies.answer(replyId, answer);
                           }
+                          case ApplyClusterSettings.NOW ->
+                              reload
+                                  .applyClusterSettings()
+                                  .ifPresent(delay -> timers.startSingleTimer(command, delay));
+                          case Check(Request.CheckSetting request, Consumer<Answer> reply) ->
+                              reply.accept(reload.check(request));
+                          case Describe(String key, Consumer<Answer> reply) ->
+                              reply.accept(reload.describeSettings(key));
+                          case Start.NOW -> sources.start();
                           case Retry.DUE ->
                               reload.applyCommitLevel(reload.inForce.now().value(LEVEL));
                         }
@@ -168,10 +211,59 @@ final class SettingsReload {
             + (answer instanceof Answer.Declined declined ? declined.reason() : answer);
   }
 
-  private Answer read() {
+  /**
+   * Applies the cluster settings. Like a start, this tolerates warnings about the files.
+   *
+   * @return the pause before the next attempt; empty if the settings were applied
+   */
+  private Optional<Duration> applyClusterSettings() {
+    Answer answer = read(sources::loaded, SettingsReader::read);
+    if (answer instanceof Answer.Declined declined) {
+      sources.failed(declined.reason());
+      Duration delay = applyDelay;
+      applyDelay = Collections.min(List.of(delay.plus(delay), MAX_APPLY_DELAY));
+      return Optional.of(delay);
+    }
+    LOG.info("cluster settings applied: {}", describe(answer));
+    applyDelay = RETRY_INTERVAL;
+    return Optional.empty();
+  }
+
+  private Answer check(Request.CheckSetting request) {
+    return new SettingCheck(
+            sources, postgres.map(server -> next -> server.validate(reloadable(next))))
+        .answer(request.key(), request.value());
+  }
+
+  private Answer describeSettings(String key) {
+    SettingsDescription.Running running =
+        new SettingsDescription.Running(
+            inForce.now(),
+            this::isChangeable,
+            postgres.map(SettingsReload::pendingSettings).orElse(List.of()),
+            waitsFor.map(reason -> Map.of(LEVEL, reason)).orElse(Map.of()),
+            postgres.flatMap(Postgres::settingsProblem).map(Finding::problem));
     try {
-      Config config = configuration.get();
-      NodeSettings next = SettingsReader.readStrictly(config);
+      return new Answer.SettingsDescribed(
+          new SettingsDescription(settings, sources, running).of(key));
+    } catch (SettingsException e) {
+      return new Answer.Declined(String.valueOf(e.getMessage()), false);
+    }
+  }
+
+  private static List<PendingSetting> pendingSettings(Postgres server) {
+    try {
+      return server.pendingSettings().toCompletableFuture().join();
+    } catch (CompletionException e) {
+      return List.of(); // The status reports a server that does not answer.
+    }
+  }
+
+  private Answer read(Supplier<Config> source, Function<Config, NodeSettings> reader) {
+    try {
+      Config files = source.get();
+      Config config = sources.combine(files, sources.clusterSettings());
+      NodeSettings next = reader.apply(config);
       WrittenSettings file = WrittenSettings.of(config);
       Map<String, PendingSetting> pending = new HashMap<>();
       if (postgres.isPresent()) {
@@ -181,7 +273,14 @@ final class SettingsReload {
       }
       setTiming.accept(settings.timing().reloaded(next.timing()));
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
-      return new Answer.SettingsRead(compare(file, pending), shared);
+      List<SettingChange> changes = compare(file, pending);
+      for (String key : sources.overridden(files).keySet()) {
+        if (postgres.isPresent() || !SettingKeys.isOfDataMembers(key)) {
+          changes.add(change(key, file, Result.OVERRIDDEN, Overlay.ORIGIN));
+        }
+      }
+      sources.applied(files);
+      return new Answer.SettingsRead(changes, shared);
     } catch (SettingsException e) {
       return new Answer.Declined(String.valueOf(e.getMessage()), false);
     } catch (CompletionException e) {
@@ -197,15 +296,8 @@ final class SettingsReload {
    * coordinator could assume that commits wait for standbys before they really do.
    */
   private List<PendingSetting> apply(NodeSettings next, Postgres server) {
-    PostgresSettings changed =
-        PostgresSettingsBuilder.from(settings.postgres())
-            .synchronousCommit(next.postgres().synchronousCommit())
-            .clients(next.postgres().clients())
-            .remote(next.postgres().remote())
-            .timeouts(next.postgres().timeouts())
-            .own(next.postgres().own())
-            .build();
-    List<PendingSetting> pending = server.configure(changed).toCompletableFuture().join();
+    List<PendingSetting> pending =
+        server.configure(reloadable(next.postgres())).toCompletableFuture().join();
     coordinator.tell(
         new Event.CommitsChanged(
             new Rules.Commits(
@@ -214,6 +306,25 @@ final class SettingsReload {
                 settings.replication().maximumLag(),
                 next.replication().strict())));
     return pending;
+  }
+
+  /** Returns the settings at startup with those new values that a running server can take. */
+  private PostgresSettings reloadable(PostgresSettings next) {
+    return PostgresSettingsBuilder.from(settings.postgres())
+        .synchronousCommit(next.synchronousCommit())
+        .clients(next.clients())
+        .remote(next.remote())
+        .timeouts(next.timeouts())
+        .own(next.own())
+        .build();
+  }
+
+  private boolean isChangeable(String key) {
+    return CHANGEABLE.contains(key)
+        || reloadedByAddOn.test(key)
+        || key.startsWith(POSTGRES_PREFIX)
+        || key.startsWith(WrittenSettings.DELAY)
+        || key.startsWith(WrittenSettings.UPSTREAM);
   }
 
   private void applyCommitLevel(String level) {
@@ -230,12 +341,7 @@ final class SettingsReload {
     Map<String, String> used = new HashMap<>(inForce.now().values());
     for (String key : inForce.now().differing(file)) {
       boolean ofDatabase = key.startsWith("replication.") || key.startsWith("postgres.");
-      boolean changeable =
-          CHANGEABLE.contains(key)
-              || reloadedByAddOn.test(key)
-              || key.startsWith(POSTGRES_PREFIX)
-              || key.startsWith(WrittenSettings.DELAY)
-              || key.startsWith(WrittenSettings.UPSTREAM);
+      boolean changeable = isChangeable(key);
       if (postgres.isEmpty() && ofDatabase) {
         continue; // Arbiters do not use these settings.
       }

@@ -29,6 +29,8 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Answer.Accepted.class, name = "accepted"),
   @JsonSubTypes.Type(value = Answer.Declined.class, name = "declined"),
   @JsonSubTypes.Type(value = Answer.SettingsRead.class, name = "settings-read"),
+  @JsonSubTypes.Type(value = Answer.SettingsStored.class, name = "settings-stored"),
+  @JsonSubTypes.Type(value = Answer.SettingsDescribed.class, name = "settings-described"),
   @JsonSubTypes.Type(value = Answer.StatusReported.class, name = "status-reported")
 })
 public sealed interface Answer {
@@ -234,6 +236,20 @@ public sealed interface Answer {
     public SettingsRead {
       changes = List.copyOf(changes);
       shared = Map.copyOf(shared);
+    }
+  }
+
+  /** The member has these changes of cluster settings on disk. */
+  record SettingsStored(List<ClusterSetting> settings) implements ToOperator {
+    public SettingsStored {
+      settings = List.copyOf(settings);
+    }
+  }
+
+  /** The member's values, in reply to {@link Request.DescribeSettings}. */
+  record SettingsDescribed(List<SettingValue> settings) implements ToOperator {
+    public SettingsDescribed {
+      settings = List.copyOf(settings);
     }
   }
 

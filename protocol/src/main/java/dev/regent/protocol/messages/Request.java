@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Resignation;
+import java.util.List;
+import java.util.Optional;
 
 /** A request from one member to another. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "ask")
@@ -21,7 +23,10 @@ import dev.regent.protocol.values.Resignation;
   @JsonSubTypes.Type(value = Request.Inquire.class, name = "inquire"),
   @JsonSubTypes.Type(value = Request.ClaimRing.class, name = "claim-ring"),
   @JsonSubTypes.Type(value = Request.ExecuteCommand.class, name = "execute-order"),
-  @JsonSubTypes.Type(value = Request.ReportStatus.class, name = "status")
+  @JsonSubTypes.Type(value = Request.ReportStatus.class, name = "status"),
+  @JsonSubTypes.Type(value = Request.ShareSettings.class, name = "share-settings"),
+  @JsonSubTypes.Type(value = Request.CheckSetting.class, name = "check-setting"),
+  @JsonSubTypes.Type(value = Request.DescribeSettings.class, name = "describe-settings")
 })
 public sealed interface Request {
 
@@ -30,6 +35,9 @@ public sealed interface Request {
 
   /** A request that the node itself answers. */
   sealed interface ToNode extends Request {}
+
+  /** A request that concerns the cluster settings. Versions before 0.4.0 do not answer it. */
+  sealed interface ToSettings extends ToNode {}
 
   /** A request that only data members send. */
   sealed interface OfDataMember extends Request {}
@@ -113,4 +121,22 @@ public sealed interface Request {
    * uses it to find a standby that can replace it.
    */
   record ReportStatus() implements ToNode {}
+
+  /**
+   * Asks the member to store those changes that supersede its own, and to return all that it has.
+   */
+  record ShareSettings(List<ClusterSetting> settings) implements ToSettings {
+    public ShareSettings {
+      settings = List.copyOf(settings);
+    }
+  }
+
+  /**
+   * Asks whether the member could use this value, or the removal of the key if the value is empty.
+   * The member changes nothing.
+   */
+  record CheckSetting(String key, Optional<String> value) implements ToSettings {}
+
+  /** Asks for the member's value of this key, or of all keys if the key is empty. */
+  record DescribeSettings(String key) implements ToSettings {}
 }

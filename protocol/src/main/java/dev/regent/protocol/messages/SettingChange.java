@@ -21,7 +21,7 @@ public record SettingChange(
     NEEDS_NODE_RESTART,
     /** The value was rejected, and the previous one stays in effect. */
     REFUSED,
-    /** The environment or Regent overrides the value in the file. */
+    /** The environment, a cluster setting or Regent overrides the value in the file. */
     OVERRIDDEN,
     /** Another member's file has a different value. */
     DIFFERS

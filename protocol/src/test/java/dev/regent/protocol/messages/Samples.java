@@ -98,7 +98,17 @@ final class Samples {
         new Request.ExecuteCommand(new OperatorCommand.Restore("7412345678901234567")),
         new Request.ExecuteCommand(new OperatorCommand.UndoRestore()),
         new Request.ExecuteCommand(new OperatorCommand.FinishRestore()),
+        new Request.ShareSettings(clusterSettings()),
+        new Request.CheckSetting("timing.lease", Optional.of("2s")),
+        new Request.CheckSetting("timing.lease", Optional.empty()),
+        new Request.DescribeSettings(""),
         new Request.ReportStatus());
+  }
+
+  private static List<ClusterSetting> clusterSettings() {
+    return List.of(
+        new ClusterSetting("timing.lease", Optional.of("2s"), 1_900_000_000_000L, 0, SLAVE),
+        new ClusterSetting("postgres.hba", Optional.empty(), 2, 1, MASTER));
   }
 
   static Stream<Answer> answers() {
@@ -135,6 +145,8 @@ final class Samples {
                         SLAVE, "timing.lease", "2s", SettingChange.Result.NEEDS_NODE_RESTART, "")),
                 Map.of("postgres.settings.work_mem", "8MB")),
             new Answer.SettingsRead(List.of(), Map.of()),
+            new Answer.SettingsStored(clusterSettings()),
+            new Answer.SettingsDescribed(List.of(SettingValue.notSet("pg-1", "timing.lease"))),
             new Answer.StatusReported(status()),
             new Answer.StatusReported(arbiter()));
     Stream<Answer> refusals =

@@ -108,11 +108,18 @@ public final class CommandClient {
   private Outcome sendOnce(OperatorCommand command) throws InterruptedException {
     if (other.isPresent()) {
       try {
-        return parse(answer(other.get().open(), CommandDocument.write(command)));
+        return parse(answer(other.get().open(), CommandDocument.write(command), DEADLINE));
       } catch (IOException e) {
         return refused("cannot send the command to another member: " + Failures.describe(e));
       }
     }
+    return post("orders", CommandDocument.write(command), DEADLINE);
+  }
+
+  /**
+   * Posts a JSON document to a resource below {@code /regent} on the local node, with the token.
+   */
+  public Outcome post(String resource, String document, Duration deadline) {
     OperatorToken token;
     try {
       token = OperatorToken.read(settings.management().tokenFile());
@@ -125,11 +132,11 @@ public final class CommandClient {
     String address = MemberHttp.ownAddress(settings);
     try {
       URLConnection connection =
-          URI.create("http://%s/regent/orders".formatted(address))
+          URI.create("http://%s/regent/%s".formatted(address, resource))
               .toURL()
               .openConnection(Proxy.NO_PROXY);
       connection.setRequestProperty("Authorization", token.header());
-      return parse(answer(connection, CommandDocument.write(command)));
+      return parse(answer(connection, document, deadline));
     } catch (HttpRetryException e) {
       return refused(
           "%s rejected the token in %s"
@@ -141,11 +148,12 @@ public final class CommandClient {
     }
   }
 
-  private static String answer(URLConnection opened, String order) throws IOException {
+  private static String answer(URLConnection opened, String order, Duration deadline)
+      throws IOException {
     byte[] body = order.getBytes(StandardCharsets.UTF_8);
     HttpURLConnection connection = (HttpURLConnection) opened;
     connection.setConnectTimeout((int) DEADLINE.toMillis());
-    connection.setReadTimeout((int) DEADLINE.toMillis());
+    connection.setReadTimeout((int) deadline.toMillis());
     connection.setDoOutput(true);
     // In streaming mode Java never resends the request on its own.
     connection.setFixedLengthStreamingMode(body.length);

@@ -8,10 +8,11 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Makes every member reload its configuration, and prints the result for each changed setting. */
 @Command(
@@ -24,9 +25,15 @@ import picocli.CommandLine.Command;
       "",
       "Run this command on any member.",
       "Exit status: 0 every member reloaded its file, 1 a member failed to"
-          + " reload or refused a setting."
+          + " reload or refused a setting. With --strict, the status is also 1 if the members'"
+          + " settings differ."
     })
 public final class ReloadCommand extends ResultCommand {
+  @Option(
+      names = "--strict",
+      description = "Exit with status 1 if a setting differs between members.")
+  private boolean strict;
+
   public ReloadCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -58,10 +65,15 @@ public final class ReloadCommand extends ResultCommand {
                   (before, member) -> before + ", " + member));
       members.forEach((sentence, who) -> print(who + ": " + sentence));
     }
-    return StreamSupport.stream(changes.spliterator(), false)
-            .anyMatch(change -> change.path("result").asText().equals("refused"))
-        ? ExitStatus.NOT_DONE
-        : ExitStatus.OK;
+    List<String> results = changes.findValuesAsText("result");
+    // A difference is no failure by default, because scripts reload after they copy each file.
+    boolean differs = results.contains("differs");
+    if (differs) {
+      say(
+          "The members have different settings: make their files equal and reload again, or use"
+              + " regent config set.");
+    }
+    return results.contains("refused") || (strict && differs) ? ExitStatus.NOT_DONE : ExitStatus.OK;
   }
 
   private static String sentence(JsonNode change) {

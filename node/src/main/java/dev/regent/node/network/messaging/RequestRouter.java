@@ -45,6 +45,7 @@ public final class RequestRouter {
    *     With {@code remote_write}, a reboot can lose WAL that the standby has confirmed. The marker
    *     keeps the standby from being trusted after a reboot (S4)
    * @param status reports this member's status
+   * @param settings answers the requests about cluster settings, without blocking
    * @param heard is called for every accepted request, because a request proves that its sender is
    *     alive
    * @param rejected is called for every rejected request
@@ -55,6 +56,7 @@ public final class RequestRouter {
       PendingReplies pendingReplies,
       Consumer<Runnable> confirmFromMemory,
       Supplier<CompletionStage<MemberStatus>> status,
+      BiConsumer<Request.ToSettings, Consumer<Answer>> settings,
       BiConsumer<MemberId, Request> heard,
       Runnable rejected) {}
 
@@ -111,6 +113,8 @@ public final class RequestRouter {
               .status()
               .get()
               .thenAccept(status -> peers.answer(envelope, new Answer.StatusReported(status)));
+      case Request.ToSettings asked ->
+          recipients.settings().accept(asked, reply -> peers.answer(envelope, reply));
       case Request.ToWitness question ->
           recipients
               .witness()

@@ -39,6 +39,8 @@ public record Change(Kind kind, String sentence, Map<String, Object> facts) {
     FINDING("finding"),
     /** An operator sent a command. */
     ORDER("order"),
+    /** This member has stored a change of a cluster setting. */
+    SETTING("setting"),
     /** A hook failed. */
     HOOK("hook");
 

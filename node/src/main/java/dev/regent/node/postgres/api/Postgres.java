@@ -357,6 +357,16 @@ public interface Postgres {
   CompletionStage<List<PendingSetting>> configure(PostgresSettings settings);
 
   /**
+   * Tests settings as {@link #configure} does before it changes anything, and fails with the reason
+   * if they are rejected. The result is false if PostgreSQL could not take part in the test,
+   * because this member has no data yet.
+   */
+  CompletionStage<Boolean> validate(PostgresSettings settings);
+
+  /** Returns the configured settings that the running server does not use yet. */
+  CompletionStage<List<PendingSetting>> pendingSettings();
+
+  /**
    * Prepares a standby for {@code remote_write}. Records in the data directory that this standby
    * may acknowledge WAL before flushing it, so that Regent knows after a reboot that acknowledged
    * WAL may be lost (S4). The fact is recorded now, and again whenever the standby begins to

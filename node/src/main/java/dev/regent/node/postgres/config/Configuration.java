@@ -107,6 +107,11 @@ public final class Configuration {
     this.peers = List.copyOf(peers);
   }
 
+  /** Throws the {@link IllegalArgumentException} that {@link #use} would throw, if any. */
+  public static void check(PostgresSettings settings) {
+    ServerSettings.check(settings);
+  }
+
   /**
    * Uses these settings for all files that are generated from now on.
    *

@@ -91,6 +91,36 @@ public final class Reconfiguration {
    */
   public List<PendingSetting> to(PostgresSettings next) throws Exception {
     PostgresSettings before = configuration.settings();
+    validate(next);
+    try {
+      List<PendingSetting> pending = use(next);
+      requireReadable();
+      configuration.setAside("");
+      if (postmaster.runs() && pending.stream().noneMatch(PendingSetting::restart)) {
+        // A later start may fall back to these settings, because the server accepts them.
+        new LastStart(folder.data).remember(next);
+      }
+      return pending;
+    } catch (Exception e) {
+      try {
+        use(before);
+      } catch (Exception again) {
+        // A failure to restore the old settings is harmless, because each start generates the files
+        // again.
+        e.addSuppressed(again);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Throws if the settings cannot be used, and changes nothing.
+   *
+   * @return whether PostgreSQL has tested them
+   */
+  public boolean validate(PostgresSettings next) throws Exception {
+    PostgresSettings before = configuration.settings();
+    Configuration.check(next);
     rejectIneffectiveLines(before, next);
     OfflineSettings offline = new OfflineSettings(commands, folder.data);
     // Settings cannot be tested before the first clone.
@@ -111,24 +141,16 @@ public final class Reconfiguration {
             "PostgreSQL would not start with these settings: " + objection.get());
       }
     }
-    try {
-      List<PendingSetting> pending = use(next);
-      requireReadable();
-      configuration.setAside("");
-      if (postmaster.runs() && pending.stream().noneMatch(PendingSetting::restart)) {
-        // A later start may fall back to these settings, because the server accepts them.
-        new LastStart(folder.data).remember(next);
-      }
-      return pending;
-    } catch (Exception e) {
-      try {
-        use(before);
-      } catch (Exception again) {
-        // A failure to restore the old settings is harmless, because each start generates the files
-        // again.
-        e.addSuppressed(again);
-      }
-      throw e;
+    return canTest;
+  }
+
+  /** Returns the configured settings that the running server does not use yet. */
+  public List<PendingSetting> pending() throws Exception {
+    if (!postmaster.acceptsConnections()) {
+      return List.of();
+    }
+    try (Session session = sessions.open(TIMEOUT)) {
+      return pending(session, ControlFile.of(folder.data).limits());
     }
   }
 

@@ -17,11 +17,16 @@ class ReloadCommandTest {
   }
 
   private static TypedCommand reload(Path folder, String... changes) throws Exception {
+    return types(folder, new String[] {"reload"}, changes);
+  }
+
+  private static TypedCommand types(Path folder, String[] words, String... changes)
+      throws Exception {
     try (FakeMember member = FakeMember.start()) {
       String document =
           "{\"accepted\": true, \"changes\": [%s]}".formatted(String.join(", ", changes));
       member.answers("/regent/orders", 200, order -> document);
-      return member.types(folder, "reload");
+      return member.types(folder, words);
     }
   }
 
@@ -48,6 +53,17 @@ class ReloadCommandTest {
                 """,
                 ""));
     assertThat(reload(folder)).isEqualTo(new TypedCommand(0, "nothing has changed\n", ""));
+  }
+
+  @Test
+  void aDifferenceIsAFailureOnlyOnRequest(@TempDir Path folder) throws Exception {
+    String differs = change("p", "replication.strict", "true", "differs", "");
+    String[] strictly = {"reload", "--strict"};
+    TypedCommand typed = reload(folder, differs);
+    assertThat(typed.status()).isZero();
+    assertThat(typed.out()).contains("The members have different settings");
+    assertThat(types(folder, strictly, differs).status()).isOne();
+    assertThat(types(folder, strictly).status()).isZero();
   }
 
   @Test

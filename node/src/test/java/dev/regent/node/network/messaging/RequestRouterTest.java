@@ -66,6 +66,7 @@ class RequestRouterTest {
                 new PendingReplies(stage.peers()),
                 noted -> {},
                 CompletableFuture::new,
+                (request, reply) -> {},
                 (from, request) -> {},
                 rejected::incrementAndGet)));
   }

@@ -61,6 +61,15 @@ class ReconfigurationIT {
       assertThat(shown(session, "work_mem")).isEqualTo("7MB");
       assertThat(one.postgres.synchronousCommit()).isEqualTo("remote_apply");
 
+      PostgresSettings valid = with(one, "on", Map.of("work_mem", "9MB"));
+      assertThat(one.ask("validate", one.postgres.validate(valid))).isTrue();
+      PostgresSettings reserved = with(one, "on", Map.of("fsync", "off"));
+      assertThatThrownBy(() -> one.ask("validate", one.postgres.validate(reserved)))
+          .hasMessageContaining("fsync is set by Regent");
+      assertThat(shown(session, "work_mem")).as("a validation changes nothing").isEqualTo("7MB");
+      assertThat(one.ask("pending", one.postgres.pendingSettings()))
+          .containsExactly(new PendingSetting("max_connections", "30", true));
+
       one.ask("stop", one.postgres.stop());
       one.ask("start", one.postgres.start());
       try (Connection later = one.app()) {

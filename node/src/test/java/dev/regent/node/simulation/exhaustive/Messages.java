@@ -165,6 +165,7 @@ final class Messages {
           throw new IllegalStateException("no decision's: " + asked);
       case Request.ExecuteCommand asked ->
           throw new IllegalStateException("no decision's: " + asked);
+      case Request.ToSettings asked -> throw new IllegalStateException("no decision's: " + asked);
       case Request.ReportStatus asked -> throw new IllegalStateException("no decision's: " + asked);
       case Request.ToWitness question -> vote(sender, to, question);
     };

@@ -212,6 +212,7 @@ public final class Node {
       }
       case Request.ExecuteCommand asked ->
           throw new IllegalStateException("no decision's: " + asked);
+      case Request.ToSettings asked -> throw new IllegalStateException("no decision's: " + asked);
       case Request.ReportStatus asked ->
           reply.accept(
               new Answer.StatusReported(

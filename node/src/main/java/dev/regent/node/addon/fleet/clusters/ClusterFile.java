@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
+import dev.regent.node.settings.cluster.Overlay;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
@@ -20,8 +21,12 @@ import java.util.Set;
  *
  * @param name the file name without {@code .conf}, which operators use to refer to the cluster
  * @param home the default parent directory of the cluster's certificates and witness record
+ * @param config the file's configuration
+ * @param effective that configuration with the cluster settings, from which {@code settings} was
+ *     read
  */
-public record ClusterFile(String name, Path file, Path home, Config config, NodeSettings settings) {
+public record ClusterFile(
+    String name, Path file, Path home, Config config, Config effective, NodeSettings settings) {
   /** Wildcard addresses, which conflict with every other listen address. */
   private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
@@ -32,14 +37,15 @@ public record ClusterFile(String name, Path file, Path home, Config config, Node
    */
   static ClusterFile read(String name, Path file, Path home) {
     Config config = ArbiterSettings.load(file, home);
-    NodeSettings settings = SettingsReader.read(config);
+    Config effective = Overlay.withStored(config);
+    NodeSettings settings = SettingsReader.read(effective);
     if (settings.me().role() == Role.DATA) {
       throw new SettingsException(
           ("%s is a data member, not an arbiter: run it with regent node on its"
                   + " PostgreSQL host")
               .formatted(settings.me().name()));
     }
-    return new ClusterFile(name, file, home, config, settings);
+    return new ClusterFile(name, file, home, config, effective, settings);
   }
 
   /**

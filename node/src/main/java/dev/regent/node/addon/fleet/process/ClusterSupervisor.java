@@ -112,7 +112,7 @@ final class ClusterSupervisor {
       Node started =
           Node.start(
               cluster.settings(),
-              WrittenSettings.of(cluster.config()),
+              WrittenSettings.of(cluster.effective()),
               new SharedProcess(cluster, record, addOns));
       onStarted(started);
     } catch (Node.StartException e) {

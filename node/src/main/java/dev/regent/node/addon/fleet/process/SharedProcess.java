@@ -37,8 +37,13 @@ record SharedProcess(
   }
 
   @Override
-  public Supplier<Config> configuration() {
-    return cluster::load;
+  public Config files() {
+    return cluster.load();
+  }
+
+  @Override
+  public Config withDerived(Config configuration) {
+    return configuration;
   }
 
   /**

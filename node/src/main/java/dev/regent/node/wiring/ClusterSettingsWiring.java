@@ -1,0 +1,117 @@
+package dev.regent.node.wiring;
+
+import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.network.messaging.ScatterGather;
+import dev.regent.node.network.settings.Members;
+import dev.regent.node.network.settings.SettingsCommand;
+import dev.regent.node.network.settings.SettingsReplica;
+import dev.regent.node.network.settings.SettingsSpread;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.Voters;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/**
+ * Connects this member's cluster settings to the other members and to {@link SettingsReload}. No
+ * timer runs and no message is sent until there is a cluster setting.
+ */
+final class ClusterSettingsWiring {
+  private final ActorSystem<?> system;
+  private final CurrentMembers currentMembers;
+  private final SettingsReplica replica;
+  private final ActorRef<SettingsReload.Command> reload;
+  private final Supplier<CompletionStage<MemberStatus>> status;
+  private final Members members;
+  private final SettingsSpread spread;
+  private final AtomicBoolean ticking = new AtomicBoolean();
+
+  ClusterSettingsWiring(
+      ActorSystem<?> system,
+      CurrentMembers currentMembers,
+      SettingsReplica replica,
+      ActorRef<ScatterGather.Command> scatterGather,
+      ActorRef<SettingsReload.Command> reload,
+      Supplier<CompletionStage<MemberStatus>> status) {
+    this.system = system;
+    this.currentMembers = currentMembers;
+    this.replica = replica;
+    this.reload = reload;
+    this.status = status;
+    this.members = (to, request, within) -> ScatterGather.ask(scatterGather, to, request, within);
+    this.spread = new SettingsSpread(replica, this::others, members, this::runBlocking);
+  }
+
+  void start() {
+    replica.onChange(
+        () -> {
+          reload.tell(SettingsReload.ApplyClusterSettings.NOW);
+          startTicking();
+        });
+    if (!replica.current().changes().isEmpty()) {
+      startTicking();
+    }
+  }
+
+  private void startTicking() {
+    if (!ticking.getAndSet(true)) {
+      system
+          .scheduler()
+          .scheduleWithFixedDelay(
+              Duration.ZERO, SettingsSpread.PERIOD, spread::tick, system.executionContext());
+    }
+  }
+
+  private Set<MemberId> others() {
+    return currentMembers.others().stream().map(Member::name).collect(Collectors.toSet());
+  }
+
+  private void runBlocking(Runnable task) {
+    system.dispatchers().lookup(DispatcherSelector.blocking()).execute(task);
+  }
+
+  /** Answers another member's request. Does not block. */
+  void answer(Request.ToSettings request, Consumer<Answer> reply) {
+    switch (request) {
+      case Request.ShareSettings share ->
+          runBlocking(() -> reply.accept(replica.merge(share.settings())));
+      case Request.CheckSetting check -> reload.tell(new SettingsReload.Check(check, reply));
+      case Request.DescribeSettings(String key) ->
+          reload.tell(new SettingsReload.Describe(key, reply));
+    }
+  }
+
+  /** Sends the cluster settings to a member that inquires, as every member does when it starts. */
+  void heard(MemberId from, Request request) {
+    if (request instanceof Request.Inquire && !from.equals(currentMembers.me())) {
+      spread.sendTo(from);
+    }
+  }
+
+  /** Prepares one run of {@code regent config}. Blocks. */
+  SettingsCommand command() {
+    MemberList memberList = currentMembers.memberList();
+    Voters voters =
+        status
+            .get()
+            .toCompletableFuture()
+            .join()
+            .clusterState()
+            .map(ClusterState::voters)
+            .orElseGet(() -> Voters.of(memberList.names()));
+    return new SettingsCommand(currentMembers.me(), memberList, voters, members);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.regent.node.wiring;
+
+import com.typesafe.config.Config;
+import dev.regent.node.network.settings.SettingsReplica;
+import dev.regent.node.settings.SettingsException;
+import dev.regent.node.settings.cluster.Overlay;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The two sources of a running member's configuration: its files and the cluster settings. A new
+ * cluster setting is applied to the files as they were last loaded, so that it cannot put a
+ * half-finished edit into effect.
+ */
+final class ConfigurationSources {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationSources.class);
+
+  private final ProcessServices services;
+  private final SettingsReplica replica;
+  private volatile Optional<Config> loaded = Optional.empty();
+
+  /** Why the current cluster settings are not in effect; empty if they are. */
+  private volatile String failure = "";
+
+  ConfigurationSources(ProcessServices services, SettingsReplica replica) {
+    this.services = services;
+    this.replica = replica;
+  }
+
+  /** Remembers the files with which the node has started. Blocks. */
+  void start() {
+    try {
+      // A shared arbiter saves the memory, because a reload changes almost nothing on an arbiter.
+      if (!services.isShared()) {
+        Config files = onDisk();
+        loaded = Optional.of(files);
+        for (String key : overridden(files).keySet()) {
+          LOG.warn(
+              "the cluster setting {} overrides this member's own value: see regent config show",
+              key);
+        }
+      }
+    } catch (SettingsException e) {
+      LOG.warn("the configuration has become invalid since the start: {}", e.getMessage());
+    }
+  }
+
+  /** Reads the files. Blocks, and throws a {@link SettingsException} if they are invalid. */
+  Config onDisk() {
+    return services.files();
+  }
+
+  /** Returns the files of the start or of the last successful reload. */
+  Config loaded() {
+    return loaded.orElseGet(this::onDisk);
+  }
+
+  Map<String, String> clusterSettings() {
+    return replica.current().values();
+  }
+
+  /** Returns the complete configuration that results from these files and cluster settings. */
+  Config combine(Config files, Map<String, String> clusterSettings) {
+    return services.withDerived(Overlay.with(files, clusterSettings));
+  }
+
+  /** Returns the values in these files that cluster settings override, by key. */
+  Map<String, String> overridden(Config files) {
+    return Overlay.overridden(files, clusterSettings());
+  }
+
+  /** Records that these files and the cluster settings are in effect. */
+  void applied(Config files) {
+    loaded = services.isShared() ? Optional.empty() : Optional.of(files);
+    failure = "";
+  }
+
+  void failed(String reason) {
+    if (!reason.equals(failure)) {
+      LOG.warn("the cluster settings are not applied yet, and will be tried again: {}", reason);
+    }
+    failure = reason;
+  }
+
+  String failure() {
+    return failure;
+  }
+
+  /** The doctor's check. */
+  List<Finding> findings() {
+    String reason = failure;
+    return reason.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.warning(
+                ProblemCode.CLUSTER_SETTING_NOT_APPLIED,
+                "this member cannot apply the cluster settings, and keeps its previous values: "
+                    + reason,
+                "run regent config show, then change or unset the setting, or install what is"
+                    + " missing on this member"));
+  }
+}

@@ -1,0 +1,82 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.Operator.Outcome;
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Status;
+import dev.regent.testing.Slow;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code regent config} on a real cluster. */
+@OnPlayground(fresh = true)
+@Slow
+final class ClusterSettingsIT {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterSettingsIT.class);
+
+  @Test
+  void aSettingReachesAMemberThatWasDownAndSurvivesAFailoverAndARestart(TestCluster trial)
+      throws Exception {
+    trial.redundant();
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    Path file = trial.cluster().configuration();
+    Files.writeString(file, "regent.postgres.settings.work_mem = 5MB\n", StandardOpenOption.APPEND);
+    assertThat(types(trial, 0, "reload").out()).contains("work_mem = 5MB is in force");
+    assertThat(types(trial, 1, "config", "set", "work_mem", "much").err())
+        .contains("nothing was changed: pg-1, pg-2: PostgreSQL reports: invalid value");
+
+    standby.stop();
+    Files.writeString(file, "regent.postgres.settings.jit = off\n", StandardOpenOption.APPEND);
+    assertThat(types(trial, 0, "config", "set", "work_mem", "7MB").out())
+        .contains("= 7MB (cluster setting); it overrides 5MB", standby.name() + ": it does not");
+    assertThat(shown(trial, primary, "select current_setting('work_mem')")).isEqualTo("7MB");
+    assertThat(shown(trial, primary, "select source from pg_settings where name = 'jit'"))
+        .as("an edit of the file waits for regent reload")
+        .isEqualTo("default");
+
+    standby.start();
+    Status before = trial.redundant();
+    trial.await("the standby has it", now -> shown(trial, standby, "show work_mem").equals("7MB"));
+    Member killed = trial.primary();
+    killed.kill();
+    trial.await("the standby serves", now -> now.servedAfter(before));
+    killed.start();
+    trial.redundant();
+
+    assertThat(types(trial, 0, "config", "set", "max_worker_processes", "9").out())
+        .contains("needs a restart of PostgreSQL; now 8");
+    assertThat(types(trial, 0, "config", "show").out())
+        .contains(
+            "pg-1, pg-2: postgres.settings.work_mem = 7MB (cluster setting); it overrides 5MB",
+            "pg-1, pg-2: postgres.settings.max_worker_processes = 9 (cluster setting) needs a");
+    assertThat(types(trial, 0, "history").out())
+        .contains("command: config set postgres.settings.work_mem", "is now \"7MB\"");
+    assertThat(types(trial, 0, "reload").out()).contains("7MB is set by regent config set");
+
+    types(trial, 0, "config", "unset", "work_mem");
+    assertThat(shown(trial, trial.primary(), "show work_mem")).isEqualTo("5MB");
+  }
+
+  private static Outcome types(TestCluster trial, int status, String... words) throws Exception {
+    Outcome outcome = new Operator(trial.cluster(), "arbiter").types(words);
+    LOG.info("regent {}:\n{}{}", String.join(" ", words), outcome.out(), outcome.err());
+    assertThat(outcome.status()).as("%s", outcome).isEqualTo(status);
+    return outcome;
+  }
+
+  /** Returns the query's result, or the error if the member accepts no connections yet. */
+  private static String shown(TestCluster trial, Member member, String query) {
+    try (Client client = Client.superuser(member, "postgres", trial.cluster().passwordFile())) {
+      return client.text(query);
+    } catch (SQLException e) {
+      return e.toString();
+    }
+  }
+}
