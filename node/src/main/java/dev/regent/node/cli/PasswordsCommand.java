@@ -12,6 +12,7 @@ import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Sets the passwords on the running primary to those in the secrets directory. */
 @Command(
@@ -25,6 +26,13 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     footer = {"", "Run this command on the primary.", "Exit status: 0 done, 1 failed."})
 final class PasswordsCommand extends ResultCommand {
+  @Option(
+      names = "--allow-withdrawn",
+      description =
+          "Also set a password that an earlier change has replaced. Without this option such a"
+              + " password is rejected, because it usually comes from an outdated file.")
+  private boolean allowWithdrawn;
+
   PasswordsCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -36,7 +44,7 @@ final class PasswordsCommand extends ResultCommand {
       return notDone("%s is an arbiter and has no database".formatted(settings.me().name()));
     }
     try {
-      Passwords.Outcome outcome = new Passwords(settings.postgres()).apply();
+      Passwords.Outcome outcome = new Passwords(settings.postgres()).apply(allowWithdrawn);
       print(json ? Json.line(outcome) : sentence(outcome));
       return ExitStatus.OK;
     } catch (PostgresException | IOException e) {

@@ -2,6 +2,7 @@ package dev.regent.node.postgres;
 
 import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.core.values.Health;
+import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.sql.Session;
@@ -9,6 +10,8 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,13 +84,21 @@ final class Diagnostics {
   }
 
   CompletionStage<List<List<String>>> ask(String query) {
+    return Calls.call("running a diagnostic query", Timeouts.SHORT, () -> rows(query));
+  }
+
+  private List<List<String>> rows(String query)
+      throws SQLException, IOException, InterruptedException {
+    return components.postmaster.runs()
+        ? components.questions.ask(query, Session.Reader::texts)
+        : List.of();
+  }
+
+  CompletionStage<List<Finding>> passwordProblems(Optional<Upstream> primary) {
     return Calls.call(
-        "running a diagnostic query",
+        "comparing the passwords",
         Timeouts.SHORT,
-        () ->
-            components.postmaster.runs()
-                ? components.questions.ask(query, Session.Reader::texts)
-                : List.of());
+        () -> components.passwordCheck.findings(this::rows, primary));
   }
 
   List<MemberStatus.Slot> logicalSlots() {

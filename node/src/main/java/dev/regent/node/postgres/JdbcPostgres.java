@@ -338,6 +338,11 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
+  public CompletionStage<List<Finding>> passwordProblems(Optional<Upstream> primary) {
+    return diagnostics.passwordProblems(primary);
+  }
+
+  @Override
   public CompletionStage<Boolean> validate(PostgresSettings next) {
     return Calls.call(
         "validating PostgreSQL's settings",

@@ -54,6 +54,7 @@ import dev.regent.node.postgres.replication.SynchronousStandbys;
 import dev.regent.node.postgres.replication.WalReceiver;
 import dev.regent.node.postgres.replication.WalUsageQuery;
 import dev.regent.node.postgres.roles.MemberRoles;
+import dev.regent.node.postgres.roles.PasswordCheck;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.roles.SupervisorRole;
 import dev.regent.node.postgres.server.Checkpointer;
@@ -114,6 +115,7 @@ final class PostgresComponents {
 
   final SupervisorRole supervisor;
   final MemberRoles memberRoles;
+  final PasswordCheck passwordCheck;
   final Bootstrap bootstrap;
   final Adoption adoption;
   final FinalArchiving finalArchiving;
@@ -194,6 +196,7 @@ final class PostgresComponents {
 
     memberRoles =
         new MemberRoles(secrets, rolesAndDatabases, maintenanceSession, sessions, ownTransactions);
+    passwordCheck = new PasswordCheck(secrets, sessions);
     lastBackup = new LastBackup(maintenanceSession, sessions, ownTransactions);
     subscriptions = new Subscriptions(maintenanceSession, this::synchronousCommit);
     textIndexes =

@@ -24,6 +24,7 @@ import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
+import dev.regent.node.observation.doctor.check.PasswordFiles;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
@@ -42,12 +43,14 @@ import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.runtime.OwnAddress;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +103,18 @@ record DoctorWiring(
                     Path.of(file), Path.of(now.value("postgres.ssl-key-file"))));
   }
 
+  /** Returns the primary's server, if the primary is known and is another member. */
+  private Optional<Upstream> otherPrimary() {
+    return member
+        .get()
+        .status()
+        .clusterState()
+        .map(ClusterState::primary)
+        .filter(primary -> !primary.equals(node.currentMembers().me()))
+        .flatMap(node.currentMembers()::member)
+        .map(primary -> new Upstream(primary.name(), primary.host(), primary.postgresPort()));
+  }
+
   private int confirmations() {
     return Integer.parseInt(node.inForce().now().value("replication.confirmations"));
   }
@@ -143,6 +158,7 @@ record DoctorWiring(
           checks.add(new FenceRules(side.fence()::lastBroken));
           checks.add(new Confirmations(this::confirmations, members));
           checks.add(new OperatorCertificate(this::operatorCertificate, Instant::now));
+          checks.add(new PasswordFiles(() -> postgres.passwordProblems(otherPrimary())));
           checks.add(new RemoteSettings(this::remoteSettings, members));
           Stream.of(
                   new UnsafeCommits(postgres::caveats),

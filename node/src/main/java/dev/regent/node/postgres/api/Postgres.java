@@ -363,6 +363,13 @@ public interface Postgres {
    */
   CompletionStage<Boolean> validate(PostgresSettings settings);
 
+  /**
+   * Reports the files in the secrets directory whose passwords are not the database's.
+   *
+   * @param primary the primary, if it is another member
+   */
+  CompletionStage<List<Finding>> passwordProblems(Optional<Upstream> primary);
+
   /** Returns the configured settings that the running server does not use yet. */
   CompletionStage<List<PendingSetting>> pendingSettings();
 

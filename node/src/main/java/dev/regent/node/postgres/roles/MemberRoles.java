@@ -20,11 +20,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the roles that the other data members log in with. On the primary, it restores the
  * roles' privileges and resets their passwords to those in the secrets directory. A changed
- * password or a missing privilege would disconnect every standby.
+ * password or a missing privilege would disconnect every standby. A password that was withdrawn is
+ * never set again.
  */
 public final class MemberRoles {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRoles.class);
-  private static final List<String> NAMES = List.of("replicator", "rewind");
+  static final List<String> NAMES = List.of("replicator", "rewind");
 
   private static final String IN_RECOVERY = "select pg_is_in_recovery()";
   private static final String SOUND =
@@ -53,6 +54,17 @@ public final class MemberRoles {
    */
   private final Map<String, String> known = new HashMap<>();
 
+  /**
+   * The hash code of the password that last matched the database, by role. If the file still has
+   * that password, a difference was caused by {@code ALTER ROLE} and not by a password change.
+   */
+  private final Map<String, Integer> lastMatching = new HashMap<>();
+
+  /** Like {@link #known}, for the files that were found to have a withdrawn password. */
+  private final Map<String, String> outdated = new HashMap<>();
+
+  private final WithdrawnPasswords withdrawn;
+
   public MemberRoles(
       Secrets secrets,
       RolesAndDatabases rolesAndDatabases,
@@ -60,34 +72,76 @@ public final class MemberRoles {
       Sessions sessions,
       OwnTransactions ownTransactions) {
     this.sessions = sessions;
+    this.withdrawn = new WithdrawnPasswords(sessions);
     this.ownTransactions = ownTransactions;
     this.secrets = secrets;
     this.rolesAndDatabases = rolesAndDatabases;
     this.session = session;
   }
 
-  private record Role(String stored, boolean sound) {}
+  private record Role(String stored, boolean sound) {
+    static final Role MISSING = new Role("", false);
+  }
 
   /** Checks and repairs the roles. On a standby it only refreshes the password file. */
   public void keep() throws SQLException, IOException, InterruptedException {
     secrets.passwordFile();
     if (session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
+      lastMatching.clear();
       return;
     }
     Map<String, Role> roles = session.ask(SOUND, MemberRoles::read);
     for (String name : NAMES) {
-      Role role = roles.get(name);
-      if (role == null || !role.sound() || !fits(name, role.stored())) {
-        session.run(rolesAndDatabases.role(name, role != null));
-        LOG.warn(
-            "the role {} had been changed so that members could not log in. Regent "
-                + "restored its attributes and the password from the secrets folder",
-            name);
-      }
+      repair(name, roles.getOrDefault(name, Role.MISSING), roles.containsKey(name));
     }
     if (!session.ask(RewindRights.IS_INTACT, Session.Reader::text).equals("t")) {
       grantPrivileges();
     }
+  }
+
+  private void repair(String name, Role role, boolean exists)
+      throws SQLException, IOException, InterruptedException {
+    String password = secrets.password(name);
+    boolean fits = fits(name, role.stored(), password);
+    boolean isFileUnchanged = Integer.valueOf(password.hashCode()).equals(lastMatching.get(name));
+    if (fits) {
+      lastMatching.put(name, password.hashCode());
+    }
+    if (fits && role.sound()) {
+      return;
+    }
+    if (!fits && isWithdrawn(name, role.stored(), password)) {
+      if (!role.sound()) {
+        session.run(RolesAndDatabases.roleWithoutPassword(name, exists));
+      }
+      return;
+    }
+    if (fits || isFileUnchanged) {
+      session.run(rolesAndDatabases.role(name, exists));
+    } else {
+      withdrawn.replace(name, role.stored(), rolesAndDatabases.role(name, exists));
+    }
+    lastMatching.put(name, password.hashCode());
+    LOG.warn(
+        "the role {} had been changed so that members could not log in. Regent "
+            + "restored its attributes and the password from the secrets folder",
+        name);
+  }
+
+  private boolean isWithdrawn(String name, String stored, String password) throws SQLException {
+    String both = stored + password.hashCode();
+    if (both.equals(outdated.get(name))) {
+      return true;
+    }
+    if (!withdrawn.contains(name, password)) {
+      return false;
+    }
+    outdated.put(name, both);
+    LOG.warn(
+        "the file {} in the secrets directory has a password that was withdrawn, so the role keeps"
+            + " its current password. Copy the current file from another data member",
+        name);
+    return true;
   }
 
   private void grantPrivileges() throws SQLException, IOException {
@@ -113,8 +167,7 @@ public final class MemberRoles {
     }
   }
 
-  private boolean fits(String name, String stored) throws IOException {
-    String password = secrets.password(name);
+  private boolean fits(String name, String stored, String password) {
     String both = stored + password.hashCode();
     if (both.equals(known.get(name))) {
       return true;

@@ -29,6 +29,7 @@ public final class Passwords {
   private final Secrets secrets;
   private final RolesAndDatabases rolesAndDatabases;
   private final Sessions sessions;
+  private final WithdrawnPasswords withdrawn;
 
   public Passwords(PostgresSettings settings) {
     secrets = new Secrets(settings.secrets(), settings.dataDirectory());
@@ -43,6 +44,7 @@ public final class Passwords {
             new ServerSocketFolder(settings.dataDirectory(), settings.port()).socket,
             () -> Databases.in(settings.dataDirectory()),
             secrets);
+    withdrawn = new WithdrawnPasswords(sessions);
   }
 
   /**
@@ -56,15 +58,21 @@ public final class Passwords {
   /**
    * Changes the passwords that differ. Existing sessions are not affected. Blocks.
    *
-   * @throws PostgresException if the database is a standby, or a password cannot be changed
+   * @throws PostgresException if the database is a standby, a file has a password that was
+   *     withdrawn, or a password cannot be changed
    * @throws IOException if one of the files cannot be used; nothing was changed then
    */
   public Outcome apply() throws IOException {
+    return apply(false);
+  }
+
+  /** Like {@link #apply()}, but can also put a withdrawn password back. */
+  public Outcome apply(boolean allowsWithdrawn) throws IOException {
     for (String role : ROLES) {
       secrets.requireExact(RolesAndDatabases.secretOf(role));
     }
     try {
-      return change();
+      return change(allowsWithdrawn);
     } catch (SQLException e) {
       throw new PostgresException("this member's PostgreSQL: " + e.getMessage(), e);
     }
@@ -85,10 +93,13 @@ public final class Passwords {
     return matching;
   }
 
-  private Outcome change() throws IOException, SQLException {
+  private Outcome change(boolean allowsWithdrawn) throws IOException, SQLException {
     try (Session session = sessions.open(TIMEOUT)) {
       if (session.inRecovery()) {
         throw new PostgresException("this member is a standby: run this command on the primary");
+      }
+      if (!allowsWithdrawn) {
+        rejectWithdrawn(session);
       }
       List<String> changed = new ArrayList<>();
       List<String> missing = new ArrayList<>();
@@ -97,7 +108,7 @@ public final class Passwords {
         if (stored.isEmpty()) {
           missing.add(role);
         } else if (!fits(stored.get(), role)) {
-          setPassword(session, role);
+          setPassword(session, role, stored.get());
           changed.add(role);
         }
       }
@@ -105,13 +116,34 @@ public final class Passwords {
     }
   }
 
+  private void rejectWithdrawn(Session session) throws IOException, SQLException {
+    List<String> files = new ArrayList<>();
+    for (String role : ROLES) {
+      String file = RolesAndDatabases.secretOf(role);
+      Optional<String> stored = stored(session, role);
+      if (stored.isPresent()
+          && !fits(stored.get(), role)
+          && withdrawn.contains(role, secrets.password(file))) {
+        files.add(file);
+      }
+    }
+    if (!files.isEmpty()) {
+      throw new PostgresException(
+          ("nothing was changed, because these files in the secrets directory have passwords that"
+                  + " were withdrawn: %s. Copy the current files from another data member, or add"
+                  + " --allow-withdrawn to use those passwords again")
+              .formatted(String.join(", ", files)));
+    }
+  }
+
   /**
    * Changes a role's password. An error is ignored if the password is correct afterwards, because
    * the running node may have changed it at the same time.
    */
-  private void setPassword(Session session, String role) throws IOException, SQLException {
+  private void setPassword(Session session, String role, String previous)
+      throws IOException, SQLException {
     try {
-      session.run(rolesAndDatabases.role(role, true));
+      withdrawn.replace(role, previous, rolesAndDatabases.role(role, true));
     } catch (SQLException e) {
       if (!fits(stored(session, role).orElse(""), role)) {
         throw e;

@@ -171,6 +171,12 @@ public final class RolesAndDatabases {
     return exists ? knownRole(name) : newRole(name);
   }
 
+  /** Like {@link #role}, for a member's role, but the statement does not set a password. */
+  static String roleWithoutPassword(String name, boolean exists) {
+    return "%s role %s %slogin connection limit -1 valid until 'infinity'"
+        .formatted(exists ? "alter" : "create", name, right(name));
+  }
+
   private String newRole(String name) throws IOException {
     return "create role %s %s".formatted(name, attributes(name));
   }
@@ -190,14 +196,16 @@ public final class RolesAndDatabases {
   }
 
   private String attributes(String name) throws IOException {
-    String right =
-        switch (name) {
-          case POSTGRES -> "superuser ";
-          case "replicator" -> "replication ";
-          default -> "";
-        };
     return "%slogin password '%s'"
-        .formatted(right, ScramVerifier.of(secrets.password(secretOf(name))));
+        .formatted(right(name), ScramVerifier.of(secrets.password(secretOf(name))));
+  }
+
+  private static String right(String name) {
+    return switch (name) {
+      case POSTGRES -> "superuser ";
+      case "replicator" -> "replication ";
+      default -> "";
+    };
   }
 
   private static String newDatabase(String name) {

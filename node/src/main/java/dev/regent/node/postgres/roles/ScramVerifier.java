@@ -29,6 +29,11 @@ final class ScramVerifier {
 
   private ScramVerifier() {}
 
+  /** Whether the text is a SCRAM verifier, which contains no character that SQL must escape. */
+  static boolean isVerifier(String stored) {
+    return stored.matches("SCRAM-SHA-256[$:A-Za-z0-9+/=]+");
+  }
+
   /** Whether the stored verifier matches this password. */
   static boolean fits(String stored, String password) {
     Matcher parts = STORED.matcher(stored);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,7 +173,52 @@ class RolesIT {
       one.session("app", "app", "new app").close();
       one.session("postgres", "postgres", "new superuser").close();
       assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();
+      assertThat(passwordProblems(one)).isEmpty();
+
+      withdrawnPasswordsStayWithdrawn(one, passwords);
     }
+  }
+
+  /** Outdated files on the primary are what a failover to a member that missed a change leaves. */
+  private static void withdrawnPasswordsStayWithdrawn(TestMember one, Passwords passwords)
+      throws Exception {
+    Path secrets = one.settings.secrets();
+    Files.writeString(secrets.resolve("app"), "third app");
+    assertThat(passwords.apply().changed()).containsExactly("app");
+    Files.writeString(secrets.resolve("replicator"), "third replicator");
+    one.ask("keep", one.postgres.runMaintenance()); // The node changes this password on its own.
+
+    Files.writeString(secrets.resolve("app"), "new app");
+    Files.writeString(secrets.resolve("replicator"), "new replicator");
+    try (Session session = one.superuser()) {
+      session.run("alter role replicator nologin");
+    }
+    one.ask("keep", one.postgres.runMaintenance());
+    assertThatThrownBy(passwords::apply).hasMessageContaining("withdrawn: replicator, app");
+    assertThat(passwordProblems(one)).endsWith("passwords: app, replicator");
+    one.session("app", "app", "third app").close();
+
+    // A member whose own server cannot tell asks the primary.
+    PasswordCheck newMember =
+        new PasswordCheck(new Secrets(secrets, one.settings.dataDirectory()), one.sessions());
+    assertThat(
+            Polling.until(
+                TIMEOUT,
+                Duration.ofMillis(100),
+                () ->
+                    !newMember.findings(query -> List.of(), Optional.of(one.upstream())).isEmpty()))
+        .isTrue();
+
+    Files.writeString(secrets.resolve("replicator"), "third replicator");
+    assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();
+    assertThat(passwords.apply(true).changed()).containsExactly("app");
+    one.session("app", "app", "new app").close();
+  }
+
+  private static String passwordProblems(TestMember one) {
+    return one.ask("passwords", one.postgres.passwordProblems(Optional.empty())).stream()
+        .map(Finding::problem)
+        .collect(Collectors.joining());
   }
 
   @Test
