@@ -60,6 +60,9 @@ final class ClusterSettingsIT {
         .contains("command: config set postgres.settings.work_mem", "is now \"7MB\"");
     assertThat(types(trial, 0, "reload").out()).contains("7MB is set by regent config set");
 
+    assertThat(new Operator(trial.cluster(), "arbiter").types("doctor", "--json").out())
+        .doesNotContain("CLUSTER_SETTING_NOT_APPLIED", "PASSWORDS_DIFFER", "SETTINGS_DIFFER");
+
     types(trial, 0, "config", "unset", "work_mem");
     assertThat(shown(trial, trial.primary(), "show work_mem")).isEqualTo("5MB");
   }

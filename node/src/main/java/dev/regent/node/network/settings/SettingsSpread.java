@@ -33,7 +33,10 @@ public final class SettingsSpread {
   /** The settings with which each member last answered. */
   private final Map<MemberId, ClusterSettings> known = new ConcurrentHashMap<>();
 
-  /** The members with an open request. It limits the requests to a member that keeps inquiring. */
+  /**
+   * The members that have not answered {@link #sendTo} since the last tick. A member of an earlier
+   * version logs an error for each request, so it must not get one for each of its inquiries.
+   */
   private final Set<MemberId> asked = ConcurrentHashMap.newKeySet();
 
   private int ticks;
@@ -51,9 +54,10 @@ public final class SettingsSpread {
     if (++ticks % TICKS_PER_ROUND == 0) {
       known.clear();
     }
+    asked.clear();
     Set<MemberId> behind = new HashSet<>(others.get());
     behind.removeIf(member -> replica.current().equals(known.get(member)));
-    behind.forEach(this::sendTo);
+    behind.forEach(this::send);
   }
 
   /**
@@ -61,8 +65,14 @@ public final class SettingsSpread {
    * missed a change or lost its file.
    */
   public void sendTo(MemberId member) {
+    if (!replica.current().changes().isEmpty() && asked.add(member)) {
+      send(member);
+    }
+  }
+
+  private void send(MemberId member) {
     ClusterSettings own = replica.current();
-    if (own.changes().isEmpty() || !asked.add(member)) {
+    if (own.changes().isEmpty()) {
       return;
     }
     known.remove(member);
@@ -71,8 +81,8 @@ public final class SettingsSpread {
             .ask(Set.of(member), new Request.ShareSettings(own.changes()), DEADLINE)
             .thenAcceptAsync(
                 answers -> {
-                  asked.remove(member);
                   if (answers.get(member) instanceof Answer.SettingsStored stored) {
+                    asked.remove(member);
                     known.put(member, new ClusterSettings(stored.settings()));
                     replica.merge(stored.settings());
                   }

@@ -239,6 +239,12 @@ class SettingsCommandTest {
     assertThat(report.missing()).extracting("state").containsExactly("old-version");
     ApiDocument.read().describes(new ObjectMapper().valueToTree(report), "ConfigResult");
 
+    SettingsSpread spread = spread(ONE);
+    sent.clear();
+    spread.sendTo(TWO);
+    spread.sendTo(TWO);
+    assertThat(sent).as("requests that it logs as errors").hasSize(1);
+
     released.clear();
     assertThat(command(ONE).show("", false).differing()).containsExactly(KEY);
     assertThat(replica(TWO).current()).isEqualTo(ClusterSettings.NONE);
