@@ -49,6 +49,10 @@ public final class VirtualAddress {
   private volatile boolean wanted;
   private volatile long leaseEnd = System.nanoTime();
   private boolean assigned;
+
+  /** Also true after a failed attempt, which may have added the address anyway. */
+  private boolean mayBeAssigned;
+
   private @Nullable Process renewing;
   private String lastError = "";
 
@@ -92,17 +96,26 @@ public final class VirtualAddress {
 
   private void apply() throws IOException, InterruptedException {
     due.set(false);
-    if (!wanted) {
-      if (assigned) {
-        assigned = false;
+    if (!isLeased()) {
+      assigned = false;
+      if (mayBeAssigned) {
+        mayBeAssigned = false;
         send(removal());
       }
       return;
     }
+    mayBeAssigned = true;
     if (!assigned) {
       assign();
     }
-    send(renewal());
+    if (isLeased()) { // Assigning the address takes time.
+ send(renewal());
+}
+  }
+
+  /** Whether clients are admitted. The lease may have ended since, if this process was paused. */
+  private boolean isLeased() {
+    return wanted && leaseEnd - System.nanoTime() > 0;
   }
 
   private void assign() throws IOException, InterruptedException {
@@ -124,7 +137,7 @@ public final class VirtualAddress {
   }
 
   private void announceAgain() throws IOException, InterruptedException {
-    if (assigned && wanted && leaseEnd - System.nanoTime() > 0) {
+    if (assigned && isLeased()) {
       announce("");
     }
   }

@@ -102,7 +102,7 @@ final class ServingPolicy {
       }
       case Event.LeaseExtended(var epoch, Moment until, Moment sentAt)
           when epoch.equals(phase.committed().epoch()) ->
-          phase.withAccess(phase.access().lease(until));
+          phase.leased(until, sentAt);
       case Event.ClientAccessChanged(boolean open) -> {
         if (open != phase.access().open()) {
           if (open) {

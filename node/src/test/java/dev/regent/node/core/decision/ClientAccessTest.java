@@ -17,6 +17,11 @@ import static dev.regent.node.core.decision.PrimaryFixtures.alone;
 import static dev.regent.node.core.decision.PrimaryFixtures.redundant;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.regent.node.core.decision.state.Moment;
+import dev.regent.node.core.decision.state.Phase;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Voters;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase.Primary;
@@ -146,5 +151,25 @@ class ClientAccessTest {
 
     node.recordedBy(ARBITER).passes(MOMENT, primarySees("0/6000100"));
     assertThat(node.effects(Effect.OpenClientAccess.class)).isNotEmpty();
+  }
+
+  /** The lease was 10 s when the voters changed, and a reload has lowered it to 1 s since. */
+  @ParameterizedTest(name = "the renewal is reported after the change: {0}")
+  @ValueSource(booleans = {false, true})
+  void s10TheVotersChangeAgainOnlyAfterTheLeaseOfThePreviousVoters(boolean late) {
+    TestNode node = redundant().later(Duration.ofSeconds(1));
+    Moment now = node.now();
+    Moment end = now.plus(Duration.ofSeconds(10));
+    Phase.Primary before = node.phase(Phase.Primary.class);
+    ClusterState fewer = before.committed().withVoters(Voters.of(List.of(MASTER)));
+    Phase.Primary after =
+        late
+            ? before.committed(fewer, now).leased(end, now)
+            : before.leased(end, now).committed(fewer, now);
+    Moment almost = now.plus(Duration.ofMillis(9999));
+    after = after.leased(almost.plus(Duration.ofSeconds(1)), almost);
+
+    assertThat(after.hasSettledVoters(Duration.ofSeconds(1), almost)).isFalse();
+    assertThat(after.hasSettledVoters(Duration.ofSeconds(1), end)).isTrue();
   }
 }

@@ -215,7 +215,7 @@ public final class MembershipPolicy {
    * or if the voters changed within the last lease period.
    */
   public static Optional<MemberList> next(Primary phase, DecisionContext context) {
-    if (!phase.votersSince().isOlderThan(context.rules().lease(), context.now())) {
+    if (!phase.hasSettledVoters(context.rules().lease(), context.now())) {
       return Optional.empty();
     }
     return context.rules().memberList().members().stream()

@@ -48,7 +48,7 @@ public final class VoterPolicy {
     if (next.isEmpty()) {
       return new Change.None();
     }
-    return phase.votersSince().isOlderThan(context.rules().lease(), context.now())
+    return phase.hasSettledVoters(context.rules().lease(), context.now())
         ? new Change.Now(next.get())
         : new Change.Later();
   }

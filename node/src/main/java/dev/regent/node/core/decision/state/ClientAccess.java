@@ -9,14 +9,15 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * @param shown whether this primary may admit clients at all. It becomes true after the promotion,
  *     as soon as no failover can lose the data that clients would see (S9)
  * @param lease the expiry time of the lease that a majority granted
+ * @param formerLease the expiry time of the last lease that the previous voters may have granted
  * @param admittedUntil the time until which this member last told the fence to admit clients
  * @param open whether the fence admits clients, according to its last report
  */
 @RecordBuilder
-public record ClientAccess(boolean shown, Moment lease, Moment admittedUntil, boolean open)
+public record ClientAccess(boolean shown, Moment lease, Moment formerLease, Moment admittedUntil, boolean open)
     implements ClientAccessBuilder.With {
   public static ClientAccess blocked(Moment now) {
-    return new ClientAccess(false, now, now, false);
+    return new ClientAccess(false, now, now, now, false);
   }
 
   public ClientAccess shownNow() {

@@ -373,7 +373,22 @@ public sealed interface Phase {
           .update(Optional.empty())
           .renewal(Optional.empty())
           .votersSince(same ? votersSince : now)
+          .access(same ? access : access.withFormerLease(access.lease()))
           .build();
+    }
+
+    /** Adds a lease. The previous voters may have granted it if it was requested in their time. */
+    public Primary leased(Moment until, Moment sentAt) {
+      ClientAccess next = access.lease(until);
+      return withAccess(sentAt.isAfter(votersSince) ? next : next.withFormerLease(Moment.later(next.formerLease(), until)));
+    }
+
+    /**
+     * Whether every lease of the previous voters has expired (S10). Such a lease may be longer than
+     * the configured one, because a reload can lower that setting.
+     */
+    public boolean hasSettledVoters(Duration lease, Moment now) {
+      return votersSince.isOlderThan(lease, now) && !access.formerLease().isAfter(now);
     }
 
     public Primary update(ClusterStateUpdate next) {
