@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +19,9 @@ final class PartitionIT {
   @Test
   void primaryCutFromBothIsFencedBeforeTheOtherServes(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
+    // Held sessions would reach the new primary seconds later, which would hide an overlap.
+    ConfigurationFile.add("regent.timing.hold = 0\n");
+    cluster.exec(Member.ARBITER, "regent", "reload");
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
     RunningWriter pinned = cluster.write().onlyTo(old).start();
@@ -27,18 +29,8 @@ final class PartitionIT {
     try (Client client = cluster.clientOf(old)) {
       cluster.waiting().until("it answers", Cluster.TIMEOUT, client::isAnswered);
       Instant begin = cluster.network().isolate(old);
-      // The session is held, so its last query ends only with the client's own timeout.
-      AtomicReference<Instant> lastAsked = new AtomicReference<>(begin);
-      cluster
-          .waiting()
-          .until(
-              "it is fenced",
-              Cluster.TIMEOUT,
-              () -> {
-                lastAsked.set(Instant.now());
-                return !client.isAnswered();
-              });
-      Duration shutOut = Duration.between(begin, lastAsked.get());
+      cluster.waiting().until("it is fenced", Cluster.TIMEOUT, () -> !client.isAnswered());
+      Duration shutOut = Duration.between(begin, Instant.now());
       Output.measured("primary isolated: clients shut out", shutOut, FENCE_LIMIT);
     }
     run.goesOn();
@@ -52,6 +44,7 @@ final class PartitionIT {
     assertThat(pinned.breakOff().lastAcknowledgedBy(old).orElseThrow())
         .isBeforeOrEqualTo(report.firstAcknowledgedBy(old.partner()).orElseThrow());
     pinned.verify().assertNothingLost();
+    cluster.reload(REMOTE_APPLY);
   }
 
   /**

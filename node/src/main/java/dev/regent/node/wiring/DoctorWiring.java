@@ -3,6 +3,7 @@ package dev.regent.node.wiring;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
+import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.http.DoctorRoutes;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.doctor.Check;
@@ -144,7 +145,8 @@ record DoctorWiring(
         new Stalls(
             Environment.ofProcess()::stalls,
             () -> node.settingsWithCurrentTiming().timing().lease(),
-            () -> node.settingsWithCurrentTiming().timing().heartbeatInterval()));
+            () -> node.settingsWithCurrentTiming().timing().heartbeatInterval(),
+            data.filter(side -> side.fence() instanceof ProcessFence).isPresent()));
     if (settings.tls().enabled()) {
       checks.add(new ExpiringCertificate(settings.tls().folder()));
     }

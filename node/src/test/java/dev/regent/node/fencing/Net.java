@@ -18,7 +18,7 @@ final class Net implements AutoCloseable {
   static final String OUTSIDE = "198.51.100.1";
   static final String INSIDE = "198.51.100.2";
   static final String INSIDE6 = "2001:db8:1::2";
-  private static final String BEYOND = "198.51.100.9";
+  static final String BEYOND = "198.51.100.9";
 
   /**
    * This port is also used on the host, so it is outside the ephemeral range and {@code FreePorts}.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -22,9 +23,15 @@ class NftablesFenceTest {
   private static final Duration HEARTBEAT = Duration.ofMillis(250);
 
   private final SlowFirewall firewall = new SlowFirewall();
+  private Set<OrphanedSockets.Connection> orphans = Set.of();
   private final Fence fence =
       new NftablesFence(
-          firewall::apply, () -> firewall.now, new Ruleset(5432, 0), Set::of, List.of(), LEASE);
+          firewall::apply,
+          () -> firewall.now,
+          new Ruleset(5432, 0),
+          () -> orphans,
+          List.of(),
+          LEASE);
   private int cuts;
 
   /** A firewall whose calls take the given times. The last time repeats. */
@@ -35,9 +42,11 @@ class NftablesFenceTest {
     private long now = 1_000_000_000_000L;
     private long openUntil;
     private int closings;
+    private final List<String> batches = new ArrayList<>();
 
     Nft.Outcome apply(Supplier<String> batch) {
       String orders = batch.get();
+      batches.add(orders);
       long millis = durations.size() > 1 ? durations.remove() : durations.element();
       now += Duration.ofMillis(millis).toNanos();
       if (orders.contains("delete element inet regent_5432 lease") && now >= openUntil) {
@@ -110,6 +119,25 @@ class NftablesFenceTest {
     firewall.takes("500");
     assertThat(renewed()).isFalse();
     assertThat(firewall.openUntil).isLessThanOrEqualTo(firewall.now);
+  }
+
+  @Test
+  void s10OrphanedSocketsAreResetBeforeReadersAreAdmittedAndUntilTheyAreClosed() {
+    assertThat(renewed()).isTrue();
+    fence.close().toCompletableFuture().join();
+    orphans = Set.of(new OrphanedSockets.Connection("10.0.0.1", "10.0.0.9", 40000));
+    firewall.batches.clear();
+
+    fence.readers(true).toCompletableFuture().join();
+    assertThat(firewall.batches).hasSize(2);
+    assertThat(firewall.batches.getFirst()).contains("orphans4 { 10.0.0.1 . 10.0.0.9 . 40000 }");
+
+    fence.verify().toCompletableFuture().join();
+    assertThat(firewall.batches.getLast()).doesNotContain("orphans4");
+
+    orphans = Set.of(new OrphanedSockets.Connection("10.0.0.1", "10.0.0.9", 40001));
+    fence.verify().toCompletableFuture().join();
+    assertThat(firewall.batches.getLast()).contains("orphans4").doesNotContain("add element");
   }
 
   /** Otherwise neither the log nor the history would show why the sessions ended. */

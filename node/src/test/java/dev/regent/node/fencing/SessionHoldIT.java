@@ -78,6 +78,24 @@ class SessionHoldIT {
     }
   }
 
+  /** The node removes the virtual IP while it has no lease. */
+  @Test
+  void heldSessionSurvivesTheRemovalOfItsVirtualIp() throws Exception {
+    assertThat(Net.inside("ip", "addr", "add", Net.BEYOND + "/32", "dev", "rg-in")).isTrue();
+    try (Socket client = Net.connectThrough(Net.PORT)) {
+      holdFor(LONG);
+      assertHeld(client, 1);
+      assertThat(Net.inside("ip", "addr", "del", Net.BEYOND + "/32", "dev", "rg-in")).isTrue();
+      assertHeld(client, 1);
+
+      renew();
+      assertThat(Net.inside("ip", "addr", "add", Net.BEYOND + "/32", "dev", "rg-in")).isTrue();
+
+      assertThat(response(client)).isOne();
+      assertThat(response(client)).isOne();
+    }
+  }
+
   /** The node does nothing after it has armed the hold, and the client only waits. */
   @Test
   void kernelResetsHeldSessionsWhenTheHoldExpires() throws Exception {

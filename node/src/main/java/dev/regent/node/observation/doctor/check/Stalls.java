@@ -17,9 +17,14 @@ import java.util.stream.Stream;
 /**
  * Reports the pauses and lapses of the last week that the current lease does not cover, and
  * suggests a lease that does. They are hints, unless they have caused failovers on several days.
+ *
+ * @param hasProcessFence whether this member's fence is unable to hold sessions
  */
 public record Stalls(
-    Supplier<List<Stall>> stalls, Supplier<Duration> lease, Supplier<Duration> heartbeatInterval)
+    Supplier<List<Stall>> stalls,
+    Supplier<Duration> lease,
+    Supplier<Duration> heartbeatInterval,
+    boolean hasProcessFence)
     implements Check {
   /** Failovers on fewer days may be tests, or a single incident. */
   private static final int DAYS_FOR_A_WARNING = 3;
@@ -30,7 +35,7 @@ public record Stalls(
   public List<Finding> findings() {
     List<Stall> all = stalls.get();
     Uncovered uncovered = new Uncovered(all, lease.get(), heartbeatInterval.get());
-    return Stream.of(uncovered.pauses(), uncovered.lapses(), slowDisk(all))
+    return Stream.of(uncovered.pauses(), uncovered.lapses(hasProcessFence), slowDisk(all))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -98,7 +103,7 @@ public record Stalls(
       return Optional.of(finding(ProblemCode.NODE_PAUSES, parts, failoversAfterPause));
     }
 
-    Optional<Finding> lapses() {
+    Optional<Finding> lapses(boolean hasProcessFence) {
       long failovers = failoversAfterLapse.count();
       if (lapses.count() < 2 && failovers == 0) {
         return Optional.empty();
@@ -109,6 +114,9 @@ public record Stalls(
               .formatted(times(lapses.count()), lapses.describe()));
       if (failovers > 0) {
         parts.add("a failover followed " + times(failovers));
+      }
+      if (hasProcessFence) {
+        parts.add("all sessions ended, because the process fence cannot hold them");
       }
       parts.add("timing.lease = %s would not have expired".formatted(suggested));
       return Optional.of(finding(ProblemCode.LEASE_LAPSES, parts, failoversAfterLapse));

@@ -19,6 +19,7 @@ class StallsTest {
   private static final Duration DEFAULT_LEASE = Duration.ofMillis(900);
 
   private final List<Stall> stalls = new ArrayList<>();
+  private boolean hasProcessFence;
 
   /** Adds a stall at a time in May 2026, which is given like {@code 01T02:00}. */
   private void stall(Kind kind, String time, long millis) {
@@ -27,7 +28,8 @@ class StallsTest {
   }
 
   private List<Finding> findings(Duration lease) {
-    return new Stalls(() -> stalls, () -> lease, () -> Duration.ofMillis(250)).findings();
+    return new Stalls(() -> stalls, () -> lease, () -> Duration.ofMillis(250), hasProcessFence)
+        .findings();
   }
 
   private Finding finding() {
@@ -87,6 +89,9 @@ class StallsTest {
             "its lease as the primary expired 2 times, because no majority renewed it for up to"
                 + " 2.3 s (the longest at 14:00 UTC on 2026-05-02); timing.lease = 4s would not"
                 + " have expired");
+
+    hasProcessFence = true;
+    assertThat(finding().problem()).contains("the process fence cannot hold them");
   }
 
   @Test
