@@ -13,8 +13,12 @@ import org.junit.jupiter.api.Test;
 /** A session in psql while the primary has no lease (S10). */
 @OnContainers
 final class HeldSessionsIT {
-  /** On a busy machine, the node needs more time to arm the hold, and the test to end a pause. */
-  private static final String TIMING = "regent.timing {lease = 3s, hold = 2min}\n";
+  /**
+   * On a busy machine, the node needs more time to arm the hold, and the test to end a pause.
+   * Strict mode keeps the standby in sync, because a lone primary would renew its own lease (S11).
+   */
+  private static final String SETTINGS =
+      "regent.timing {lease = 3s, hold = 2min}\nregent.replication.strict = true\n";
 
   private static final String ENDLESS_STATEMENT =
       "do $$ begin loop raise notice 'tick'; perform pg_sleep(0.05); end loop; end $$";
@@ -22,9 +26,10 @@ final class HeldSessionsIT {
   @Test
   void statementSurvivesAPauseOfTheOtherMembersButGetsNothingAfterAFailover(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
-    ConfigurationFile.add(TIMING);
+    ConfigurationFile.add(SETTINGS);
     cluster.exec(Member.ARBITER, "regent", "reload");
     Member old = cluster.primary();
+    awaitReconnection(cluster, old.partner(), "tcp_user_timeout=7000");
     Path output = Output.file("logs", "held-session.log");
     Process psql = startStatement(cluster, old, output);
     awaitMoreTicks(cluster, output);
@@ -40,17 +45,31 @@ final class HeldSessionsIT {
     awaitMoreTicks(cluster, output);
 
     Instant isolated = cluster.network().isolate(old);
-    cluster.said(old.partner(), isolated, "accepting client connections");
+    cluster.said(old.partner(), isolated, "now primary");
     cluster.said(old, isolated, "established sessions are held");
     long ticksAtFailover = ticks(output);
     assertThat(psql.isAlive()).isTrue();
     cluster.network().heal(old);
     cluster.said(old, isolated, "the held sessions are reset");
     cluster.waiting().until("psql exits", Cluster.TIMEOUT, () -> !psql.isAlive());
-    cluster.reload(REMOTE_APPLY);
     cluster.awaitRedundant();
+    cluster.reload(REMOTE_APPLY);
+    awaitReconnection(cluster, old, "tcp_user_timeout=3000");
 
     assertThat(ticks(output)).isEqualTo(ticksAtFailover);
+  }
+
+  /** A standby reconnects when the lease changes, because its timeouts follow from the lease. */
+  private static void awaitReconnection(Cluster cluster, Member standby, String timeout) {
+    String[] psql =
+        Cluster.psql("select conninfo from pg_stat_wal_receiver where status = 'streaming'");
+    cluster
+        .waiting()
+        .until(
+            standby + " streams with " + timeout,
+            Cluster.TIMEOUT,
+            () -> cluster.tryExec(standby, psql).output().contains(timeout));
+    cluster.awaitRedundant();
   }
 
   private static Process startStatement(Cluster cluster, Member primary, Path output) {

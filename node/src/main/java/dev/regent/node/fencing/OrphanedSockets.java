@@ -14,17 +14,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the client connections in which an exited PostgreSQL process has left unacknowledged data.
- * The kernel keeps retransmitting that data for minutes. It may be a response that the fence held,
- * so it must not pass the fence when this member admits clients again (S10).
+ * Finds the connections in which an exited PostgreSQL process has left unacknowledged data. The
+ * kernel keeps retransmitting that data for minutes. It may be a response that the fence held, so
+ * it must not pass the fence when this member admits clients again (S10).
  *
  * @param directory the directory with the kernel's socket tables, as in {@code /proc/net}
  * @param port the port of PostgreSQL
  */
 record OrphanedSockets(Path directory, int port) {
-  /** Other members connect from ports below this one. */
-  private static final int FIRST_CLIENT_PORT = 1024;
-
   /** A row with inode 0, which means that no process has the socket open. See proc_net(5). */
   private static final Pattern ORPHAN =
       Pattern.compile(
@@ -51,7 +48,6 @@ record OrphanedSockets(Path directory, int port) {
       Matcher socket = ORPHAN.matcher(row);
       if (socket.matches()
           && HexFormat.fromHexDigits(socket.group("port")) == port
-          && HexFormat.fromHexDigits(socket.group("clientPort")) >= FIRST_CLIENT_PORT
           && HexFormat.fromHexDigits(socket.group("queued")) != 0) {
         found.add(
             new Connection(
