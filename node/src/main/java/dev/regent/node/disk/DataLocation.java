@@ -48,7 +48,7 @@ public final class DataLocation {
               || (names.stream().noneMatch(DataLocation::mayBelongToDatabase)
                   && (names.stream().anyMatch(name -> !name.startsWith("."))
                       || Mounts.current().isMountPoint(configured.toRealPath())));
-      return usesSubdirectory ? configured.resolve(SUBDIRECTORY) : configured;
+      return usesSubdirectory ? of(configured.resolve(SUBDIRECTORY)) : configured;
     } catch (IOException | UncheckedIOException e) {
       // Commands also run as users who cannot read the directory, and who do not need it.
       return configured;

@@ -70,6 +70,11 @@ public final class DataMove {
     if (moved.equals(source)) {
       return new Result(moved, Optional.empty(), false);
     }
+    if (disk.equals(source)
+        && data.endsWith(SUBDIRECTORY)
+        && !Mounts.current().isMountPoint(source)) {
+      return new Result(source, Optional.empty(), false); // The operator named the subdirectory.
+    }
     checkSource(source);
     refuseIf(
         Files.exists(moved, NOFOLLOW_LINKS),

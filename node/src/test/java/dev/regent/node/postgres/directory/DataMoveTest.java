@@ -67,6 +67,14 @@ class DataMoveTest {
   }
 
   @Test
+  void moveIntoTheSubdirectoryItselfChangesNothing() throws IOException {
+    Path moved = move(data).directory();
+    DataMove again = new DataMove(DataLocation.of(data));
+    assertThat(again.to(moved, NO_UNIT, line -> {}).changed()).isFalse();
+    assertDatabaseIn(moved);
+  }
+
+  @Test
   void interruptedMoveInPlaceIsCompleted() throws IOException {
     WalFolder.makeLinkAbsolute(data);
     Path partial = Files.createDirectory(data.resolve("pgdata.moving"));
