@@ -52,6 +52,9 @@ final class ClusterSettingsIT {
 
     assertThat(types(trial, 0, "config", "set", "max_worker_processes", "9").out())
         .contains("needs a restart of PostgreSQL; now 8");
+    assertThat(types(trial, 0, "config", "set", "timing.lease", "9s").out())
+        .contains("arbiter, pg-1, pg-2: timing.lease = 9s (cluster setting)")
+        .doesNotContain("needs");
     assertThat(types(trial, 0, "config", "show").out())
         .contains(
             "pg-1, pg-2: postgres.settings.work_mem = 7MB (cluster setting); it overrides 5MB",
@@ -61,6 +64,7 @@ final class ClusterSettingsIT {
     assertThat(types(trial, 0, "reload").out()).contains("7MB is set by regent config set");
 
     assertThat(new Operator(trial.cluster(), "arbiter").types("doctor", "--json").out())
+        .contains("findings")
         .doesNotContain("CLUSTER_SETTING_NOT_APPLIED", "PASSWORDS_DIFFER", "SETTINGS_DIFFER");
 
     types(trial, 0, "config", "unset", "work_mem");
