@@ -109,8 +109,8 @@ public final class VirtualAddress {
       assign();
     }
     if (isLeased()) { // Assigning the address takes time.
- send(renewal());
-}
+      send(renewal());
+    }
   }
 
   /** Whether clients are admitted. The lease may have ended since, if this process was paused. */

@@ -17,22 +17,22 @@ import static dev.regent.node.core.decision.PrimaryFixtures.alone;
 import static dev.regent.node.core.decision.PrimaryFixtures.redundant;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.regent.node.core.decision.state.Moment;
-import dev.regent.node.core.decision.state.Phase;
-import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Voters;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
+import dev.regent.node.core.decision.state.Moment;
+import dev.regent.node.core.decision.state.Phase;
 import dev.regent.node.core.decision.state.Phase.Primary;
 import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Voters;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a primary accepts clients, and until when (S9, S10, S11). */
 class ClientAccessTest {

@@ -14,7 +14,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * @param open whether the fence admits clients, according to its last report
  */
 @RecordBuilder
-public record ClientAccess(boolean shown, Moment lease, Moment formerLease, Moment admittedUntil, boolean open)
+public record ClientAccess(
+    boolean shown, Moment lease, Moment formerLease, Moment admittedUntil, boolean open)
     implements ClientAccessBuilder.With {
   public static ClientAccess blocked(Moment now) {
     return new ClientAccess(false, now, now, now, false);

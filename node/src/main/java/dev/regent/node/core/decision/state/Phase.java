@@ -380,7 +380,10 @@ public sealed interface Phase {
     /** Adds a lease. The previous voters may have granted it if it was requested in their time. */
     public Primary leased(Moment until, Moment sentAt) {
       ClientAccess next = access.lease(until);
-      return withAccess(sentAt.isAfter(votersSince) ? next : next.withFormerLease(Moment.later(next.formerLease(), until)));
+      return withAccess(
+          sentAt.isAfter(votersSince)
+              ? next
+              : next.withFormerLease(Moment.later(next.formerLease(), until)));
     }
 
     /**
