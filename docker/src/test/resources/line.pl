@@ -1,13 +1,18 @@
 # Simulates a long-distance link: every packet to or from this network's members takes 20 ms, and 1% of packets are lost.
 # Traffic with the Docker host, from which the test observes the members, is not delayed.
-#   line.pl ADDRESS-OF-THE-MEMBERS ADDRESS-OF-THE-HOST
+#   line.pl ADDRESS-OF-THE-MEMBERS ADDRESS-OF-THE-HOST [DELAY JITTER LOSS]
+# The optional arguments replace those values: the mean delay in seconds, the fraction by which it varies, and the probability
+# of a loss. On SIGHUP, the three values are read from /tmp/link. Packets are never reordered.
 use strict;
 use warnings;
 use Time::HiRes 'time';
 
-my $delay = 0.020;
-my $loss = 0.01;
-my ($here, $host) = @ARGV;
+my ($here, $host, @link) = @ARGV;
+my ($delay, $jitter, $loss) = @link ? @link : (0.020, 0, 0.01);
+$SIG{HUP} = sub {
+  open my $file, '<', '/tmp/link' or die "no /tmp/link: $!";
+  ($delay, $jitter, $loss) = split ' ', <$file>;
+};
 
 open my $line, '+<', '/dev/net/tun' or die "no /dev/net/tun: $!";
 my $device = pack 'Z16 s x22', 'line', 0x1001; # IFF_TUN | IFF_NO_PI
@@ -44,7 +49,7 @@ while (1) {
   vec(my $ready = '', fileno $line, 1) = 1;
   next unless select($ready, undef, undef, $wait) > 0;
   sysread $line, my $packet, 65536 or die "the device is gone: $!";
-  push @under_way, [time + $delay, $packet] if rand() >= $loss;
+  push @under_way, [time + $delay * (1 + $jitter * (2 * rand() - 1)), $packet] if rand() >= $loss;
 }
 
 sub run {

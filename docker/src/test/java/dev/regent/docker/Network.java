@@ -1,5 +1,6 @@
 package dev.regent.docker;
 
+import java.time.Duration;
 import java.time.Instant;
 
 /** The links between members, cut by a separate firewall table in a member's container. */
@@ -45,6 +46,18 @@ record Network(Profile profile) {
         add rule inet chaos arriving tcp dport 7356 drop
         add rule inet chaos leaving tcp dport 7356 drop
         """);
+  }
+
+  /**
+   * Sets the round-trip time and the packet loss between any two members of {@link Profile#ZONES}.
+   * A packet passes the links of both its sender and its receiver, with 25 % jitter on each.
+   */
+  void separate(Duration roundTrip, double loss) {
+    String link = "%s 0.25 %s".formatted(roundTrip.toNanos() / 4e9, loss / 2);
+    for (Member member : profile.members()) {
+      String line = "%s-line-%s-1".formatted(Compose.PROJECT, member.service());
+      Program.docker("exec", line, "sh", "-ec", "echo %s >/tmp/link; kill -HUP 1".formatted(link));
+    }
   }
 
   /** Removes all cuts of a member. */

@@ -19,11 +19,14 @@ enum Profile {
   SMALL_DISK,
 
   /** {@code pg-slave-new} is in another site, behind a slow network link. */
-  TWO_SITES;
+  TWO_SITES,
+
+  /** Each member is in its own availability zone, behind a link whose quality a test sets. */
+  ZONES;
 
   List<Member> members() {
     return switch (this) {
-      case NONE, SMALL_DISK -> List.of(PG_MASTER, PG_SLAVE, ARBITER);
+      case NONE, SMALL_DISK, ZONES -> List.of(PG_MASTER, PG_SLAVE, ARBITER);
       case QUORUM -> List.of(PG_MASTER, PG_SLAVE, ARBITER, PG_SLAVE_NEW, ARBITER_NEW);
       case TWO_SITES -> List.of(PG_MASTER, PG_SLAVE, ARBITER, PG_SLAVE_NEW);
     };
@@ -51,6 +54,7 @@ enum Profile {
       case NONE, QUORUM -> List.of(usual);
       case SMALL_DISK -> List.of(usual, beside(root, "small-disk.yml"));
       case TWO_SITES -> List.of(usual, beside(root, "two-sites.yml"));
+      case ZONES -> List.of(usual, beside(root, "zones.yml"));
     };
   }
 

@@ -14,6 +14,7 @@ import dev.regent.node.http.StatusRoutes;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.gossip.Liveness;
 import dev.regent.node.network.gossip.Membership;
+import dev.regent.node.network.messaging.NodeProbe;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.node.network.messaging.PendingReplies;
 import dev.regent.node.network.messaging.RequestRouter;
@@ -251,6 +252,15 @@ final class Guardian {
     return effect -> {
       switch (effect) {
         case Effect.Ask ask -> requests.tell(new RetryingRequest.Send(ask));
+        case Effect.ProbePrimary(var primary) ->
+            currentMembers
+                .member(primary)
+                .ifPresent(
+                    it ->
+                        NodeProbe.start(
+                            it.host(),
+                            it.port(),
+                            responds -> events.tell(new Event.PrimaryProbed(responds))));
         case Effect.Reply(long replyId, var answer) -> pendingReplies.answer(replyId, answer);
         case Effect.RecordDetachment(var epoch) -> witness.tell(new Witness.Detach(epoch));
         case Effect.SendHeartbeats instruction -> heartbeat.tell(new Heartbeat.Begin(instruction));

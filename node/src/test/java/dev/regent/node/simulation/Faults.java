@@ -52,6 +52,10 @@ final class Faults {
     }
   }
 
+  FaultInjection injection() {
+    return injection;
+  }
+
   void onPromotion(Member member) {
     triggers.promoted(member);
   }

@@ -70,19 +70,34 @@ final class Simulation {
    */
   static Duration outage(SimulationSettings setting) {
     World world = new World(setting, Mutation.NONE, Trace.silent());
+    Simulation simulation = founded(world);
+    world.crash(world.member(simulation.inForce().orElseThrow().primary()));
+    return simulation.awaitPrimary();
+  }
+
+  /** Creates the cluster without faults, and lets it run under load for a few seconds. */
+  static Simulation founded(World world) {
     Simulation simulation = new Simulation(world);
     simulation.begin();
     simulation.await("NotFounded", FOUNDING, world.setting()::isRedundant);
     simulation.pass(5 * Scheduler.SECOND);
-    world.crash(world.member(simulation.inForce().orElseThrow().primary()));
-    long struck = world.scheduler().now();
+    return simulation;
+  }
+
+  /** Waits until a member admits clients, and returns how long that took. */
+  Duration awaitPrimary() {
+    long begin = scheduler.now();
     while (world.members().stream().noneMatch(member -> member.server().serves())) {
-      if (world.scheduler().now() - struck > RECOVERY) {
-        throw new Violation("NobodyTakesOver", "in force: %s".formatted(simulation.inForce()));
+      if (scheduler.now() - begin > RECOVERY) {
+        throw new Violation("NobodyTakesOver", "in force: %s".formatted(inForce()));
       }
       world.step();
     }
-    return Duration.ofNanos(world.scheduler().now() - struck);
+    return Duration.ofNanos(scheduler.now() - begin);
+  }
+
+  void awaitRedundant() {
+    await("NotRedundantAgain", RECOVERY, world.setting()::isRedundant);
   }
 
   private void begin() {
@@ -97,7 +112,7 @@ final class Simulation {
     scheduler.after(2 * Scheduler.MILLI, subscription::next);
   }
 
-  private void pass(long duration) {
+  void pass(long duration) {
     long until = scheduler.now() + duration;
     while (scheduler.now() < until) {
       world.step();

@@ -181,6 +181,26 @@ public record SimulationSettings(
         Pace.QUICK);
   }
 
+  SimulationSettings withTiming(Rules.Timing next) {
+    return new SimulationSettings(
+        seed,
+        scenario,
+        data,
+        arbiters,
+        acks,
+        level,
+        fenceWorks,
+        next,
+        seconds,
+        pause,
+        loss,
+        doubled,
+        delay,
+        drift,
+        failures,
+        pace);
+  }
+
   /**
    * Returns one member's configuration. Only the newcomer's own configuration lists the newcomer.
    *

@@ -54,6 +54,7 @@ final class World implements Environment, Overview, Watch {
   private @Nullable Interruption interruption;
   private double failures;
   private Pace pace;
+  private long heartbeatInterval = 100 * Scheduler.MILLI;
 
   World(SimulationSettings setting, Mutation mutation, Trace trace) {
     this.setting = setting;
@@ -195,6 +196,19 @@ final class World implements Environment, Overview, Watch {
   @Override
   public Pace pace() {
     return pace;
+  }
+
+  void pace(Pace next) {
+    pace = next;
+  }
+
+  @Override
+  public long heartbeatInterval() {
+    return heartbeatInterval;
+  }
+
+  void heartbeatInterval(long nanos) {
+    heartbeatInterval = nanos;
   }
 
   Messages post() {

@@ -57,10 +57,22 @@ final class ElectionPolicy {
     if (SnapshotPolicy.mustWait(base, context.facts().clusterState().orElseThrow(), context)) {
       return base;
     }
-    VoteRound voteRound =
-        event instanceof Event.Answered answer
-            ? phase.voteRound().answered(answer, context)
-            : phase.voteRound().again(context);
+    VoteRound voteRound = phase.voteRound();
+    if (event instanceof Event.PrimaryProbed(boolean responds)
+        && voteRound.stage() == VoteRound.Stage.PROBING_PRIMARY) {
+      if (responds) {
+        ElectionDelayPolicy.awaitHeartbeat(context);
+        return base;
+      }
+      voteRound = voteRound.withoutPrimary(context);
+    } else if (event instanceof Event.Answered answer) {
+      voteRound = voteRound.answered(answer, context);
+    } else {
+      voteRound = voteRound.again(context);
+    }
+    if (voteRound.isLostToRival(context)) {
+      ElectionDelayPolicy.yieldToRival(context);
+    }
     if (voteRound.stage() == VoteRound.Stage.ELECTED
         && voteRound
             .newestClusterState()

@@ -34,6 +34,7 @@ final class PrimaryPolicy {
         committed.epoch(),
         committed.timeline(),
         ClusterStateChange.standbys(committed, context.rules()));
+    context.recordElections(context.facts().elections().withPromotionTimeouts(0));
     Primary phase =
         new Primary(
             promotion,

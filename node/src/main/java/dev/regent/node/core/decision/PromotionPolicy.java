@@ -3,7 +3,9 @@ package dev.regent.node.core.decision;
 import dev.regent.node.core.decision.primary.PrimaryCopy;
 import dev.regent.node.core.decision.state.ClusterStateUpdate;
 import dev.regent.node.core.decision.state.DecisionContext;
+import dev.regent.node.core.decision.state.Durations;
 import dev.regent.node.core.decision.state.Effect;
+import dev.regent.node.core.decision.state.Elections;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Event.Directory;
 import dev.regent.node.core.decision.state.Event.Operation;
@@ -37,9 +39,12 @@ final class PromotionPolicy {
 
   /**
    * How long PostgreSQL may fail to answer during a promotion. The time is short, because no
-   * clients are served meanwhile and another member may be able to take over.
+   * clients are served meanwhile and another member may be able to take over. It doubles after each
+   * timeout, because on a busy machine every attempt could otherwise end the same way.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
 
   /** Creates a new cluster, with this member as its primary. */
   static Phase foundCluster(DecisionContext context) {
@@ -66,7 +71,10 @@ final class PromotionPolicy {
     }
     // S3: a member whose PostgreSQL hangs must not stay primary for ever.
     boolean serverIsNeeded = phase.step().compareTo(PromotionStep.SETTING_SYNC_STANDBYS) >= 0;
-    if (serverIsNeeded && context.facts().health().isFatalAfter(TIMEOUT)) {
+    Elections elections = context.facts().elections();
+    Duration timeout = Durations.backoff(TIMEOUT, elections.promotionTimeouts(), LONGEST_TIMEOUT);
+    if (serverIsNeeded && context.facts().health().isFatalAfter(timeout)) {
+      context.recordElections(elections.withPromotionTimeouts(elections.promotionTimeouts() + 1));
       context.warn(
           "PostgreSQL does not answer during its promotion, killing it: %s",
           context.facts().health().reason());
@@ -153,7 +161,9 @@ final class PromotionPolicy {
    * revisions of the current epoch (S12). The completed steps of the promotion remain valid.
    */
   private static Phase renewed(Promoting phase, DecisionContext context) {
-    if (phase.update().isCommitted()) {
+    boolean elected =
+        phase.renewal().filter(it -> it.stage() == VoteRound.Stage.ELECTED).isPresent();
+    if (phase.update().isCommitted() || (!elected && ElectionDelayPolicy.delaysRenewal(context))) {
       return phase;
     }
     ClusterState own = phase.clusterState();

@@ -229,6 +229,7 @@ public final class StandbyPolicy {
       boolean early =
           now.isBefore(phase.candidateAt())
               || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
+              || ElectionDelayPolicy.mustWait(phase, clusterState, context)
               || SnapshotPolicy.mustWait(phase, clusterState, context);
       Optional<Standby> fetching =
           !early || SnapshotPolicy.mustFetch(context)

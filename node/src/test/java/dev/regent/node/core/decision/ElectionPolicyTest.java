@@ -546,7 +546,8 @@ class ElectionPolicyTest {
   @Test
   void theLateAnswersOfABusyArbiterCount() {
     TestNode node = slave().on(MASTER_LOST).granted(SLAVE, 2, PAIR);
-    node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR).granted(SLAVE, 2, PAIR);
+    node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR);
+    node.on(new Event.PrimaryProbed(false)).granted(SLAVE, 2, PAIR);
     node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR);
     assertThat(node.phase()).isInstanceOf(Elected.class);
   }

@@ -482,6 +482,7 @@ final class SampleStates {
         new Event.LeaseExtended(epoch(1), node.leaseFromNow().plus(Duration.ofNanos(1))));
     all.put("a heartbeat was refused, promise 3", refusedHeartbeat());
     all.put("arbiter is silent", new Event.WitnessesHeard(Set.of(MASTER, SLAVE), Set.of(ARBITER)));
+    all.put("the primary answers a probe", new Event.PrimaryProbed(true));
     all.put("arbiter lags", new Event.WitnessBehind(ARBITER, 1));
     all.put("client access is open", new Event.ClientAccessChanged(true));
     all.put("client access is blocked", new Event.ClientAccessChanged(false));

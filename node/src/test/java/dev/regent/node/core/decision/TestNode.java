@@ -232,6 +232,7 @@ public final class TestNode {
   TestNode electedIn(long epoch, MemberId by, ClusterState known) {
     on(new Event.Ticked());
     granted(rules.me(), epoch, known).granted(by, epoch, known); // Pre-vote.
+    on(new Event.PrimaryProbed(false)); // Only a late pre-vote waits for this.
     granted(rules.me(), epoch, known); // The member's own vote.
     return granted(by, epoch, known);
   }

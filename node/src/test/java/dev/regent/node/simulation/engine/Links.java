@@ -3,6 +3,7 @@ package dev.regent.node.simulation.engine;
 import dev.regent.protocol.values.MemberId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The network between members. Each direction of a link can be cut, and can lose messages. */
 public final class Links {
@@ -15,6 +16,7 @@ public final class Links {
   private final Scheduler scheduler;
   private final Map<Way, Long> cutUntil = new HashMap<>();
   private Quality quality;
+  private Optional<TcpStreams> tcp = Optional.empty();
 
   public Links(Scheduler scheduler, Quality quality) {
     this.scheduler = scheduler;
@@ -23,6 +25,11 @@ public final class Links {
 
   public void quality(Quality next) {
     quality = next;
+  }
+
+  /** From now on, messages are delayed as TCP delays them, and the quality does not apply. */
+  public void use(TcpStreams streams) {
+    tcp = Optional.of(streams);
   }
 
   /** Cuts the link in one direction. */
@@ -48,7 +55,7 @@ public final class Links {
   }
 
   public long delay() {
-    return scheduler.around(quality.typicalDelay());
+    return tcp.isPresent() ? tcp.get().delay() : scheduler.around(quality.typicalDelay());
   }
 
   /**
@@ -58,6 +65,11 @@ public final class Links {
   public void send(MemberId from, MemberId to, Runnable arrival) {
     if (from.equals(to)) {
       scheduler.after(scheduler.between(1_000, 50_000), arrival);
+      return;
+    }
+    if (tcp.isPresent()) {
+      long restored = cutUntil.getOrDefault(new Way(from, to), 0L);
+      scheduler.at(tcp.get().arrival(from, to, restored), arrival);
       return;
     }
     long hold = 0;

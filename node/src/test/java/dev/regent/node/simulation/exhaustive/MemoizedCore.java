@@ -1,5 +1,6 @@
 package dev.regent.node.simulation.exhaustive;
 
+import dev.regent.node.core.decision.state.Elections;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Rules;
 import dev.regent.node.core.decision.state.State;
@@ -44,7 +45,12 @@ final class MemoizedCore implements Core {
         new Arguments(rules, state, event, now),
         asked -> {
           Transition decided = core.decide(rules, state, event, now);
-          State next = states.computeIfAbsent(decided.next(), first -> first);
+          // The memory of elections only delays candidates. Without it the search covers more
+          // interleavings, in fewer states.
+          State forgetful =
+              new State(
+                  decided.next().facts().withElections(Elections.NONE), decided.next().phase());
+          State next = states.computeIfAbsent(forgetful, first -> first);
           return new Transition(next, decided.effects());
         });
   }

@@ -118,6 +118,8 @@ final class Succession {
       case Effect.Reply reply -> envelopes.reply(who, reply);
       case Effect.RecordDetachment(var epoch) -> envelopes.recordDetachment(who, epoch);
       case Effect.SendHeartbeats heartbeat -> node(who, it -> it.heartbeat(Optional.of(heartbeat)));
+      // A probe can only delay an election, and the search already tries every delay.
+      case Effect.ProbePrimary probe -> soon(who, new Event.PrimaryProbed(false));
       case Effect.StopHeartbeats stop -> node(who, it -> it.heartbeat(Optional.empty()));
       case Effect.Exit exit -> machines.crash(who);
       case Effect.ToFence instruction -> machines.obey(who, instruction);

@@ -47,6 +47,9 @@ public interface Environment {
 
   Pace pace();
 
+  /** The time between two heartbeats of a primary, in nanoseconds. */
+  long heartbeatInterval();
+
   /** The probability that gossip is wrong, per check of another member. */
   double mistakes();
 

@@ -4,7 +4,6 @@ import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Moment;
 import dev.regent.node.core.heartbeat.SimulatedHeartbeat;
-import dev.regent.node.simulation.engine.Scheduler;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.MemberId;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The primary's heartbeats, counted by the production code. */
 final class Heartbeats {
-  private static final long INTERVAL = 100 * Scheduler.MILLI;
-
   private final Node node;
   private final SimulatedHeartbeat heartbeat;
   private Effect.@Nullable SendHeartbeats effect;
@@ -50,7 +47,7 @@ final class Heartbeats {
 
   private void again(long of) {
     node.later(
-        node.member().clock().real(INTERVAL),
+        node.member().clock().real(node.environment().heartbeatInterval()),
         () -> {
           if (of == series && effect != null) {
             heartbeat.news(node.now()).ifPresent(node::tell);
@@ -69,7 +66,7 @@ final class Heartbeats {
 
   private void sendToAllIfUnanswered(long of) {
     node.later(
-        node.member().clock().real(INTERVAL / 2),
+        node.member().clock().real(node.environment().heartbeatInterval() / 2),
         () -> {
           if (of == series && effect != null && !heartbeat.isAnswered(effect.voters())) {
             send(effect, node.currentMembers());

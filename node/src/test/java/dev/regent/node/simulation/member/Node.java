@@ -155,6 +155,7 @@ public final class Node {
           reply.accept(answer);
         }
       }
+      case Effect.ProbePrimary(var primary) -> probe(primary);
       case Effect.RecordDetachment(var epoch) -> witness.detach(epoch);
       case Effect.SendHeartbeats heartbeat -> heartbeats.begin(heartbeat);
       case Effect.StopHeartbeats stop -> heartbeats.end();
@@ -172,6 +173,18 @@ public final class Node {
       case Effect.PollReplication pace ->
           throw new IllegalStateException("the coordinator's, not the decision's: " + pace);
     }
+  }
+
+  /** A probe takes two round trips, or fails after the timeout for its connection. */
+  private void probe(MemberId primary) {
+    Node its = environment.member(primary).node();
+    boolean responds =
+        its != null
+            && its.life().runs(scheduler.now())
+            && environment.links().isWhole(member.me(), primary);
+    later(
+        responds ? 4 * environment.links().delay() : 150 * Scheduler.MILLI,
+        () -> tell(new Event.PrimaryProbed(responds)));
   }
 
   /** While the disk is full, checks for free space once per second. */

@@ -134,6 +134,10 @@ public final class DecisionContext {
     facts = FactsBuilder.from(facts).forced(Optional.of(next)).build();
   }
 
+  public void recordElections(Elections next) {
+    facts = facts.withElections(next);
+  }
+
   public void recordSiteCheck(SiteCheck next) {
     facts = FactsBuilder.from(facts).siteCheck(next).build();
   }

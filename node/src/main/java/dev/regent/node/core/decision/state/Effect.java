@@ -38,6 +38,9 @@ public sealed interface Effect {
    */
   record Ask(long round, Set<MemberId> to, Request request) implements ToActuator {}
 
+  /** Checks on a new connection whether the primary's node is running and reachable. */
+  record ProbePrimary(MemberId primary) implements ToActuator {}
+
   /** Answers a request of another member or of an operator. */
   record Reply(long replyId, Answer answer) implements ToActuator {}
 

@@ -83,6 +83,9 @@ public sealed interface Event {
   /** The members that are unreachable according to this node's gossip. */
   record GossipObserved(Set<MemberId> lost) implements FromMembers {}
 
+  /** The result of {@link Effect.ProbePrimary}. */
+  record PrimaryProbed(boolean responds) implements FromMembers {}
+
   // From the heartbeat.
 
   /** A majority acknowledged a heartbeat, which extends the lease to this time. */

@@ -30,6 +30,7 @@ import java.util.Set;
  * @param stoppingSince when an operator asked the node to stop
  * @param siteCheck what is known about a forced promotion in another site
  * @param snapshotCheck what is known about a restore of this member from a snapshot
+ * @param elections what this member remembers of recent elections
  * @param forced the last forced promotion that this node has begun
  * @param round the number of the last request
  */
@@ -46,6 +47,7 @@ public record Facts(
     Optional<Moment> stoppingSince,
     SiteCheck siteCheck,
     SnapshotCheck snapshotCheck,
+    Elections elections,
     Optional<ForcedPromotion> forced,
     long round)
     implements FactsBuilder.With {
@@ -184,6 +186,7 @@ public record Facts(
         Optional.empty(),
         SiteCheck.NONE,
         SnapshotCheck.NONE,
+        Elections.NONE,
         Optional.empty(),
         0);
   }
@@ -211,7 +214,10 @@ public record Facts(
                   .merge(e.promise(), e.clusterState(), e.resignation(), now)
                   .witnessed(e.detached()));
       case Event.HeartbeatHeard e ->
-          isOfThePrimary(e) ? with(witnesses.heard(e.epoch(), e.lease(), now)) : this;
+          isOfThePrimary(e)
+              ? with(witnesses.heard(e.epoch(), e.lease(), now))
+                  .withElections(elections.heartbeatHeard())
+              : this;
       case Event.HeartbeatRefused e ->
           with(witnesses.merge(e.promise(), e.clusterState(), e.resignation(), now));
       case Event.Answered e -> learn(e.answer(), now);
@@ -223,6 +229,7 @@ public record Facts(
       case Event.LeaveRequested e -> this;
       case Event.LeaseExtended e -> this;
       case Event.WitnessBehind e -> this;
+      case Event.PrimaryProbed e -> this;
     };
   }
 

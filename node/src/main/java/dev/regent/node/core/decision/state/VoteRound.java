@@ -41,6 +41,8 @@ public record VoteRound(
      * The pre-vote: the witnesses say whether they would vote in this epoch, but promise nothing.
      */
     ASKING_WOULD_YOU,
+    /** The pre-vote succeeded late, so this member checks whether the primary is back. */
+    PROBING_PRIMARY,
     /** This member's own witness is asked to promise the epoch. */
     PROMISING,
     /** The other witnesses are asked for their votes. */
@@ -65,6 +67,18 @@ public record VoteRound(
    * will vote as soon as the old primary's lease expires.
    */
   private static final Duration RETRY_DELAY = Duration.ofMillis(25);
+
+  /**
+   * A pre-vote that succeeds this long after the primary's lease has expired suggests that the
+   * whole network was down, and not the primary.
+   */
+  private static final Duration LATE = Duration.ofMillis(300);
+
+  /** How long after the expiry of its lease a primary is still given the chance to return. */
+  private static final Duration RETURN_PERIOD = Duration.ofSeconds(10);
+
+  /** A probe has shorter timeouts of its own, but they do not cover a DNS lookup. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
   public VoteRound {
     granted = Map.copyOf(granted);
@@ -118,7 +132,7 @@ public record VoteRound(
         votes -> {
           boolean again =
               votes.stage() != Stage.ELECTED
-                  && votes.hasFailed(context)
+                  && votes.isAbandoned(context)
                   && votes.mayAskAgain(context);
           return again ? promise(promise.next(), context) : votes;
         });
@@ -144,6 +158,7 @@ public record VoteRound(
   }
 
   private static VoteRound promise(Epoch epoch, DecisionContext context) {
+    context.recordElections(context.facts().elections().requesting(epoch));
     long round = context.ask(Set.of(context.me()), new Request.RequestVote(epoch));
     return stage(Stage.PROMISING, epoch, round, context);
   }
@@ -172,7 +187,7 @@ public record VoteRound(
   }
 
   public VoteRound answered(Event.Answered event, DecisionContext context) {
-    if (event.round() != round) {
+    if (event.round() != round || stage == Stage.PROBING_PRIMARY) {
       return this;
     }
     return switch (event.answer()) {
@@ -201,9 +216,12 @@ public record VoteRound(
 
   /**
    * Repeats the pre-vote with the witnesses that have not agreed yet. That is safe, because a
-   * pre-vote makes no promises.
+   * pre-vote makes no promises. Also ends a probe of the primary that takes too long.
    */
   public VoteRound again(DecisionContext context) {
+    if (stage == Stage.PROBING_PRIMARY && askedAt.isOlderThan(PROBE_TIMEOUT, context.now())) {
+      return withoutPrimary(context);
+    }
     boolean due = mayAskAgain(context) && context.now().isBefore(until);
     if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
       return this;
@@ -239,7 +257,7 @@ public record VoteRound(
     boolean majority = hasMajority(granted.keySet(), context);
     return switch (stage) {
       case ASKING_WOULD_YOU ->
-          majority && granted.containsKey(context.me()) ? promise(epoch, context) : this;
+          majority && granted.containsKey(context.me()) ? afterPreVote(context) : this;
       case PROMISING -> {
         if (majority) { // This member is the only voter.
           yield elected();
@@ -250,8 +268,54 @@ public record VoteRound(
             .build();
       }
       case COLLECTING -> majority ? elected() : this;
-      case ELECTED -> this;
+      case PROBING_PRIMARY, ELECTED -> this;
     };
+  }
+
+  /**
+   * Probes the primary if the pre-vote was late, and otherwise requests the votes. After an outage
+   * of the whole network, it is a matter of chance whether TCP first retransmits the pre-vote or
+   * the primary's heartbeats, and an election would end all sessions.
+   */
+  private VoteRound afterPreVote(DecisionContext context) {
+    Facts facts = context.facts();
+    ClusterState known = facts.clusterState().orElseThrow();
+    boolean probes =
+        facts.witnesses().leaseEnd(context.rules().lease()).isOlderThan(LATE, context.now())
+            && mayPrimaryReturn(known, context)
+            // The witness of a primary that still sends heartbeats would have refused.
+            && !granted.containsKey(known.primary())
+            && facts.elections().primaryAnsweredAt().isEmpty();
+    if (!probes) {
+      return promise(epoch, context);
+    }
+    context.emit(new Effect.ProbePrimary(known.primary()));
+    return stage(Stage.PROBING_PRIMARY, epoch, round, context);
+  }
+
+  /**
+   * Whether the primary could resume its heartbeats: they have stopped only recently, it has not
+   * resigned, and no later epoch has been promised.
+   */
+  public static boolean mayPrimaryReturn(ClusterState known, DecisionContext context) {
+    WitnessKnowledge own = context.facts().witnesses();
+    return own.heardUnder().equals(known.epoch())
+        && own.promise().equals(known.epoch())
+        && !context.facts().hasResigned(known.epoch())
+        && own.leaseEnd(context.rules().lease()).isNewerThan(RETURN_PERIOD, context.now());
+  }
+
+  /** Requests the votes, because the primary did not answer the probe. */
+  public VoteRound withoutPrimary(DecisionContext context) {
+    return isLost(context) ? this : promise(epoch, context);
+  }
+
+  /** Whether this member's own witness, or too many others, have promised the epoch to a rival. */
+  public boolean isLostToRival(DecisionContext context) {
+    Set<MemberId> left = context.rules().members();
+    left.removeIf(member -> refusals.get(member) == Refusal.PROMISED);
+    return (stage == Stage.PROMISING && !left.contains(context.me()))
+        || (stage == Stage.COLLECTING && !hasMajority(left, context));
   }
 
   private VoteRound elected() {
@@ -259,7 +323,7 @@ public record VoteRound(
   }
 
   /** Whether this round can no longer succeed, or has timed out. */
-  public boolean hasFailed(DecisionContext context) {
+  private boolean hasFailed(DecisionContext context) {
     return isLost(context) || (stage != Stage.ELECTED && context.now().isAfter(until));
   }
 
@@ -280,6 +344,9 @@ public record VoteRound(
   private boolean isLost(DecisionContext context) {
     return switch (stage) {
       case ASKING_WOULD_YOU -> context.facts().witnesses().promise().compareTo(epoch) >= 0;
+      case PROBING_PRIMARY ->
+          context.facts().witnesses().promise().compareTo(epoch) >= 0
+              || context.facts().witnesses().heardAt().isAfter(askedAt);
       case PROMISING -> !refusals.isEmpty();
       case COLLECTING -> {
         Set<MemberId> left = context.rules().members();
