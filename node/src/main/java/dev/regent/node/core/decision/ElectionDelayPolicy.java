@@ -55,8 +55,8 @@ final class ElectionDelayPolicy {
   }
 
   /**
-   * Whether a member that is being promoted postpones its re-election. The first re-election begins
-   * at once, because clients are waiting and the rival has usually lost.
+   * Whether a member that is being promoted postpones its re-election. It does so only if it has
+   * yielded before, because clients are waiting and the rival has usually lost.
    */
   static boolean delaysRenewal(DecisionContext context) {
     return isYielding(2, context);
@@ -73,15 +73,16 @@ final class ElectionDelayPolicy {
     Elections elections = context.facts().elections();
     Duration lease = context.rules().lease();
     Duration limit = Durations.max(lease, LONGEST_YIELD);
-    return elections.yields() >= first
-        && elections
-            .yieldedAt()
-            .filter(
-                since ->
-                    since.isNewerThan(
-                        Durations.backoff(lease, 2 * (elections.yields() - first), limit),
-                        context.now()))
-            .isPresent();
+    if (elections.yields() < first) {
+      return false;
+    }
+    // Three candidates that have split the vote would otherwise all try again at the same time.
+    Duration stagger = Durations.fraction(lease, Math.max(0, context.rules().place() - 1), 4);
+    Duration time = Durations.backoff(lease, 2 * (elections.yields() - first), limit).plus(stagger);
+    return elections
+        .yieldedAt()
+        .filter(since -> since.isNewerThan(time, context.now()))
+        .isPresent();
   }
 
   /**

@@ -74,7 +74,9 @@ final class PromotionPolicy {
     Elections elections = context.facts().elections();
     Duration timeout = Durations.backoff(TIMEOUT, elections.promotionTimeouts(), LONGEST_TIMEOUT);
     if (serverIsNeeded && context.facts().health().isFatalAfter(timeout)) {
-      context.recordElections(elections.withPromotionTimeouts(elections.promotionTimeouts() + 1));
+      if (!context.facts().health().stopped()) { // A suspended server does not need more time.
+        context.recordElections(elections.withPromotionTimeouts(elections.promotionTimeouts() + 1));
+      }
       context.warn(
           "PostgreSQL does not answer during its promotion, killing it: %s",
           context.facts().health().reason());

@@ -93,6 +93,15 @@ class ElectionDelayPolicyTest {
   }
 
   @Test
+  void theThirdDataMemberYieldsLongerThanTheOthers() {
+    var state = Fixtures.amongThree(1, 4, MASTER, Fixtures.set(1, Fixtures.THIRDS));
+    TestNode node = TestNode.standby(Fixtures.trio(Fixtures.THIRD, 1), state).later(OUTAGE);
+    node.on(TestNode.witnessed(2, state)).passes(LEASE.plus(TICK));
+    assertThat(node.phase()).isInstanceOf(Standby.class);
+    assertThat(node.passes(LEASE.dividedBy(4)).phase()).isInstanceOf(Candidate.class);
+  }
+
+  @Test
   void aRivalThatIsElectedAgainAndAgainDoesNotKeepAMemberOut() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), PAIR).later(OUTAGE);
     for (int promise = 2; promise < 7; promise++) {
