@@ -255,6 +255,7 @@ class Members {
           "",
           PhaseCode.FOLLOWING,
           List.of(),
+          Optional.empty(),
           Optional.empty());
     }
 
