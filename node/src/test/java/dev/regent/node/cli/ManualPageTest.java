@@ -19,7 +19,8 @@ class ManualPageTest {
         .filter(command -> !command.helpCommand())
         .forEach(
             command -> {
-              assertThat(pages.get("regent.1")).contains(".B " + command.name() + "\n");
+              assertThat(pages.get("regent.1"))
+                  .contains(".B " + command.name().replace("-", "\\-") + "\n");
               assertThat(pages.get("regent-%s.1".formatted(command.name())))
                   .startsWith(".TH REGENT-" + command.name().toUpperCase(Locale.ROOT))
                   .contains(

@@ -352,9 +352,7 @@ class RegentTest {
     assertThat(Path.of(document.at("/operators/alice").asText(), "member.key")).exists();
   }
 
-  /**
-   * Every command has JSON output, except long-running ones, picocli's own, and the setup script.
-   */
+  /** Every command has JSON output, except long-running ones, picocli's own, and setup. */
   @Test
   void everyCommandSpeaksToPrograms() {
     assertThat(Regent.commandLine(node, Main.addOns(), () -> config).getSubcommands())
