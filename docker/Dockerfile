@@ -84,7 +84,7 @@ ENV PATH=$REGENT_POSTGRES_BINARIES:$PATH
 RUN localedef -c -i en_US -f UTF-8 en_US.UTF-8
 
 COPY --from=build /usr/lib/regent /usr/lib/regent
-COPY LICENSE docker/*.options machines/src/setup /usr/lib/regent/
+COPY LICENSE docker/*.options /usr/lib/regent/
 COPY docker/regent docker/regent-entrypoint docker/regent-health docker/regent-quorum docker/regent-secrets docker/regent-certificates /usr/local/bin/
 
 FROM untrained

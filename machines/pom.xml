@@ -9,7 +9,12 @@
   <artifactId>regent-machines</artifactId>
   <packaging>pom</packaging>
   <name>Regent package</name>
-  <description>Regent for machines without containers: a Debian package, and the same files as a tar.gz.</description>
+  <description>Regent for machines without containers: a Debian package, an RPM and a tar.gz with the same files.</description>
+
+  <properties>
+    <debian.architecture>amd64</debian.architecture>
+    <rpm.architecture>x86_64</rpm.architecture>
+  </properties>
 
   <dependencies>
     <!-- These dependencies make Maven build the modules first. Their files come from their target directories. -->
@@ -48,6 +53,12 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Only the profile below uses this plugin. It is declared here so that it runs before jdeb. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+      </plugin>
+      <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
         <version>1.14</version>
@@ -75,4 +86,187 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Also builds the packages that include a Java runtime. This takes about a minute. -->
+      <id>machines</id>
+      <properties>
+        <with-runtime>${project.build.directory}/regent-${project.version}-linux-${debian.architecture}.tar.gz</with-runtime>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>runtime</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/src/add-runtime</executable>
+                  <arguments>
+                    <argument>${project.build.directory}/regent-${project.version}.tar.gz</argument>
+                    <argument>${with-runtime}</argument>
+                    <argument>${debian.architecture}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <executions>
+              <execution>
+                <id>deb-with-runtime</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <skipPOMs>false</skipPOMs>
+                  <verbose>false</verbose>
+                  <attach>false</attach>
+                  <controlDir>${project.build.directory}/deb</controlDir>
+                  <deb>${project.build.directory}/regent_${project.version}_${debian.architecture}.deb</deb>
+                  <dataSet>
+                    <data>
+                      <type>archive</type>
+                      <src>${with-runtime}</src>
+                    </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.dentrassi.maven</groupId>
+            <artifactId>rpm</artifactId>
+            <version>1.13.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>rpm</goal>
+                </goals>
+                <configuration>
+                  <packageName>regent</packageName>
+                  <architecture>${rpm.architecture}</architecture>
+                  <outputFileName>regent-${project.version}.${rpm.architecture}.rpm</outputFileName>
+                  <attach>false</attach>
+                  <skipSigning>true</skipSigning>
+                  <summary>Automatic PostgreSQL failover without loss of acknowledged writes</summary>
+                  <description>The package does nothing until regent setup has made the machine a member.</description>
+                  <license>Apache-2.0</license>
+                  <group>Applications/Databases</group>
+                  <requires>
+                    <require>systemd</require>
+                    <require>util-linux</require>
+                    <require>tar</require>
+                    <require>gzip</require>
+                    <require>findutils</require>
+                    <require>/usr/bin/curl</require>
+                    <require>/usr/sbin/useradd</require>
+                  </requires>
+                  <recommends>
+                    <recommend>nftables</recommend>
+                  </recommends>
+                  <afterInstallation>
+                    <script>/usr/lib/regent/lifecycle installed</script>
+                  </afterInstallation>
+                  <beforeRemoval>
+                    <!-- The argument is the number of versions that remain, so it is 1 during an upgrade. -->
+                    <script>[ "$1" != 0 ] || /usr/lib/regent/lifecycle removing</script>
+                  </beforeRemoval>
+                  <afterRemoval>
+                    <script>[ ! -d /run/systemd/system ] || systemctl daemon-reload</script>
+                  </afterRemoval>
+                  <defaultRuleset>modes</defaultRuleset>
+                  <rulesets>
+                    <ruleset>
+                      <id>modes</id>
+                      <rules>
+                        <rule>
+                          <mode>0644</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <type>directory</type>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <prefix>/usr/bin/</prefix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <prefix>/usr/lib/regent/runtime/bin/</prefix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <suffix>/jspawnhelper</suffix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when>
+                            <suffix>/lifecycle</suffix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
+                      </rules>
+                    </ruleset>
+                  </rulesets>
+                  <entries>
+                    <entry>
+                      <name>/usr/lib/regent</name>
+                      <directory>true</directory>
+                    </entry>
+                    <entry>
+                      <name>/usr/lib/regent</name>
+                      <collect>
+                        <from>${project.build.directory}/root/usr/lib/regent</from>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <!-- The system's own packages own these directories. -->
+                      <name>/usr</name>
+                      <collect>
+                        <from>${project.build.directory}/root/usr</from>
+                        <directories>false</directories>
+                        <excludes>
+                          <exclude>lib/regent/**</exclude>
+                        </excludes>
+                      </collect>
+                    </entry>
+                  </entries>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>arm64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <debian.architecture>arm64</debian.architecture>
+        <rpm.architecture>aarch64</rpm.architecture>
+      </properties>
+    </profile>
+  </profiles>
 </project>

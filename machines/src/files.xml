@@ -52,6 +52,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>src/INSTALL</source>
+      <outputDirectory>usr/share/doc/regent</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../LICENSE</source>
       <outputDirectory>usr/share/doc/regent</outputDirectory>
       <destName>copyright</destName>
@@ -111,7 +116,7 @@
       <directory>src</directory>
       <outputDirectory>usr/lib/regent</outputDirectory>
       <includes>
-        <include>setup</include>
+        <include>lifecycle</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

@@ -1,12 +1,13 @@
 # Plain Debian that boots with systemd like a machine. It contains nothing of Regent.
-FROM debian:trixie-slim
+ARG RELEASE=trixie
+FROM debian:$RELEASE-slim
 ENV DEBIAN_FRONTEND=noninteractive
 # Installation need not survive a power failure here.
 RUN echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe-io
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends systemd-sysv dbus openssh-server openssh-client iproute2 >/dev/null
 # Download the packages once, so that each machine does not have to.
-RUN apt-get install -y -qq --download-only openjdk-25-jre-headless nftables pgbackrest postgresql-17 >/dev/null
+RUN apt-get install -y -qq --download-only curl nftables pgbackrest postgresql >/dev/null
 # The machines trust each other's SSH keys, and apt asks no questions.
 RUN ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 \
  && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys \

@@ -4,6 +4,7 @@ import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.backup.BackupAddOn;
 import dev.regent.node.addon.fleet.FleetAddOn;
 import dev.regent.node.addon.pooler.PoolerAddOn;
+import dev.regent.node.addon.setup.SetupAddOn;
 import dev.regent.node.addon.upgrade.UpgradeAddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.runtime.LogQueue;
@@ -33,7 +34,11 @@ public final class Main {
   /** Returns the optional features (add-ons). This is the only class that lists them. */
   public static List<AddOn> addOns() {
     return List.of(
-        new UpgradeAddOn(), new BackupAddOn(), new PoolerAddOn(), new FleetAddOn(Main::addOns));
+        new UpgradeAddOn(),
+        new BackupAddOn(),
+        new PoolerAddOn(),
+        new FleetAddOn(Main::addOns),
+        new SetupAddOn());
   }
 
   /**

@@ -285,6 +285,7 @@ class ArchitectureTest {
               "dev.regent.node.network.certificates..", // Certificates have a validity period.
               "dev.regent.node.cli..",
               "dev.regent.node.addon.backup..", // Schedules and restore targets are times of day.
+              "dev.regent.node.addon.setup..", // It issues certificates and compares clocks.
               "dev.regent.node.observation.doctor..", // It compares the members' clocks.
               "dev.regent.node.observation.environment..", // It records times of day.
               "dev.regent.node.observation.history..",

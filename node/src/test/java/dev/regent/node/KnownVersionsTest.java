@@ -34,12 +34,6 @@ class KnownVersionsTest {
   }
 
   @Test
-  void setupLooksForEach() throws IOException {
-    assertThat(read("machines/src/setup"))
-        .contains("known_versions=(%s)".formatted(String.join(" ", NEWEST_FIRST)));
-  }
-
-  @Test
   void thePackageRecommendsAnyOfThem() throws IOException {
     assertThat(read("machines/src/deb/control"))
         .contains(NEWEST_FIRST.stream().map("postgresql-%s"::formatted).toList());

@@ -48,7 +48,6 @@ final class Offered {
           "docker/regent-health",
           "docker/regent-quorum",
           "docker/regent-secrets",
-          "machines/src/setup",
           "node/src/main/resources/reference.conf",
           "writer/src/main/java/dev/regent/writer/ClusterOptions.java");
 
@@ -100,6 +99,7 @@ final class Offered {
     command.options().stream()
         // Every command has these options.
         .filter(option -> !option.usageHelp() && !option.versionHelp())
+        .filter(option -> !option.longestName().equals("--protect-data")) // It is for the package.
         .forEach(option -> add(name, option.names()));
     command
         .positionalParameters()

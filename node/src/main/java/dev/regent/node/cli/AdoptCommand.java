@@ -15,6 +15,7 @@ import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,6 +51,9 @@ final class AdoptCommand extends ResultCommand {
   private static final String NOT_CONFIRMED =
       "not confirmed, so nothing was marked. To keep the rows of an UNLOGGED table, run first: "
           + "alter table … set logged";
+
+  private static final String EMPTIED =
+      "UNLOGGED tables will be empty, and again after each start and each failover: ";
 
   @Option(names = "--dry-run", description = "Only check, and print what would be done.")
   private boolean dryRun;
@@ -167,7 +171,11 @@ final class AdoptCommand extends ResultCommand {
     }
     if (dryRun) {
       say("It can be adopted; nothing was changed.");
-      result(settings, false, List.of(), found.remarks());
+      List<String> remarks = new ArrayList<>(found.remarks());
+      if (!found.unlogged().isEmpty()) {
+        remarks.add(unloggedRemark(found.unlogged()));
+      }
+      result(settings, false, List.of(), remarks);
       return ExitStatus.OK;
     }
     request.mark();
@@ -196,15 +204,17 @@ final class AdoptCommand extends ResultCommand {
     if (unlogged.isEmpty()) {
       return true;
     }
-    String sentence =
-        "UNLOGGED tables will be empty, and again after each start and each failover: " + unlogged;
     if (dryRun || emptyUnlogged) {
-      // The script behind regent setup searches the output for this problem code.
-      say("  %s [%s]".formatted(sentence, ProblemCode.UNLOGGED_TABLES));
+      say("  " + unloggedRemark(unlogged));
       return true;
     }
-    return Confirmation.ask(spec, sentence + ". Type yes if you do not need their rows:")
+    return Confirmation.ask(spec, EMPTIED + unlogged + ". Type yes if you do not need their rows:")
         .equals("yes");
+  }
+
+  /** {@code regent setup} searches the remarks for the problem code. */
+  private static String unloggedRemark(Names unlogged) {
+    return "%s%s [%s]".formatted(EMPTIED, unlogged, ProblemCode.UNLOGGED_TABLES);
   }
 
   /** The output of {@code --json}. */

@@ -89,8 +89,6 @@ public final class Regent {
     commands.put("readdress", () -> new ReaddressCommand(configuration));
     commands.put("passwords", () -> new PasswordsCommand(configuration));
     commands.put("certificates", CertificatesCommand::new);
-
-    commands.put("setup", SetupCommand::specification);
     return commands;
   }
 

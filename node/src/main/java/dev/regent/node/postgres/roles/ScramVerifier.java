@@ -20,7 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc5802">RFC 5802</a>
  */
-final class ScramVerifier {
+public final class ScramVerifier {
   private static final int ITERATIONS = 4096;
   private static final Pattern STORED =
       Pattern.compile("SCRAM-SHA-256\\$(\\d{1,9}):([A-Za-z0-9+/=]+)\\$.*");
@@ -35,7 +35,7 @@ final class ScramVerifier {
   }
 
   /** Whether the stored verifier matches this password. */
-  static boolean fits(String stored, String password) {
+  public static boolean fits(String stored, String password) {
     Matcher parts = STORED.matcher(stored);
     return parts.matches()
         && of(

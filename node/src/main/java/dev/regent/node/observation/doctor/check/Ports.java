@@ -104,8 +104,7 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
 
   /**
    * Builds the finding. Do not change the wording of its message, because the {@code regent setup}
-   * script of Regent 0.3.0 matches on that text. Later versions of the script read the finding's
-   * details instead.
+   * script of Regent 0.3.0 matches on that text. Later versions read the finding's details instead.
    */
   private static Finding finding(Member to, List<Integer> ports) {
     String all = ports.stream().map(String::valueOf).collect(Collectors.joining(", "));

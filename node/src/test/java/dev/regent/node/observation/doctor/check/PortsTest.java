@@ -2,20 +2,17 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.http.Observations;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.report.Observation;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -59,35 +56,12 @@ class PortsTest {
     }
   }
 
-  /** Runs the function of {@code regent setup} that reads this finding from a member's report. */
+  /** {@code regent setup} reads these details from a member's report. */
   @Test
-  void setupRecognizesTheFindingByItsCode() throws Exception {
-    Finding finding = findings(standby, at(primary, NOBODYS, NOBODYS)).getFirst();
-    ObjectNode reworded = PlainJson.mapper().valueToTree(finding);
-    reworded.put("problem", "other words");
-    ObjectNode withoutCode = PlainJson.mapper().valueToTree(finding);
-    withoutCode.remove(List.of("code", "details"));
-
-    assertThat(setupReads(reworded, "p")).isEqualTo("closed: 1");
-    reworded.withObject("/details").put("ports", "7355, 5432");
-    assertThat(setupReads(reworded, "p")).isEqualTo("closed: 7355, 5432");
-    assertThat(setupReads(withoutCode, "p")).isEqualTo("closed: 1");
-    assertThat(setupReads(reworded, "a")).isEqualTo("open");
-  }
-
-  private static String setupReads(ObjectNode report, String member) throws Exception {
-    String script =
-        """
-        eval "$(sed -n '/^is_reached_by()/,/^}/p' ../machines/src/setup)"
-        report=$1
-        ask_member() { echo "$report"; }
-        if is_reached_by host "$2"; then echo open; else echo "closed: $closed"; fi
-        """;
-    Process bash =
-        new ProcessBuilder("bash", "-euc", script, "setup", report.toPrettyString(), member)
-            .redirectErrorStream(true)
-            .start();
-    return new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  void theFindingNamesTheMemberAndItsPorts() {
+    assertThat(findings(standby, at(primary, NOBODYS, NOBODYS)).getFirst().details())
+        .containsEntry("member", "p")
+        .containsEntry("ports", "1");
   }
 
   private static Member at(Member member, int port, int postgresPort) {

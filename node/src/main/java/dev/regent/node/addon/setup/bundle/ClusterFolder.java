@@ -1,0 +1,165 @@
+package dev.regent.node.addon.setup.bundle;
+
+import com.typesafe.config.Config;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.network.certificates.Authority;
+import dev.regent.node.network.tls.Credentials;
+import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The directory that has the CA key, the member list and the bundles of a cluster. Its contents are
+ * sufficient to create new members.
+ */
+public record ClusterFolder(Host host, Path path) {
+  public static final String MEMBERS = "members";
+  public static final String POOLER = "pooler";
+
+  /** Returns the directory at its usual place. */
+  public static ClusterFolder of(Host host) {
+    return new ClusterFolder(host, host.path("/root/regent"));
+  }
+
+  /** Whether the cluster has been created. The member list is the last file to be stored. */
+  public boolean isComplete() {
+    return Files.exists(path.resolve(MEMBERS));
+  }
+
+  public boolean hasAuthority() {
+    return Files.exists(path.resolve("authority.key"));
+  }
+
+  public Path secrets() {
+    return path.resolve(MemberFiles.SECRETS);
+  }
+
+  public Path bundle(String name) {
+    return path.resolve(name + ".bundle");
+  }
+
+  public List<ListedMember> members() throws IOException {
+    return Files.readAllLines(path.resolve(MEMBERS)).stream()
+        .filter(line -> !line.isBlank())
+        .map(ListedMember::ofLine)
+        .toList();
+  }
+
+  /** Parses the stored configuration as this member would. */
+  public Config configuration(ListedMember member) throws IOException {
+    try (TemporaryFolder content = TemporaryFolder.create()) {
+      return describe(member, content.path()).configuration();
+    }
+  }
+
+  /** Stores the files from which the bundles are created. */
+  public void store(List<ListedMember> members, String configuration, Map<String, String> secrets)
+      throws IOException {
+    Files.createDirectories(secrets());
+    for (Map.Entry<String, String> secret : secrets.entrySet()) {
+      Durable.write(secrets().resolve(secret.getKey()), secret.getValue());
+    }
+    Durable.write(path.resolve(ClusterConfiguration.FILE), configuration);
+    Durable.write(
+        path.resolve(MEMBERS),
+        members.stream().map(ListedMember::line).collect(Collectors.joining()));
+  }
+
+  /** Packs a member's configuration and credentials. The first call also creates the CA. */
+  public void packMember(ListedMember member) throws IOException {
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      Path content = temporary.path();
+      // An invalid configuration is reported here, and not when the node starts.
+      var unused = describe(member, content).settings();
+      Instant now = Instant.now();
+      Authority.in(path, now)
+          .issue(
+              content.resolve(MemberFiles.TLS),
+              new MemberId(member.name()),
+              member.host() + ",localhost",
+              now);
+      // The setup script of 0.3.0 reads this file.
+      Files.copy(path.resolve(MEMBERS), content.resolve(MEMBERS));
+      if (member.isData()) {
+        host.copy(secrets(), content.resolve(MemberFiles.SECRETS));
+      }
+      pack(content, member.name());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private MemberFiles describe(ListedMember member, Path content) throws IOException {
+    MemberFiles files = new MemberFiles(content);
+    Files.copy(path.resolve(ClusterConfiguration.FILE), files.configurationFile());
+    Files.writeString(
+        content.resolve(ClusterConfiguration.MACHINE),
+        "regent.member = \"%s\"\n".formatted(member.name()));
+    return files;
+  }
+
+  /** Packs the data members' addresses, the application password and the CA certificate. */
+  public void packPooler(Ports ports) throws IOException {
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      Path content = temporary.path().resolve(POOLER);
+      Files.copy(
+          secrets().resolve("app"),
+          Files.createDirectories(content.resolve("passwords")).resolve("app"));
+      Files.copy(
+          path.resolve(Credentials.AUTHORITY),
+          Files.createDirectories(content.resolve(MemberFiles.TLS)).resolve(Credentials.AUTHORITY));
+      Files.writeString(
+          content.resolve(MEMBERS),
+          members().stream()
+              .filter(ListedMember::isData)
+              .map(it -> "%s:%d:%d\n".formatted(it.hostInAddress(), ports.postgres(), ports.http()))
+              .collect(Collectors.joining()));
+      pack(temporary.path(), POOLER);
+    }
+  }
+
+  private void pack(Path content, String name) throws IOException {
+    host.programs()
+        .run("tar", "-C", content.toString(), "-czf", bundle(name).toString(), ".")
+        .orFail();
+  }
+
+  /** Unpacks a bundle into an empty directory. */
+  public static void unpack(Host host, Path bundle, Path folder) throws IOException {
+    Programs.Result tar =
+        host.programs()
+            .run("tar", "-C", folder.toString(), "--no-same-owner", "-xzf", bundle.toString());
+    if (!tar.succeeded()) {
+      throw new SetupException("cannot read the bundle %s: %s", bundle, tar.errors().strip());
+    }
+    if (!Files.exists(folder.resolve(ClusterConfiguration.MACHINE))
+        && !Files.exists(folder.resolve(POOLER))) {
+      throw new SetupException("%s is not a bundle from regent setup", bundle);
+    }
+  }
+
+  /** Copies the files of another directory here, and replaces files of the same name. */
+  public void takeFrom(ClusterFolder draft) throws IOException {
+    Files.createDirectories(secrets());
+    List<Path> files;
+    try (var all = Files.walk(draft.path)) {
+      files = all.filter(Files::isRegularFile).map(draft.path::relativize).toList();
+    }
+    for (Path file : files) {
+      if (!file.equals(Path.of(MEMBERS))) {
+        Durable.write(path.resolve(file), Files.readAllBytes(draft.path.resolve(file)));
+      }
+    }
+    Durable.write(path.resolve(MEMBERS), Files.readAllBytes(draft.path.resolve(MEMBERS)));
+  }
+}

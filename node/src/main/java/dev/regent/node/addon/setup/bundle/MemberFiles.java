@@ -1,0 +1,51 @@
+package dev.regent.node.addon.setup.bundle;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SettingsReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A directory with a member's configuration and credentials, such as an unpacked bundle. */
+public record MemberFiles(Path folder) {
+  public static final String SECRETS = "secrets";
+  public static final String TLS = "tls";
+
+  public Path configurationFile() {
+    return folder.resolve(ClusterConfiguration.FILE);
+  }
+
+  public Config configuration() {
+    return SettingsReader.loadOther(configurationFile(), ConfigFactory.empty());
+  }
+
+  /** Validates the configuration as a node does. */
+  public NodeSettings settings() {
+    return SettingsReader.read(configuration());
+  }
+
+  public BackupRepository repository() {
+    return new BackupRepository(configuration().getString("regent.backup.repository"));
+  }
+
+  /** Returns the contents of the files in a directory by name, without hidden files. */
+  public static Map<String, String> contents(Path folder) throws IOException {
+    Map<String, String> contents = new TreeMap<>();
+    if (Files.isDirectory(folder)) {
+      try (Stream<Path> files = Files.list(folder)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          String name = String.valueOf(file.getFileName());
+          if (!name.startsWith(".")) {
+            contents.put(name, Files.readString(file));
+          }
+        }
+      }
+    }
+    return contents;
+  }
+}

@@ -1,0 +1,117 @@
+package dev.regent.node.addon.setup.debian;
+
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.postgres.config.FormerConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Returns a cluster to Debian's unit after the node has stopped. The record of the takeover is
+ * removed last, so an interrupted attempt can be repeated.
+ *
+ * @param memberData the data directory that the member has used
+ */
+public record HandBack(Host host, TakenCluster taken, Path memberData) {
+  /** Matches the limits in the output of {@code pg_controldata}. */
+  private static final Pattern LIMIT = Pattern.compile("(?m)^(max_\\w+) setting: +(\\d+)$");
+
+  public void run() throws IOException {
+    Optional<DebianCluster> found = Optional.empty();
+    if (taken.exists()) {
+      taken.unprotect();
+      found =
+          DebianCluster.all(host).stream()
+              .filter(it -> it.version().equals(taken.version()) && it.name().equals(taken.name()))
+              .findFirst();
+    }
+    if (found.isEmpty()) {
+      taken.forget();
+      host.say(
+          "Debian's cluster %s/%s no longer exists, so PostgreSQL stays stopped. The data"
+              + " directory is kept.",
+          taken.version(), taken.name());
+      return;
+    }
+    DebianCluster cluster = found.get();
+    boolean moved = wasMoved(cluster.data());
+    Path data = moved ? memberData : cluster.data();
+    String version =
+        new PostgresUser(host).read(data.resolve("PG_VERSION")).orElse(cluster.version()).strip();
+    if (!version.equals(cluster.version())) {
+      taken.protect(memberData);
+      taken.forget();
+      host.say(
+          "%s was upgraded, so the unit %s cannot run it and stays disabled. The data directory is"
+              + " kept.",
+          data, taken.unit());
+      return;
+    }
+    if (isAdopted(data)) {
+      makeStandby(cluster, data);
+    }
+    if (moved) {
+      taken.moveTo(data);
+    }
+    start();
+  }
+
+  /**
+   * Whether the adopted database has been moved to another directory. Debian's directory is then
+   * missing or has an outdated copy.
+   */
+  private boolean wasMoved(Path original) throws IOException {
+    return isAdopted(memberData)
+        && (!Files.exists(original.resolve("PG_VERSION"))
+            || (isAdopted(original) && !Files.isSameFile(original, memberData)));
+  }
+
+  private static boolean isAdopted(Path data) {
+    return Files.exists(data.resolve(FormerConfiguration.FOLDER));
+  }
+
+  /**
+   * Another member may be the primary by now, so this server must start as a standby, even after a
+   * power loss. A standby also needs limits such as {@code max_connections} to be at least as high
+   * as the primary's.
+   */
+  private void makeStandby(DebianCluster cluster, Path data) throws IOException {
+    PostgresUser postgres = new PostgresUser(host);
+    postgres.write(data.resolve("standby.signal"), "");
+    // Regent has created this directory to block ALTER SYSTEM.
+    postgres.run("rm", "-rf", data.resolve(FormerConfiguration.AUTO + ".tmp")).orFail();
+    // The programs may have been uninstalled already, which must not prevent removing Regent.
+    String control =
+        postgres.run("env", "LC_ALL=C", cluster.program(host, "pg_controldata"), data).text();
+    String limits =
+        LIMIT
+            .matcher(control)
+            .results()
+            .map(it -> it.group(1).replace("_xact", "_transaction") + " = " + it.group(2) + "\n")
+            .collect(Collectors.joining());
+    Path original = data.resolve(FormerConfiguration.FOLDER).resolve(FormerConfiguration.AUTO);
+    postgres.write(
+        data.resolve(FormerConfiguration.AUTO), postgres.read(original).orElse("") + "\n" + limits);
+    host.say(
+        "%s is read-only, because another member may have accepted writes. Only if you are sure"
+            + " that none has, run pg_ctlcluster %s %s promote",
+        cluster.title(), cluster.version(), cluster.name());
+  }
+
+  private void start() throws IOException {
+    taken.replaceStartMode("disabled", "auto");
+    taken.forget();
+    Units units = new Units(host);
+    units.control("daemon-reload");
+    host.say(
+        units.run("start", taken.unit()).succeeded()
+            ? "PostgreSQL's unit %s is running again."
+            : "PostgreSQL's unit %s failed to start: check the log in /var/log/postgresql.",
+        taken.unit());
+  }
+}

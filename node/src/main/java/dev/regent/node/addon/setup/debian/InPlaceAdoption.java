@@ -1,0 +1,123 @@
+package dev.regent.node.addon.setup.debian;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.PlainJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes a Debian cluster the first primary of a new cluster, without moving its data.
+ *
+ * @param emptyUnlogged whether the operator accepts that UNLOGGED tables lose their rows
+ * @param acceptChanges whether the operator accepts lockouts and changed settings
+ */
+public record InPlaceAdoption(
+    Host host, DebianCluster cluster, boolean emptyUnlogged, boolean acceptChanges) {
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
+
+  /** Prepares and checks the adoption. The server keeps running. */
+  public void prepare(PostgresSettings settings) throws IOException {
+    PostgresUser postgres = new PostgresUser(host);
+    Path data = cluster.data();
+    Files.writeString(
+        host.configuration(ClusterConfiguration.MACHINE),
+        "regent.postgres.data-directory = %s\n".formatted(ClusterConfiguration.quoted(data)),
+        StandardOpenOption.APPEND);
+    // An earlier membership may have left these files.
+    postgres.run("sh", "-c", "rm -rf \"$0\"/regent.*", data).orFail();
+    ServerFiles files = new ServerFiles(host, cluster);
+    files.copy();
+    // The checkpoint updates the catalog files that `regent adopt` reads, and shortens the
+    // shutdown.
+    postgres.psql(cluster.port(), "checkpoint").orFail();
+    List<String> remarks = dryRun();
+    Lockouts lockouts = new Lockouts(host, cluster);
+    List<String> changes = new ArrayList<>(files.changedSettings());
+    changes.addAll(
+        lockouts.find(
+            MemberFiles.contents(host.path(settings.secrets())), settings.clients().certificate()));
+    host.say("Notes on the adoption of %s in %s:", cluster.title(), data);
+    remarks.forEach(remark -> host.say("  %s", remark));
+    if (!emptyUnlogged && String.join("", remarks).contains("[" + ProblemCode.UNLOGGED_TABLES)) {
+      throw new SetupException(
+          "%s keeps running as before: if you do not need the rows of its UNLOGGED tables, run"
+              + " this command again with --empty-unlogged",
+          cluster.title());
+    }
+    lockouts.confirm(changes, acceptChanges);
+    new Units(host).allowDatabase(folders());
+  }
+
+  /** Runs the checks of {@code regent adopt}, and returns their remarks. */
+  private List<String> dryRun() throws IOException {
+    Programs.Result adopt =
+        new PostgresUser(host).run("regent", "adopt", "--dry-run", "--stop", "--json");
+    if (!adopt.succeeded()) {
+      throw new SetupException(
+          "%s\n%s cannot be adopted and keeps running as before: fix the problems above, then run"
+              + " this command again",
+          adopt.errors().strip().replaceFirst("^regent: ", ""), cluster.title());
+    }
+    List<String> remarks = new ArrayList<>();
+    for (JsonNode remark : PlainJson.mapper().readTree(adopt.text()).path("remarks")) {
+      remarks.add(remark.asText());
+    }
+    return remarks;
+  }
+
+  /**
+   * Returns the directories that the member writes to. Regent works next to the data directory, so
+   * it needs the parent of that directory and, if it is a symbolic link, the parent of its target.
+   */
+  private List<Path> folders() throws IOException {
+    Path data = cluster.data();
+    List<Path> folders = new ArrayList<>(List.of(parent(data), parent(data.toRealPath())));
+    String links = "find \"$0/pg_wal\" \"$0/pg_tblspc\" -type l -exec readlink -f {} +";
+    for (String line :
+        new PostgresUser(host).run("sh", "-c", links, data).text().lines().toList()) {
+      // A clone replaces a WAL directory that Regent has created with one next to it.
+      folders.add(line.matches(".*/regent\\.[^/]*") ? parent(Path.of(line)) : Path.of(line));
+    }
+    return folders.stream().distinct().toList();
+  }
+
+  private static Path parent(Path path) {
+    return path.resolve("..").normalize();
+  }
+
+  /** Marks the data directory for adoption. The server must have stopped. */
+  public void mark() throws IOException {
+    PostgresUser postgres = new PostgresUser(host);
+    (emptyUnlogged
+            ? postgres.run("regent", "adopt", "--empty-unlogged")
+            : postgres.run("regent", "adopt"))
+        .orFail();
+  }
+
+  /** Waits for the node, which adopts the database as soon as the other members have answered. */
+  public void await() throws IOException {
+    Path kept = cluster.data().resolve(FormerConfiguration.FOLDER);
+    if (host.network().retry(DEADLINE, () -> Optional.of(kept).filter(Files::exists)).isEmpty()) {
+      throw new SetupException(
+          "the database was not adopted within %d s: check that the other members can reach this"
+              + " machine, and see journalctl -u regent",
+          DEADLINE.toSeconds());
+    }
+  }
+}

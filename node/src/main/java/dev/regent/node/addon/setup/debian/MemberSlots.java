@@ -1,0 +1,58 @@
+package dev.regent.node.addon.setup.debian;
+
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Drops the members' replication slots from a stopped server. Without Regent they have no consumer,
+ * and would retain WAL until the disk is full.
+ */
+public record MemberSlots(Host host, Path data) {
+  /** The position of the database's ID in a slot's state file. It is 0 for a physical slot. */
+  private static final int DATABASE_OFFSET = 80;
+
+  private static final String NO_DATABASE = "\0\0\0\0";
+
+  /** Drops the slots and returns their names. Does nothing while a server uses the directory. */
+  public List<String> drop() throws IOException {
+    Path folder = data.resolve("pg_replslot");
+    if (!Files.isDirectory(folder) || isServerRunning()) {
+      return List.of();
+    }
+    PostgresUser postgres = new PostgresUser(host);
+    List<String> dropped = new ArrayList<>();
+    try (Stream<Path> slots = Files.list(folder)) {
+      for (Path slot : slots.sorted().toList()) {
+        String name = String.valueOf(slot.getFileName());
+        if (name.matches("regent_\\w+")
+            && postgres
+                .read(slot.resolve("state"))
+                .orElse("")
+                .startsWith(NO_DATABASE, DATABASE_OFFSET)) {
+          // PostgreSQL deletes a directory with this suffix, but does not start if a slot has lost
+          // only its state file.
+          postgres.run("mv", "-T", slot, slot + ".tmp").orFail();
+          postgres.run("sync", folder).orFail();
+          postgres.run("rm", "-r", slot + ".tmp").orFail();
+          dropped.add(name);
+        }
+      }
+    }
+    return dropped;
+  }
+
+  private boolean isServerRunning() throws IOException {
+    return new PostgresUser(host)
+        .read(data.resolve("postmaster.pid"))
+        .flatMap(text -> text.lines().findFirst())
+        .filter(line -> line.matches("-?\\d{1,9}"))
+        .flatMap(line -> ProcessHandle.of(Math.abs(Integer.parseInt(line))))
+        .isPresent();
+  }
+}

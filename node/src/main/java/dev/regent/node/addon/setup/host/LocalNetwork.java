@@ -1,0 +1,135 @@
+package dev.regent.node.addon.setup.host;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** This machine's real network. */
+public final class LocalNetwork implements Network {
+  private static final int CONNECT_MILLIS = 5_000;
+  private static final int READ_MILLIS = 7_000;
+  private static final int MAX_BODY_BYTES = 1 << 20;
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** Connections are never accepted, so the backlog must hold all of them. */
+  private static final int BACKLOG = 1000;
+
+  @Override
+  public List<String> addresses() throws IOException {
+    return own().stream().map(each -> each.getHostAddress().replaceFirst("%.*", "")).toList();
+  }
+
+  /** Returns the addresses with IPv4 first, in the order of the network interfaces. */
+  private static List<InetAddress> own() throws IOException {
+    return NetworkInterface.networkInterfaces()
+        .sorted((one, other) -> Integer.compare(one.getIndex(), other.getIndex()))
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+        .sorted((one, other) -> Integer.compare(one.getAddress().length, other.getAddress().length))
+        .toList();
+  }
+
+  @Override
+  public boolean isOwn(String host) throws IOException {
+    try {
+      return own().contains(InetAddress.getAllByName(host)[0]);
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean answers(String host, int port) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public Optional<Response> get(String host, int port, String path) {
+    try {
+      // The constructor with a separate host would reject names that contain an underscore.
+      String authority = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+      URI uri = new URI("http://%s:%d%s".formatted(authority, port, path));
+      HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+      request.setConnectTimeout(CONNECT_MILLIS);
+      request.setReadTimeout(READ_MILLIS);
+      request.setInstanceFollowRedirects(false);
+      try {
+        return response(request);
+      } finally {
+        request.disconnect();
+      }
+    } catch (IOException | URISyntaxException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Response> response(HttpURLConnection request) throws IOException {
+    boolean hasBody = request.getResponseCode() == HttpURLConnection.HTTP_OK;
+    if (request.getDate() == 0) {
+      return Optional.empty();
+    }
+    Duration offset = Duration.ofMillis(request.getDate() - System.currentTimeMillis()).abs();
+    try (InputStream body = hasBody ? request.getInputStream() : InputStream.nullInputStream()) {
+      return Optional.of(
+          new Response(
+              offset, new String(body.readNBytes(MAX_BODY_BYTES), StandardCharsets.UTF_8)));
+    }
+  }
+
+  @Override
+  public Closeable listen(List<Integer> ports) throws IOException {
+    List<ServerSocket> open = new ArrayList<>();
+    Closeable all =
+        () -> {
+          for (ServerSocket each : open) {
+            each.close();
+          }
+        };
+    for (int port : ports) {
+      try {
+        open.add(new ServerSocket(port, BACKLOG));
+      } catch (IOException e) {
+        all.close();
+        throw new IOException("cannot listen on port %d: %s".formatted(port, e.getMessage()), e);
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public <T> Optional<T> retry(Duration limit, Supplier<Optional<T>> attempt) throws IOException {
+    long end = System.nanoTime() + limit.toNanos();
+    Optional<T> result = attempt.get();
+    while (result.isEmpty() && System.nanoTime() - end < 0) {
+      try {
+        Thread.sleep(RETRY_INTERVAL);
+      } catch (InterruptedException e) {
+        throw new InterruptedIOException("interrupted");
+      }
+      result = attempt.get();
+    }
+    return result;
+  }
+}

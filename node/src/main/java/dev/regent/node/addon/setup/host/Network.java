@@ -1,0 +1,36 @@
+package dev.regent.node.addon.setup.host;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The network as this machine sees it. */
+public interface Network {
+  /** Returns this machine's addresses, except for loopback and link-local ones. */
+  List<String> addresses() throws IOException;
+
+  /** Whether the host name or address refers to one of {@link #addresses}. */
+  boolean isOwn(String host) throws IOException;
+
+  /** Whether the port accepts a connection within a few seconds. */
+  boolean answers(String host, int port);
+
+  /** Sends an HTTP request to a member. Returns empty if there is no response. */
+  Optional<Response> get(String host, int port, String path);
+
+  /** Listens on these ports until the result is closed. */
+  Closeable listen(List<Integer> ports) throws IOException;
+
+  /** Repeats an attempt until it has a result or the time has passed. */
+  <T> Optional<T> retry(Duration limit, Supplier<Optional<T>> attempt) throws IOException;
+
+  /**
+   * A member's HTTP response.
+   *
+   * @param clockOffset how far the member's clock is from this machine's
+   */
+  record Response(Duration clockOffset, String body) {}
+}

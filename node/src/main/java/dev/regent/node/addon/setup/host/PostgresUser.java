@@ -1,0 +1,69 @@
+package dev.regent.node.addon.setup.host;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.protocol.text.PlainJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Acts as the user postgres. Root must not open files in that user's directories, because the user
+ * could have planted symbolic links there.
+ */
+public record PostgresUser(Host host) {
+  private static final String REPLACE =
+      "cat >\"$0.new\" && { [ ! -e \"$0\" ] || chmod --reference=\"$0\" \"$0.new\"; }"
+          + " && sync \"$0.new\" && mv \"$0.new\" \"$0\" && sync \"${0%/*}\"";
+
+  /** Runs a program. Each argument is converted to a string. */
+  public Programs.Result run(Object... command) throws IOException {
+    return runWith("", command);
+  }
+
+  private Programs.Result runWith(String input, Object... command) throws IOException {
+    List<String> all =
+        Stream.concat(
+                Stream.of("runuser", "-u", "postgres", "--"),
+                Stream.of(command).map(String::valueOf))
+            .toList();
+    return host.programs().run(all, input);
+  }
+
+  /** Reads a file, one character for each byte. Returns empty if it cannot be read. */
+  public Optional<String> read(Path file) throws IOException {
+    return Optional.of(run("cat", file))
+        .filter(Programs.Result::succeeded)
+        .map(Programs.Result::bytes);
+  }
+
+  /** Replaces a file atomically and durably, and keeps its mode. */
+  public void write(Path file, String bytes) throws IOException {
+    runWith(bytes, "sh", "-c", REPLACE, file).orFail();
+  }
+
+  /** Runs SQL on the local server. */
+  public Programs.Result psql(int port, String sql) throws IOException {
+    return runWith(
+        sql,
+        "env",
+        "PGCLIENTENCODING=SQL_ASCII", // This passes the bytes of configuration files unchanged.
+        "PGOPTIONS=-c statement_timeout=0",
+        "psql",
+        "-XAtqw",
+        "-v",
+        "ON_ERROR_STOP=1",
+        "-p",
+        port);
+  }
+
+  /** Runs a query, and returns an array with one object for each row. */
+  public JsonNode query(int port, String sql) throws IOException {
+    return PlainJson.mapper()
+        .readTree(
+            psql(port, "select coalesce(json_agg(found), '[]') from (%s) found".formatted(sql))
+                .orFail()
+                .bytes());
+  }
+}

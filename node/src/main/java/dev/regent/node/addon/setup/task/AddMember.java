@@ -1,0 +1,149 @@
+package dev.regent.node.addon.setup.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.ClusterFolder;
+import dev.regent.node.addon.setup.bundle.ListedMember;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
+import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.values.Member;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Adds a member to the running cluster and creates its bundle. The bundle has this member's current
+ * configuration and passwords, because both may have changed since the cluster was created.
+ */
+public record AddMember(Host host) {
+  public void run(ListedMember added) throws IOException {
+    ClusterFolder folder = ClusterFolder.of(host);
+    if (!folder.hasAuthority()) {
+      throw new SetupException(
+          "the cluster was not created on this machine: first copy %s from the machine where it"
+              + " was created",
+          folder.path());
+    }
+    MemberFiles own = new MemberFiles(host.path(Host.CONFIGURATION));
+    if (!Files.exists(own.configurationFile())) {
+      throw new SetupException("this machine is not a member: run this command on a data member");
+    }
+    NodeSettings settings = own.settings();
+    Ports ports = Ports.of(settings.me());
+    String configuration =
+        ClusterConfiguration.withMember(
+            Files.readString(own.configurationFile()), own.configuration(), added, ports);
+    Map<String, String> secrets = secrets(folder, settings, added);
+    boolean isRecorded = isRecorded(added, ports);
+    if (isRecorded && hasCurrentBundle(folder, added, configuration, secrets)) {
+      host.say(
+          "%s is already a member, and its bundle is %s. %s",
+          added.name(), folder.bundle(added.name()), Host.UNCHANGED);
+      return;
+    }
+    List<ListedMember> members = new ArrayList<>(folder.members());
+    // The member may have been added before with another address.
+    members.removeIf(each -> each.name().equals(added.name()));
+    members.add(added);
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      // The bundle is created first, so that a failure leaves no member that cannot join.
+      ClusterFolder draft = new ClusterFolder(host, temporary.path());
+      host.copy(folder.path(), draft.path());
+      draft.store(members, configuration, secrets);
+      draft.packMember(added);
+      draft.packPooler(ports);
+      if (!isRecorded) {
+        record(added, ports);
+      }
+      folder.takeFrom(draft);
+    }
+    host.say(
+        "Now copy %s to %s, and run there: %s --join %2$s.bundle",
+        folder.bundle(added.name()), added.name(), host.setupCommand());
+  }
+
+  private Map<String, String> secrets(
+      ClusterFolder folder, NodeSettings settings, ListedMember added) throws IOException {
+    Map<String, String> secrets = new TreeMap<>(MemberFiles.contents(folder.secrets()));
+    if (settings.me().role() != Member.Role.DATA) {
+      if (added.isData()) {
+        host.say(
+            "An arbiter has no passwords, so the bundle gets those in %s. If you have changed a"
+                + " password since, run this command on a data member instead.",
+            folder.secrets());
+      }
+      return secrets;
+    }
+    PostgresUser postgres = new PostgresUser(host);
+    Path current = host.path(settings.postgres().secrets());
+    for (String name : postgres.run("ls", current).orFail().text().lines().toList()) {
+      Path file = current.resolve(name);
+      if (Files.isRegularFile(file)) {
+        byte[] bytes =
+            postgres.run("cat", file).orFail().bytes().getBytes(StandardCharsets.ISO_8859_1);
+        secrets.put(name, new String(bytes, StandardCharsets.UTF_8));
+      }
+    }
+    return secrets;
+  }
+
+  /** Whether the cluster has this member. Adding it again would reset its priority. */
+  private boolean isRecorded(ListedMember added, Ports ports) throws IOException {
+    String status = host.programs().run("regent", "status", "--json").text();
+    for (JsonNode row : PlainJson.mapper().readTree(status).path("members")) {
+      if (row.path("name").asText().equals(added.name())
+          && row.path("address").asText().equals(added.hostInAddress() + ":" + ports.protocol())
+          && row.path("role").asText().equals(ListedMember.ARBITER) != added.isData()
+          && !row.path("leaving").asBoolean()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasCurrentBundle(
+      ClusterFolder folder, ListedMember added, String configuration, Map<String, String> secrets)
+      throws IOException {
+    if (!Files.exists(folder.bundle(added.name())) || !folder.members().contains(added)) {
+      return false;
+    }
+    try (TemporaryFolder content = TemporaryFolder.create()) {
+      ClusterFolder.unpack(host, folder.bundle(added.name()), content.path());
+      return Files.readString(new MemberFiles(content.path()).configurationFile())
+              .equals(configuration)
+          && (!added.isData()
+              || MemberFiles.contents(content.path().resolve(MemberFiles.SECRETS)).equals(secrets));
+    }
+  }
+
+  private void record(ListedMember added, Ports ports) throws IOException {
+    Programs.Result add =
+        host.programs()
+            .run(
+                "regent",
+                "add",
+                added.name(),
+                "--host=" + added.host(),
+                "--role=" + added.role(),
+                "--port=" + ports.protocol(),
+                "--ring-port=" + ports.gossip(),
+                "--management-port=" + ports.http(),
+                "--postgres-port=" + ports.postgres());
+    if (!add.succeeded()) {
+      throw new SetupException(add.errors().strip().replaceFirst("^regent: ", ""));
+    }
+    host.say("%s is a member.", added.name());
+  }
+}

@@ -1,0 +1,150 @@
+package dev.regent.node.addon.setup.task;
+
+import com.typesafe.config.Config;
+import dev.regent.node.addon.setup.bundle.BackupRepository;
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.ClusterFolder;
+import dev.regent.node.addon.setup.bundle.ListedMember;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
+import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.debian.DebianCluster;
+import dev.regent.node.addon.setup.debian.Lockouts;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.Memory;
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.PostgresSettings.Certificate;
+import dev.regent.node.settings.SettingsReader;
+import dev.regent.protocol.KnownVersions;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Creates the CA, the passwords and the bundles of a new cluster. A failure leaves nothing behind.
+ *
+ * @param repository the value of {@code --backup}, or an empty text
+ */
+public record CreateCluster(Host host, String cluster, Ports ports, String repository) {
+  /**
+   * Creates the cluster, unless it exists already.
+   *
+   * @param requested the members; if there are none, the operator is asked for them
+   */
+  public void run(List<ListedMember> requested, boolean acceptChanges) throws IOException {
+    ClusterFolder folder = ClusterFolder.of(host);
+    if (folder.isComplete() && isSameRequest(folder, requested)) {
+      host.say("This cluster has already been created in %s. %s", folder.path(), Host.UNCHANGED);
+      return;
+    }
+    if (folder.isComplete() || folder.hasAuthority()) {
+      throw new SetupException(
+          "a cluster with other members or options has already been created on this machine: its"
+              + " bundles are in %s. To add a member, use --add",
+          folder.path());
+    }
+    List<ListedMember> members = requested.isEmpty() ? new Prompts(host).members() : requested;
+    ListedMember founder =
+        members.stream()
+            .filter(ListedMember::isData)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new SetupException(
+                        "the cluster has no data member: add one with --data NAME=HOST"));
+    if (members.stream().anyMatch(each -> each.name().equals(ClusterFolder.POOLER))) {
+      throw new SetupException("the name pooler is reserved for pooler.bundle: choose another one");
+    }
+    // The operator may have stored passwords in advance.
+    Map<String, String> secrets = new TreeMap<>(MemberFiles.contents(folder.secrets()));
+    secrets.putAll(new BackupRepository(repository).check(members, host.environment()));
+    String configuration = configuration(members, founder, secrets, acceptChanges);
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      ClusterFolder draft = new ClusterFolder(host, temporary.path());
+      draft.store(members, configuration, secrets);
+      host.programs().run("regent-secrets", draft.secrets().toString()).orFail();
+      for (ListedMember member : members) {
+        draft.packMember(member);
+      }
+      draft.packPooler(ports);
+      folder.takeFrom(draft);
+    }
+    printNextSteps(folder, members, founder);
+  }
+
+  /** Members that have been added since the cluster was created do not count as a difference. */
+  private boolean isSameRequest(ClusterFolder folder, List<ListedMember> requested)
+      throws IOException {
+    if (requested.isEmpty() || !folder.members().containsAll(requested)) {
+      return false;
+    }
+    Config stored = folder.configuration(requested.getFirst());
+    NodeSettings settings = SettingsReader.readLeniently(() -> stored).settings();
+    return settings.cluster().equals(cluster)
+        && Ports.of(settings.me()).equals(ports)
+        && stored.getString("regent.backup.repository").equals(repository);
+  }
+
+  /** Checks this machine, and returns the text of {@code application.conf}. */
+  private String configuration(
+      List<ListedMember> members,
+      ListedMember founder,
+      Map<String, String> secrets,
+      boolean acceptChanges)
+      throws IOException {
+    MachineChecks checks = new MachineChecks(host, ports);
+    checks.ofNode(founder.host());
+    Optional<DebianCluster> existing = checks.ofDatabase(true);
+    String binaries = binaries(existing);
+    ClusterConfiguration file =
+        new ClusterConfiguration(cluster, members, ports, new BackupRepository(repository));
+    if (existing.isEmpty() || !existing.get().hasData()) {
+      return file.render(binaries, Optional.empty(), Memory.of(host).settings());
+    }
+    Lockouts lockouts = new Lockouts(host, existing.get());
+    Optional<Certificate> certificate = lockouts.ownCertificate();
+    lockouts.confirm(lockouts.find(secrets, certificate), acceptChanges);
+    certificate.ifPresent(
+        files ->
+            host.say(
+                "Clients will keep seeing your server certificate. Copy %s and %s to the same paths"
+                    + " on every data member before it joins.",
+                files.file(), files.key()));
+    // An existing database keeps its own memory settings.
+    return file.render(binaries, certificate, "");
+  }
+
+  /** Returns the programs of the existing database, or else those of the newest version. */
+  private String binaries(Optional<DebianCluster> existing) {
+    String preferred = existing.map(DebianCluster::version).orElse("");
+    return host.postgresVersions().stream()
+        .min(Comparator.comparing(version -> !version.toString().equals(preferred)))
+        .flatMap(host::postgresPrograms)
+        .orElseThrow(
+            () ->
+                new SetupException(
+                    "PostgreSQL %s is not installed in /usr/lib/postgresql/VERSION or"
+                        + " /usr/pgsql-VERSION: install its server package",
+                    KnownVersions.RANGE));
+  }
+
+  private void printNextSteps(
+      ClusterFolder folder, List<ListedMember> members, ListedMember founder) {
+    String command = host.setupCommand();
+    host.say("Copy each bundle to its machine, and run there: %s --join BUNDLE", command);
+    members.forEach(member -> host.say("%s", folder.bundle(member.name())));
+    host.say(
+        "%s is optional: join it on application machines to give their clients one address for the"
+            + " primary.",
+        folder.bundle(ClusterFolder.POOLER));
+    host.say("Finally, run on this machine: %s --join %s", command, folder.bundle(founder.name()));
+    host.say(
+        "Keep a copy of %s in a safe place outside the cluster: you need it to add members, and"
+            + " anyone who has it can add one.",
+        folder.path());
+  }
+}

@@ -1,0 +1,181 @@
+package dev.regent.node.addon.setup.task;
+
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.ClusterFolder;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
+import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.debian.DebianCluster;
+import dev.regent.node.addon.setup.debian.InPlaceAdoption;
+import dev.regent.node.addon.setup.debian.TakenCluster;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.Memory;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.PostgresSettings.Certificate;
+import dev.regent.protocol.values.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes this machine the member that a bundle describes. All checks run first, and a later failure
+ * undoes the changes.
+ *
+ * @param emptyUnlogged whether the operator accepts that UNLOGGED tables lose their rows
+ * @param acceptChanges whether the operator accepts lockouts and changed settings
+ */
+public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
+  /** This file exists while setup changes the machine. It is then renamed to {@link #JOINED}. */
+  private static final String JOINING = "joining";
+
+  /** This copy of the bundle's certificate identifies the bundle, even after a renewal. */
+  private static final String JOINED = "joined";
+
+  private static final String CERTIFICATE = MemberFiles.TLS + "/" + Credentials.CERTIFICATE;
+
+  public void run(Path bundle) throws IOException {
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      Path content = temporary.path();
+      ClusterFolder.unpack(host, bundle, content);
+      if (Files.exists(content.resolve(ClusterFolder.POOLER))) {
+        new JoinPooler(host).run(content.resolve(ClusterFolder.POOLER));
+      } else if (hasJoined(content)) {
+        host.say("This machine has already joined with this bundle. %s", Host.UNCHANGED);
+        if (!host.isContainer() && !new Units(host).isActive(Units.MEMBER)) {
+          host.say("Its node is stopped: to start it, run systemctl start regent");
+        }
+      } else {
+        requireNoMember();
+        join(new MemberFiles(content));
+      }
+    }
+  }
+
+  private boolean hasJoined(Path content) throws IOException {
+    // Versions before 0.4.0 kept no copy of the certificate.
+    Path joined =
+        host.configuration(Files.exists(host.configuration(JOINED)) ? JOINED : CERTIFICATE);
+    return isConfigured()
+        && !Files.exists(host.configuration(JOINING))
+        && (host.isContainer() || new Units(host).isEnabled(Units.MEMBER))
+        && Files.exists(joined)
+        && Files.mismatch(joined, content.resolve(CERTIFICATE)) < 0;
+  }
+
+  private boolean isConfigured() {
+    return Files.exists(host.configuration(ClusterConfiguration.FILE));
+  }
+
+  private void requireNoMember() throws IOException {
+    if (isConfigured() && Files.exists(host.configuration(JOINING))) {
+      throw new SetupException(
+          "an earlier setup was interrupted: run %s --undo first", host.setupCommand());
+    }
+    if (new Units(host).isEnabled(Units.MEMBER) || TakenCluster.find(host).isPresent()) {
+      throw new SetupException(
+          "this machine has joined with another bundle, or its unit regent is disabled: check that"
+              + " you used the right machine. To end its membership, run regent setup --undo");
+    }
+    if (isConfigured()) {
+      throw new SetupException(
+          "%s already holds a member's configuration: use a separate folder for a second cluster",
+          Host.CONFIGURATION);
+    }
+    if (Files.exists(host.path(Host.STATE).resolve("witness"))) {
+      throw new SetupException(
+          "%s has files of an earlier member or attempt: move the folder away first", Host.STATE);
+    }
+  }
+
+  private void join(MemberFiles files) throws IOException {
+    NodeSettings settings = files.settings();
+    Member me = settings.me();
+    boolean isFounder = settings.founder().equals(me);
+    files.repository().checkProgram(host, me);
+    MachineChecks checks = new MachineChecks(host, Ports.of(me));
+    checks.ofNode(me.host());
+    Optional<DebianCluster> existing = Optional.empty();
+    if (me.role() == Member.Role.DATA) {
+      checkSettings(settings);
+      existing = checks.ofDatabase(isFounder);
+    }
+    new PeerChecks(host, me).run(settings.members(), isFounder);
+
+    if (host.isContainer()) {
+      install(files);
+      finish();
+      host.say("Now start %s: docker compose up --detach", me.name());
+      return;
+    }
+    Optional<DebianCluster> cluster = existing;
+    Rollback.onFailure(
+        () -> start(files, settings, cluster), () -> new Undo(host).leave(Ports.of(me)));
+    host.say("%s is running.", me.name());
+  }
+
+  private void checkSettings(NodeSettings settings) throws IOException {
+    Path program = host.path(settings.postgres().binaries()).resolve("postgres");
+    if (!Files.isExecutable(program)) {
+      throw new SetupException(
+          "%s is missing: install the same PostgreSQL version as on %s",
+          program, settings.founder().name());
+    }
+    Optional<Certificate> certificate = settings.postgres().clients().certificate();
+    for (Path file : certificate.map(it -> List.of(it.file(), it.key())).orElse(List.of())) {
+      // A container sees only the configuration directory, whose files are kept.
+      if (!host.isContainer() && !new PostgresUser(host).run("test", "-r", file).succeeded()) {
+        throw new SetupException(
+            "the user postgres cannot read %s, which the server certificate for clients needs:"
+                + " copy it from %s with its owner and mode",
+            file, settings.founder().name());
+      }
+    }
+    Memory.of(host)
+        .warning(settings.postgres().own().getOrDefault("shared_buffers", ""))
+        .ifPresent(host.output());
+  }
+
+  private void start(MemberFiles files, NodeSettings settings, Optional<DebianCluster> existing)
+      throws IOException {
+    files.repository().prepare(host, settings.me());
+    install(files);
+    Optional<InPlaceAdoption> adoption = Optional.empty();
+    if (existing.isPresent() && existing.get().hasData()) {
+      adoption =
+          Optional.of(new InPlaceAdoption(host, existing.get(), emptyUnlogged, acceptChanges));
+      adoption.get().prepare(settings.postgres());
+      host.say("Stopping %s, which disconnects its clients.", existing.get().title());
+      TakenCluster.take(host, existing.get(), existing.get().data());
+      adoption.get().mark();
+    } else if (existing.isPresent()) {
+      TakenCluster.take(host, existing.get(), host.path(settings.postgres().dataDirectory()));
+    }
+    new Units(host).control("enable", "--now", Units.MEMBER);
+    if (adoption.isPresent()) {
+      adoption.get().await();
+    }
+    finish();
+  }
+
+  /** Replaces the files of an earlier membership with the bundle's, and keeps all other files. */
+  private void install(MemberFiles files) throws IOException {
+    Path folder = Files.createDirectories(host.path(Host.CONFIGURATION));
+    for (String name : List.of(MemberFiles.TLS, MemberFiles.SECRETS, JOINED, Undo.FORMER)) {
+      Durable.deleteTree(folder.resolve(name));
+    }
+    Durable.write(folder.resolve(JOINING), Files.readAllBytes(files.folder().resolve(CERTIFICATE)));
+    host.copy(files.folder(), folder);
+    host.shareWithPostgres(folder);
+  }
+
+  private void finish() throws IOException {
+    Durable.rename(host.configuration(JOINING), host.configuration(JOINED));
+  }
+}

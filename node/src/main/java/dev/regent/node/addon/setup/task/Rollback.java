@@ -1,0 +1,56 @@
+package dev.regent.node.addon.setup.task;
+
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.runtime.Failures;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/** Undoes a change that fails, or that the operator interrupts with Ctrl-C or a signal. */
+final class Rollback {
+  private Rollback() {}
+
+  interface Step {
+    void run() throws IOException;
+  }
+
+  static void onFailure(Step change, Step undo) throws IOException {
+    Thread worker = Thread.currentThread();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    // The JVM exits when its shutdown hooks return, so this one waits for the rollback.
+    Thread hook =
+        new Thread(
+            () -> {
+              worker.interrupt();
+              ended.join();
+            });
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      change.run();
+    } catch (IOException | RuntimeException e) {
+      var unused = Thread.interrupted(); // The rollback must be able to wait for programs.
+      undoAfter(e, undo);
+      throw e;
+    } finally {
+      ended.complete(null);
+      remove(hook);
+    }
+  }
+
+  private static void undoAfter(Exception failure, Step undo) {
+    try {
+      undo.run();
+    } catch (IOException | SetupException e) {
+      throw new SetupException(
+          "%s\nThe changes could not be undone: %s\nFix that, then run regent setup --undo",
+          Failures.describe(failure), Failures.describe(e));
+    }
+  }
+
+  private static void remove(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The JVM is already shutting down, and the hook has run.
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.regent.node.addon.setup.task;
+
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.debian.HandBack;
+import dev.regent.node.addon.setup.debian.MemberSlots;
+import dev.regent.node.addon.setup.debian.ServerFiles;
+import dev.regent.node.addon.setup.debian.TakenCluster;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SettingsReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Ends this machine's membership, and returns PostgreSQL to Debian's unit. No data is deleted. */
+public record Undo(Host host) {
+  /** The name of the configuration file after the membership has ended. */
+  static final String FORMER = ClusterConfiguration.FILE + ".former";
+
+  private static final String CLEANUP =
+      """
+      The database keeps the superuser regent, the roles replicator and rewind, and the database regent_members.
+      To remove them, run these statements as postgres once the server accepts writes:
+        drop database regent_members;
+        reassign owned by regent, replicator, rewind to postgres;
+        drop owned by regent, replicator, rewind;
+        drop role regent, replicator, rewind;
+      The roles postgres and app keep the passwords in %s.""";
+
+  /**
+   * Ends the membership, and reports what stays on the machine.
+   *
+   * @param ports the ports to assume if there is no configuration
+   */
+  public void run(Ports ports) throws IOException {
+    if (!Files.exists(host.configuration(ClusterConfiguration.FILE))
+        && TakenCluster.find(host).isEmpty()
+        && !new Units(host).isEnabled(Units.MEMBER)) {
+      removeFence(ports.postgres());
+      host.say("This machine is not a member. %s", Host.UNCHANGED);
+      return;
+    }
+    NodeSettings settings = leave(ports);
+    Path data = dataOf(settings);
+    if (Files.exists(data.resolve("regent.conf"))) {
+      host.say("The data directory is %s.", data);
+      host.say(CLEANUP, settings.postgres().secrets());
+    }
+    host.say("This machine's other files remain in %s and %s.", Host.STATE, Host.CONFIGURATION);
+  }
+
+  /** Ends the membership, and returns the settings that the member had. */
+  NodeSettings leave(Ports ports) throws IOException {
+    Units units = new Units(host);
+    if (!host.isContainer()) {
+      units.control("disable", "--now", Units.MEMBER);
+    }
+    // Without this file the regent unit cannot start, so it cannot compete with Debian's unit.
+    Path file = host.configuration(ClusterConfiguration.FILE);
+    if (Files.exists(file)) {
+      Durable.rename(file, host.configuration(FORMER));
+    }
+    NodeSettings settings = settings(FORMER);
+    removeFence(
+        Files.exists(host.configuration(FORMER)) ? settings.postgres().port() : ports.postgres());
+    units.removeDropIns();
+    if (!host.isContainer()) {
+      releaseData(dataOf(settings));
+    }
+    return settings;
+  }
+
+  private void releaseData(Path data) throws IOException {
+    Optional<TakenCluster> taken = TakenCluster.find(host);
+    if (taken.isPresent()) {
+      // This succeeds only if no client can have written to the database since its adoption.
+      String configuration = "REGENT_CONFIG=" + host.configuration(FORMER);
+      new PostgresUser(host).run("env", configuration, "regent", "adopt", "--undo");
+    }
+    if (!Files.exists(data.resolve("regent.conf"))) {
+      ServerFiles.removeCopies(host, data);
+    }
+    List<String> slots = new MemberSlots(host, data).drop();
+    if (!slots.isEmpty()) {
+      host.say("Dropped the members' replication slots: %s.", String.join(", ", slots));
+    }
+    if (taken.isPresent()) {
+      new HandBack(host, taken.get(), data).run();
+    }
+  }
+
+  /** Applies the protection from Debian's tools to a member that an earlier version has set up. */
+  public void protectData() throws IOException {
+    Optional<TakenCluster> taken = TakenCluster.find(host);
+    if (taken.isPresent()) {
+      taken.get().protect(dataOf(settings(ClusterConfiguration.FILE)));
+    }
+  }
+
+  /** The fence would otherwise block all clients. An arbiter has none. */
+  private void removeFence(int port) throws IOException {
+    host.programs().run("nft", "delete", "table", "inet", "regent_" + port);
+  }
+
+  /** Tolerates errors, because an invalid configuration must not prevent removing the package. */
+  private NodeSettings settings(String name) {
+    return SettingsReader.readLeniently(
+            () -> SettingsReader.loadOther(host.configuration(name), ConfigFactory.empty()))
+        .settings();
+  }
+
+  private Path dataOf(NodeSettings settings) {
+    return host.path(settings.postgres().dataDirectory());
+  }
+}
