@@ -1,6 +1,6 @@
-# Plain Debian that boots with systemd like a machine. It contains nothing of Regent.
+# Plain Debian that boots with systemd like a machine. It contains nothing of Regent, and no Java.
 ARG RELEASE=trixie
-FROM debian:$RELEASE-slim
+FROM debian:$RELEASE-slim AS plain
 ENV DEBIAN_FRONTEND=noninteractive
 # Installation need not survive a power failure here.
 RUN echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe-io
@@ -19,3 +19,7 @@ RUN printf '%s\n' '#!/bin/sh' 'umount -R /sys/fs/cgroup' 'mount -t cgroup2 cgrou
 ENV container=docker
 STOPSIGNAL SIGRTMIN+3
 CMD ["/start"]
+
+# The same machine with Debian's PostgreSQL, which saves each test the time to install it. Ansible needs Python.
+FROM plain AS database
+RUN apt-get install -qq --no-install-recommends curl nftables pgbackrest postgresql python3-apt >/dev/null

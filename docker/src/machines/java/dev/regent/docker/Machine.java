@@ -14,14 +14,11 @@ import java.util.stream.Stream;
 record Machine(String name, int number) {
   private static final String NETWORK = Compose.PROJECT + "-machines";
   private static final String SUBNET = "10.0.7.";
-  private static final Path RECIPE = Path.of("src/machines/machine.Dockerfile");
 
   /** This is enough to install a package and its dependencies on a busy host. */
   private static final Duration DEADLINE = Duration.ofMinutes(10);
 
-  /** Builds the image of all machines. */
-  static void prepare() {
-    Program.build(DEADLINE, RECIPE, NETWORK);
+  static void createNetwork() {
     Program.docker(
         "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
   }
@@ -42,7 +39,7 @@ record Machine(String name, int number) {
   }
 
   /** Boots the machine for the first time. It can resolve the names of the others. */
-  void make(Machine... others) {
+  void make(String image, Machine... others) {
     Program.docker(
         Stream.of(
                 Stream.of(
@@ -62,7 +59,7 @@ record Machine(String name, int number) {
                     "--tmpfs=/run",
                     "--tmpfs=/run/lock"),
                 Stream.of(others).map(each -> "--add-host=" + each.name + ":" + each.address()),
-                Stream.of(NETWORK))
+                Stream.of(image))
             .flatMap(each -> each)
             .toArray(String[]::new));
   }

@@ -38,17 +38,37 @@ final class MachineCluster {
 
   /** Starts plain machines that have the package file but have not installed it. */
   static MachineCluster begin() throws IOException {
-    Machine.prepare();
-    for (Machine each : ALL) {
-      each.make(ALL.toArray(Machine[]::new));
-      each.put(builtPackage(), "/root/regent.deb");
-    }
+    Machine.createNetwork();
+    boot(Debian.TRIXIE.plain(), ALL.toArray(Machine[]::new));
     return new MachineCluster();
   }
 
-  private static Path builtPackage() throws IOException {
-    try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(Path.of("../machines/target"), "*.deb")) {
+  /** Boots these machines, and copies the package file to them. */
+  static void boot(String image, Machine... machines) throws IOException {
+    for (Machine each : machines) {
+      each.make(image, ALL.toArray(Machine[]::new));
+      each.put(built("*_a??64.deb"), "/root/regent.deb");
+    }
+    for (Machine each : machines) {
+      // Some units cannot start in a container, so the state may be "degraded".
+      new Await()
+          .until(
+              each.name() + " has booted",
+              TIMEOUT,
+              () ->
+                  each.tryToType("systemctl is-system-running --wait")
+                      .output()
+                      .matches("(running|degraded)\n"));
+    }
+  }
+
+  /** Returns the package file that matches this pattern. */
+  static Path built(String glob) throws IOException {
+    return find(Path.of("../machines/target"), glob);
+  }
+
+  static Path find(Path folder, String glob) throws IOException {
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
       return found.iterator().next();
     }
   }
@@ -71,7 +91,7 @@ final class MachineCluster {
         });
   }
 
-  private static Machine named(String name) {
+  static Machine named(String name) {
     return ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 

@@ -44,15 +44,31 @@ enum Release {
 
   /** Builds the image if it is not there, and returns the release's checkout. */
   Path build() {
+    Path folder = checkout();
+    if (!Program.docker(BUILD, "", "image", "inspect", image()).succeeded()) {
+      compose(folder, "build");
+    }
+    return folder;
+  }
+
+  /** Builds the Debian package if it is not there, and returns its directory. */
+  Path packages() {
+    Path folder = checkout();
+    Path target = folder.resolve("machines/target");
+    if (!Files.isDirectory(target)) {
+      String pom = folder.resolve("pom.xml").toString();
+      run("mvn", "-B", "-f", pom, "-pl", "machines", "-am", "-Dmaven.test.skip", "-Dunchecked", "package");
+    }
+    return target;
+  }
+
+  private Path checkout() {
     Path folder = Output.folder("releases").resolve(version);
     if (!Files.isDirectory(folder)) {
       Path archive = Output.file("releases", version + ".tar");
       run("git", "-C", "..", "archive", "--output", archive.toString(), commit());
       create(folder);
       run("tar", "--extract", "--file", archive.toString(), "--directory", folder.toString());
-    }
-    if (!Program.docker(BUILD, "", "image", "inspect", image()).succeeded()) {
-      compose(folder, "build");
     }
     return folder;
   }

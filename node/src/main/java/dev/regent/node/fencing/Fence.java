@@ -113,6 +113,11 @@ public interface Fence {
     return Optional.empty();
   }
 
+  /** Whether another program can remove this fence, for example with {@code nft flush ruleset}. */
+  default boolean isRemovable() {
+    return false;
+  }
+
   /** Runs the listener whenever this fence has killed PostgreSQL. */
   default void onKill(Runnable listener) {}
 

@@ -61,6 +61,7 @@ public final class NftablesFence implements Fence {
   private Optional<String> detached = Optional.empty();
   private String installed = "";
   private volatile boolean reserving;
+  private volatile boolean removable;
   private volatile Optional<String> source = Optional.empty();
 
   /** Whether client access is known to be blocked, so that there is no lease to extend. */
@@ -363,6 +364,7 @@ public final class NftablesFence implements Fence {
       throws IOException, InterruptedException {
     String translation = source.filter(it -> reserved).map(rules::source).orElse("");
     Nft.Outcome owned = nft.apply(() -> rules.table(known, detached, true, reserved) + translation);
+    removable = !owned.done();
     return owned.done()
         ? owned
         : nft.apply(() -> rules.table(known, detached, false, reserved) + translation);
@@ -374,6 +376,11 @@ public final class NftablesFence implements Fence {
    */
   public void connectFrom(String address) {
     source = Optional.of(address);
+  }
+
+  @Override
+  public boolean isRemovable() {
+    return removable;
   }
 
   @Override

@@ -22,6 +22,7 @@ import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.doctor.check.ExpiringPasswords;
 import dev.regent.node.observation.doctor.check.ExtensionFiles;
 import dev.regent.node.observation.doctor.check.FenceRules;
+import dev.regent.node.observation.doctor.check.HostFeatures;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
@@ -140,6 +141,7 @@ record DoctorWiring(
     checks.add(appliedSettings);
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(new Ports(member, members));
+    checks.add(HostFeatures.ofThisMachine(data.map(side -> side.fence()::isRemovable)));
     checks.add(new DiskSpeed(new LocalDisk(), folders()));
     checks.add(
         new Stalls(

@@ -1,0 +1,38 @@
+package dev.regent.docker;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+
+/** A Debian release for the simulated machines. */
+enum Debian {
+  BOOKWORM("15"),
+  TRIXIE("17");
+
+  private static final Path RECIPE = Path.of("src/machines/machine.Dockerfile");
+
+  /** The major version of its PostgreSQL. */
+  final String postgres;
+
+  Debian(String postgres) {
+    this.postgres = postgres;
+  }
+
+  /** Builds the image of a machine without PostgreSQL, and returns its name. */
+  String plain() {
+    return image("plain");
+  }
+
+  /** Builds the image of a machine that runs Debian's PostgreSQL, and returns its name. */
+  String withPostgres() {
+    return image("database");
+  }
+
+  private String image(String target) {
+    String release = name().toLowerCase(Locale.ROOT);
+    String tag = "%s-machines-%s-%s".formatted(Compose.PROJECT, release, target);
+    Program.build(
+        Duration.ofMinutes(10), RECIPE, tag, "--build-arg=RELEASE=" + release, "--target=" + target);
+    return tag;
+  }
+}

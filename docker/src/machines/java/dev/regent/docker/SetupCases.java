@@ -1,0 +1,263 @@
+package dev.regent.docker;
+
+import static dev.regent.docker.MachineCluster.ARBITER;
+import static dev.regent.docker.MachineCluster.FIRST;
+import static dev.regent.docker.MachineCluster.SECOND;
+import static dev.regent.docker.MachineCluster.THIRD;
+import static dev.regent.docker.MachineCluster.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Follows one database from its adoption to the removal of Regent, on one Debian release. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+abstract class SetupCases {
+  private static final String CREATE =
+      "regent setup --data pg-1=10.0.7.1 --data pg-2=10.0.7.2 --arbiter arbiter=10.0.7.3";
+  private static final String JOIN = "regent setup --join regent/pg-1.bundle";
+  private static final String UNCHANGED = "Nothing was changed.";
+  private static final String KEPT = "select count(*) from kept";
+  private static final String SETTINGS =
+      "select current_setting('work_mem'), current_setting('statement_timeout'),"
+          + " current_setting('random_page_cost')";
+
+  /** Connects as a client that verifies the server's own certificate. */
+  private static final String VERIFYING_CLIENT =
+      "psql -XAtc 'select 1' 'host=db.example.test hostaddr=127.0.0.1 user=app password=first"
+          + " dbname=postgres sslmode=verify-full sslrootcert=/etc/ssl/db.crt'";
+
+  /** Prints what a repeated request must not change. */
+  private static final String STATE =
+      "find /etc/regent /root/regent /etc/postgresql -type f -printf '%p %T@\\n' 2>/dev/null | sort;"
+          + " systemctl show --property=MainPID regent";
+
+  private final Debian debian;
+  private final MachineCluster cluster = new MachineCluster();
+
+  SetupCases(Debian debian) {
+    this.debian = debian;
+  }
+
+  @BeforeAll
+  void begin() throws IOException {
+    Machine.createNetwork();
+    MachineCluster.boot(debian.withPostgres(), FIRST, SECOND);
+    MachineCluster.boot(debian.plain(), ARBITER);
+    for (Machine each : List.of(FIRST, SECOND, ARBITER)) {
+      each.type("apt-get install --no-install-recommends ./regent.deb >/dev/null");
+      assertThat(each.tryToType("command -v java").succeeded()).as("has a JDK").isFalse();
+    }
+    FIRST.type(
+        versioned(
+            """
+            cd /etc/postgresql/17/main
+            mkdir conf.d/old tuning.d
+            printf 'work_mem = 8MB\\n# This file has no final line break.' >conf.d/10-base.conf
+            echo 'work_mem = 64MB' >>postgresql.conf
+            echo 'statement_timeout = 1s' >conf.d/old/timeout.conf
+            echo 'random_page_cost = 1.1' >tuning.d/ssd.conf
+            echo "include_dir = 'tuning.d'" >>postgresql.conf
+            openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db.example.test \\
+              -addext subjectAltName=DNS:db.example.test -keyout /etc/ssl/db.key -out /etc/ssl/db.crt
+            chown postgres /etc/ssl/db.key
+            printf '%s\\n' "ssl_cert_file = '/etc/ssl/db.crt'" "ssl_key_file = '/etc/ssl/db.key'" >conf.d/20-tls.conf
+            systemctl restart postgresql@17-main"""));
+    sql(FIRST, "create role app login password 'first'");
+    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+  }
+
+  @AfterAll
+  void end() {
+    Machine.removeAll();
+  }
+
+  /** The scripts here and in the manual are written for PostgreSQL 17. */
+  private String versioned(String script) {
+    return script.replaceAll("\\b17(?=[/ -]main)", debian.postgres);
+  }
+
+  @Test
+  @Order(1)
+  void setupStopsBeforeItReplacesAPasswordThatClientsUse() {
+    assertThat(FIRST.tryToType(CREATE).errors()).contains("the role app would get a new password");
+    FIRST.type("test ! -e regent; mkdir -pm 700 regent/secrets; echo first >regent/secrets/app");
+
+    assertThat(FIRST.type(CREATE)).contains("Copy /etc/ssl/db.crt and /etc/ssl/db.key");
+  }
+
+  @Test
+  @Order(2)
+  void aDataMemberJoinsOnlyWithTheServerCertificate() {
+    FIRST.type("scp regent/pg-2.bundle pg-2:; scp regent/arbiter.bundle arbiter:");
+    assertThat(SECOND.tryToType("regent setup --join pg-2.bundle").errors())
+        .contains("cannot read /etc/ssl/db.crt");
+
+    FIRST.type("tar -C /etc/ssl -c db.crt db.key | ssh pg-2 tar -C /etc/ssl -x");
+    SECOND.type("regent setup --join pg-2.bundle");
+    ARBITER.type("regent setup --join arbiter.bundle");
+  }
+
+  @Test
+  @Order(3)
+  void anEditThatTheServerHasNotLoadedStopsTheAdoption() {
+    String started = sql(FIRST, "select pg_postmaster_start_time()");
+    FIRST.type(versioned("echo 'lock_timeout = 2s' >/etc/postgresql/17/main/conf.d/new.conf"));
+
+    assertThat(FIRST.tryToType(JOIN).errors())
+        .contains("lock_timeout would change from '0' to '2000'");
+
+    assertThat(sql(FIRST, "select pg_postmaster_start_time()")).isEqualTo(started);
+    FIRST.type(versioned("rm /etc/postgresql/17/main/conf.d/new.conf"));
+  }
+
+  @Test
+  @Order(4)
+  void theAdoptionKeepsSettingsPasswordAndCertificate() {
+    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1");
+
+    assertThat(FIRST.type(JOIN)).contains("pg-1 is running").doesNotContain("nothing was", "would");
+
+    cluster.awaitRedundant(FIRST, SECOND);
+    for (Machine each : List.of(FIRST, SECOND)) {
+      assertThat(sql(each, SETTINGS)).isEqualTo("64MB|0|1.1");
+      cluster.await.until(
+          "a client that verifies the certificate connects to " + each.name(),
+          MachineCluster.TIMEOUT,
+          () -> each.tryToType(VERIFYING_CLIENT).succeeded());
+    }
+  }
+
+  @Test
+  @Order(5)
+  void aRepeatedRequestChangesNothing() {
+    String first = FIRST.type(STATE);
+    String second = SECOND.type(STATE);
+
+    assertThat(FIRST.type(CREATE)).contains(UNCHANGED);
+    assertThat(FIRST.type(JOIN)).contains(UNCHANGED);
+    assertThat(SECOND.type("regent setup --join pg-2.bundle")).contains(UNCHANGED);
+    assertThat(FIRST.tryToType("regent setup --join regent/pg-2.bundle").errors())
+        .contains("joined with another bundle");
+
+    assertThat(FIRST.type(STATE)).isEqualTo(first);
+    assertThat(SECOND.type(STATE)).isEqualTo(second);
+  }
+
+  @Test
+  @Order(5)
+  void theDoctorNamesAnOlderNft() {
+    boolean isProtected = FIRST.type("nft list table inet regent_5432").contains("persist");
+    assertThat(debian == Debian.BOOKWORM && isProtected).isFalse();
+
+    assertThat(ARBITER.tryToType("regent doctor").output().contains("[HOST_FEATURE_MISSING]"))
+        .isEqualTo(!isProtected);
+  }
+
+  @Test
+  @Order(5)
+  void debiansToolsSeeTheRunningServer() {
+    Machine primary = cluster.primary();
+    Machine standby = primary.equals(FIRST) ? SECOND : FIRST;
+    assertThat(primary.type("pg_lsclusters")).contains(" online ", "managed-by-regent");
+    assertThat(standby.type("pg_lsclusters")).contains(" online,recovery ");
+
+    assertThat(FIRST.tryToType(versioned("pg_dropcluster 17 main")).errors())
+        .contains("This cluster is still running");
+  }
+
+  @Test
+  @Order(6)
+  void aNewMachineGetsThePasswordsThatAreInForce() throws IOException {
+    for (Machine each : List.of(FIRST, SECOND)) {
+      each.type("for role in replicator rewind app; do echo new-$role >/etc/regent/secrets/$role; done");
+    }
+    cluster.primary().type("regent passwords");
+    MachineCluster.boot(debian.withPostgres(), THIRD);
+    THIRD.type("apt-get install ./regent.deb >/dev/null");
+    String add = "regent setup --add pg-3=10.0.7.4";
+
+    FIRST.type(add);
+    assertThat(FIRST.type(add)).contains(UNCHANGED);
+    FIRST.type(
+        "scp regent/pg-3.bundle pg-3:; tar -C /etc/ssl -c db.crt db.key | ssh pg-3 tar -C /etc/ssl -x");
+    THIRD.type("regent setup --join pg-3.bundle");
+
+    cluster.await.until(
+        "pg-3 has the data",
+        MachineCluster.TIMEOUT,
+        () -> THIRD.tryToType("cd / && runuser -u postgres -- psql -c 'table kept'").succeeded());
+    assertThat(THIRD.type("cat /etc/regent/secrets/app")).isEqualTo("new-app\n");
+  }
+
+  @Test
+  @Order(7)
+  void droppingDebiansClusterKeepsTheDataAndThePackageCanStillBeRemoved() {
+    THIRD.type("systemctl stop regent");
+    assertThat(THIRD.type("pg_lsclusters")).contains(" down");
+
+    THIRD.type(versioned("pg_dropcluster 17 main"));
+
+    assertThat(THIRD.type("apt-get remove regent")).contains("no longer exists");
+    THIRD.type("test -e /var/lib/regent/data/PG_VERSION; test ! -e /usr/bin/regent");
+  }
+
+  @Test
+  @Order(8)
+  void droppingTheAdoptedClusterKeepsItsDataWhileTheNodeIsStopped() {
+    cluster.await.until(
+        "pg-3 is removed",
+        MachineCluster.TIMEOUT,
+        () -> FIRST.tryToType("regent remove pg-3").succeeded());
+    cluster.awaitRedundant(FIRST, SECOND);
+
+    FIRST.type(
+        versioned(
+            """
+            systemctl stop regent
+            cp -a /etc/postgresql saved
+            pg_dropcluster 17 main
+            test -e /var/lib/postgresql/17/main/PG_VERSION
+            cp -a saved/. /etc/postgresql
+            systemctl start regent"""));
+
+    cluster.awaitRedundant(FIRST, SECOND);
+  }
+
+  @Test
+  @Order(9)
+  void uninstallingLeavesAPlainPostgresqlWithoutSlots() {
+    cluster.await.until(
+        "pg-1 is the primary",
+        MachineCluster.TIMEOUT,
+        () ->
+            cluster.primary().equals(FIRST)
+                || FIRST.tryToType("regent switchover --to pg-1").succeeded());
+    cluster.awaitRedundant(FIRST, SECOND);
+    SECOND.type("apt-get remove regent");
+
+    String said = FIRST.type("apt-get remove regent");
+    FIRST.type(versioned("pg_ctlcluster 17 main promote"));
+
+    assertThat(said).contains("Dropped the members' replication slots", "regent_pg_2");
+    assertThat(sql(FIRST, "select count(*) from pg_replication_slots")).isEqualTo("0");
+    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1");
+    assertThat(FIRST.type("pg_lsclusters"))
+        .contains(" online ", versioned("/var/lib/postgresql/17/main"));
+    said.lines()
+        .map(String::strip)
+        .filter(line -> line.matches("(drop|reassign) .*;"))
+        .forEach(statement -> sql(FIRST, statement));
+    assertThat(sql(FIRST, "select rolname from pg_roles where rolcanlogin order by 1"))
+        .isEqualTo("app\npostgres");
+    assertThat(sql(FIRST, KEPT)).isEqualTo("1000");
+  }
+}
