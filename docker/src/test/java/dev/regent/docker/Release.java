@@ -57,7 +57,17 @@ enum Release {
     Path target = folder.resolve("machines/target");
     if (!Files.isDirectory(target)) {
       String pom = folder.resolve("pom.xml").toString();
-      run("mvn", "-B", "-f", pom, "-pl", "machines", "-am", "-Dmaven.test.skip", "-Dunchecked", "package");
+      run(
+          "mvn",
+          "-B",
+          "-f",
+          pom,
+          "-pl",
+          "machines",
+          "-am",
+          "-Dmaven.test.skip",
+          "-Dunchecked",
+          "package");
     }
     return target;
   }

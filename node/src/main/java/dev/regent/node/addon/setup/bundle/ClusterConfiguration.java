@@ -22,6 +22,8 @@ public record ClusterConfiguration(
   /** The file with the settings that are specific to one machine. */
   public static final String MACHINE = "machine.conf";
 
+  private static final String HIDDEN = "#hidden-by-setup#";
+
   /** The order of the fields of a member. The setup script of 0.3.0 depends on it. */
   private static final List<String> FIELDS =
       List.of("name", "role", "host", "", "port", "ring-port", "management-port", "postgres-port");
@@ -82,9 +84,11 @@ public record ClusterConfiguration(
         parsed.getObjectList("regent.members").stream()
             .filter(each -> !each.toConfig().getString("name").equals(added.name()))
             .map(ClusterConfiguration::entry);
-    return ConfigDocumentFactory.parseString(text)
+    // The library would drop the parentheses of an include directive, so it sees each as a comment.
+    return ConfigDocumentFactory.parseString(text.replaceAll("(?m)^\\h*include\\h", HIDDEN + "$0"))
         .withValueText("regent.members", list(Stream.concat(others, Stream.of(added.entry(ports)))))
-        .render();
+        .render()
+        .replace(HIDDEN, "");
   }
 
   /** Returns the value as a HOCON string. */

@@ -53,6 +53,8 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
       return;
     }
     if (isAdopted(data)) {
+      // This differs from the member's directory if the member's configuration was unreadable.
+      new MemberSlots(host, data).drop();
       makeStandby(cluster, data);
     }
     if (moved) {

@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 public record InPlaceAdoption(
     Host host, DebianCluster cluster, boolean emptyUnlogged, boolean acceptChanges) {
-  private static final Duration DEADLINE = Duration.ofSeconds(60);
+  private static final Duration DEADLINE = Duration.ofMinutes(3);
 
   /** Prepares and checks the adoption. The server keeps running. */
   public void prepare(PostgresSettings settings) throws IOException {

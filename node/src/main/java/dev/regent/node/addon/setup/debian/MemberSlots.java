@@ -44,6 +44,9 @@ public record MemberSlots(Host host, Path data) {
         }
       }
     }
+    if (!dropped.isEmpty()) {
+      host.say("Dropped the members' replication slots: %s.", String.join(", ", dropped));
+    }
     return dropped;
   }
 

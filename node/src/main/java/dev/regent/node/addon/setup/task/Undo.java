@@ -87,10 +87,7 @@ public record Undo(Host host) {
     if (!Files.exists(data.resolve("regent.conf"))) {
       ServerFiles.removeCopies(host, data);
     }
-    List<String> slots = new MemberSlots(host, data).drop();
-    if (!slots.isEmpty()) {
-      host.say("Dropped the members' replication slots: %s.", String.join(", ", slots));
-    }
+    new MemberSlots(host, data).drop();
     if (taken.isPresent()) {
       new HandBack(host, taken.get(), data).run();
     }

@@ -1,0 +1,87 @@
+package dev.regent.node.addon.setup.debian;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.addon.setup.FakeMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HandBackTest {
+  private static final String DATA = "var/lib/postgresql/17/main";
+  private static final String MAIN = "etc/postgresql/17/main/postgresql.conf";
+  private static final String START = "etc/postgresql/17/main/start.conf";
+
+  private FakeMachine machine;
+  private Path data;
+
+  @BeforeEach
+  void takeTheCluster(@TempDir Path root) throws IOException {
+    machine = new FakeMachine(root, "192.0.2.1");
+    data = adopted(DATA);
+    machine.write(MAIN, "port = 5432\n");
+    machine.write(START, "# A comment.\nauto\n");
+    Files.createDirectories(root.resolve("etc/regent"));
+    machine.outputs.put("pg_lsclusters", "17  main 5432 down postgres %s /a.log\n".formatted(data));
+    TakenCluster.take(
+        machine.host(), DebianCluster.onPort(machine.host(), 5432).orElseThrow(), data);
+  }
+
+  private Path adopted(String folder) throws IOException {
+    machine.write(folder + "/PG_VERSION", "17\n");
+    machine.write(folder + "/regent.adopted/postgresql.auto.conf", "work_mem = 1MB\n");
+    return machine.root.resolve(folder);
+  }
+
+  private void handBack(Path memberData) throws IOException {
+    new HandBack(machine.host(), TakenCluster.find(machine.host()).orElseThrow(), memberData).run();
+    assertThat(TakenCluster.find(machine.host())).isEmpty();
+  }
+
+  @Test
+  void anAdoptedDatabaseReturnsAsAStandbyWithItsOwnConfiguration() throws IOException {
+    assertThat(machine.read(START)).endsWith("disabled\n");
+
+    handBack(data);
+
+    assertThat(machine.read(MAIN)).isEqualTo("port = 5432\n");
+    assertThat(machine.read(START)).isEqualTo("# A comment.\nauto\n");
+    assertThat(machine.root.resolve("etc/postgresql/17/main").toFile().list()).hasSize(2);
+    assertThat(machine.root.resolve("var/lib/postgresql").toFile().list()).containsExactly("17");
+    assertThat(data.resolve("standby.signal")).exists();
+    assertThat(machine.read(DATA + "/postgresql.auto.conf")).contains("work_mem = 1MB");
+    assertThat(machine.commands).endsWith("systemctl start postgresql@17-main");
+  }
+
+  @Test
+  void aDatabaseThatWasMovedIsStartedInsteadOfItsOutdatedCopy() throws IOException {
+    Path moved = adopted("srv/data");
+
+    handBack(moved);
+
+    assertThat(machine.read(MAIN)).endsWith("data_directory = '%s'\n".formatted(moved));
+    assertThat(moved.resolve("standby.signal")).exists();
+  }
+
+  @Test
+  void anUpgradedDatabaseStaysStoppedAndProtected() throws IOException {
+    machine.write(DATA + "/PG_VERSION", "18\n");
+
+    handBack(data);
+
+    assertThat(machine.read(MAIN)).contains("managed-by-regent");
+    assertThat(machine.read(START)).endsWith("disabled\n");
+  }
+
+  @Test
+  void aDroppedClusterIsForgotten() throws IOException {
+    Files.delete(machine.root.resolve(MAIN));
+
+    handBack(data);
+
+    assertThat(machine.said.getLast()).contains("no longer exists");
+  }
+}

@@ -1,0 +1,225 @@
+package dev.regent.node.addon.setup.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.node.addon.fleet.clusters.Bundle;
+import dev.regent.node.addon.setup.FakeMachine;
+import dev.regent.node.addon.setup.bundle.ClusterFolder;
+import dev.regent.node.addon.setup.bundle.ListedMember;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
+import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.Memory;
+import dev.regent.node.addon.setup.host.Network.Response;
+import dev.regent.node.settings.NodeSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Creates a cluster, joins it, adds a member and leaves it, on simulated machines. */
+class SetupTest {
+  private static final List<ListedMember> MEMBERS =
+      List.of(
+          ListedMember.parse("data", "pg-1=192.0.2.1"),
+          ListedMember.parse("data", "pg-2=192.0.2.2"),
+          ListedMember.parse("arbiter", "arbiter=192.0.2.3"));
+  private static final Response HEALTHY = new Response(Duration.ZERO, "{\"findings\": []}");
+
+  @TempDir Path folder;
+  private FakeMachine first;
+
+  @BeforeEach
+  void installPostgres() throws IOException {
+    first = new FakeMachine(folder.resolve("first"), "192.0.2.1");
+    first.install("usr/lib/postgresql/16/bin/postgres");
+    first.install("usr/pgsql-17/bin/postgres");
+    first.members.putAll(Map.of("192.0.2.2", HEALTHY, "192.0.2.3", HEALTHY));
+  }
+
+  private void create(Ports ports, String repository) throws IOException {
+    new CreateCluster(first.host(), "shop", ports, repository).run(MEMBERS, false);
+  }
+
+  private Path bundle(String name) {
+    return ClusterFolder.of(first.host()).bundle(name);
+  }
+
+  private MemberFiles unpacked(String name) throws IOException {
+    Path content = Files.createTempDirectory(folder, name);
+    ClusterFolder.unpack(first.host(), bundle(name), content);
+    return new MemberFiles(content);
+  }
+
+  private void join(FakeMachine machine, String name) throws IOException {
+    new Join(machine.host(), false, false).run(bundle(name));
+  }
+
+  @Test
+  void theBundlesDescribeTheRequestAndRepeatingItChangesNothing() throws IOException {
+    Ports ports = Ports.parse("8355,8356,8626,5433");
+    first.write("root/regent/secrets/app", "chosen\n");
+
+    create(ports, "arbiter:/srv/backups");
+
+    MemberFiles second = unpacked("pg-2");
+    NodeSettings settings = second.settings();
+    assertThat(settings.me().name().name()).isEqualTo("pg-2");
+    assertThat(Ports.of(settings.me())).isEqualTo(ports);
+    assertThat(settings.postgres().binaries()).hasToString("/usr/pgsql-17/bin");
+    assertThat(settings.postgres().own()).containsEntry("shared_buffers", "4000MB");
+    assertThat(second.configuration().getInt("regent.backup.port")).isEqualTo(8627);
+    assertThat(MemberFiles.contents(second.folder().resolve("secrets")))
+        .containsOnlyKeys("app", "replicator", "rewind", "superuser")
+        .containsEntry("app", "chosen\n");
+    assertThat(unpacked("arbiter").folder().resolve("secrets")).doesNotExist();
+    try (InputStream archive = Files.newInputStream(bundle("arbiter"))) {
+      assertThat(Bundle.read(archive).files()).as("what a shared arbiter reads").hasSize(5);
+    }
+
+    Map<Path, Object> before = first.snapshot();
+    create(ports, "arbiter:/srv/backups");
+    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThatThrownBy(() -> create(ports, "")).hasMessageContaining("other members or options");
+    assertThat(first.snapshot()).isEqualTo(before);
+  }
+
+  @Test
+  void anInvalidRequestLeavesNothingBehind() {
+    assertThatThrownBy(() -> create(Ports.DEFAULT, "pg-2:/srv")).hasMessageContaining("arbiter");
+    assertThatThrownBy(() -> create(Ports.DEFAULT, "s3://b/p")).hasMessageContaining("AWS_");
+    assertThatThrownBy(() -> create(Ports.DEFAULT, "backups")).hasMessageContaining("/DIRECTORY");
+    assertThatThrownBy(() -> create(Ports.parse("1,1,1,1"), "")).hasMessageContaining("port");
+    assertThatThrownBy(() -> Ports.parse("1,2,3")).hasMessageContaining("four ports");
+    assertThatThrownBy(() -> ListedMember.parse("data", "a=\"b")).hasMessageContaining("NAME=HOST");
+
+    assertThat(first.root.resolve("root/regent")).doesNotExist();
+  }
+
+  @Test
+  void aFailedCheckChangesNothingAndAFailedStartIsUndone() throws IOException {
+    create(Ports.DEFAULT, "");
+    assertThatThrownBy(() -> join(first, "pg-2")).hasMessageContaining("not an address of this");
+    first.members.remove("192.0.2.3");
+    assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("join that member first");
+    first.members.put("192.0.2.3", new Response(Duration.ofSeconds(9), ""));
+    assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("differ by 9 s");
+    assertThat(first.root.resolve("etc/regent")).doesNotExist();
+
+    first.members.put("192.0.2.3", HEALTHY);
+    first.failing.add("systemctl enable");
+    assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("simulated failure");
+    assertThat(first.root.resolve("etc/regent/application.conf")).doesNotExist();
+    assertThat(first.commands).contains("nft delete table inet regent_5432");
+
+    first.failing.clear();
+    join(first, "pg-1");
+    assertThat(first.said.getLast()).isEqualTo("pg-1 is running.");
+  }
+
+  @Test
+  void joiningAndLeavingCanBeRepeated() throws IOException {
+    create(Ports.DEFAULT, "");
+    join(first, "pg-1");
+    first.write("etc/regent/tls/member.crt", "a renewed certificate");
+    Map<Path, Object> before = first.snapshot();
+    first.commands.clear();
+
+    join(first, "pg-1");
+
+    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThatThrownBy(() -> join(first, "pg-2")).hasMessageContaining("another bundle");
+    assertThat(first.snapshot()).isEqualTo(before);
+    assertThat(first.commands).isEmpty();
+
+    first.write("etc/regent/machine.conf", "an invalid {");
+    new Undo(first.host()).run(Ports.DEFAULT);
+    assertThat(first.commands).contains("systemctl disable --now regent");
+    new Undo(first.host()).run(Ports.DEFAULT);
+    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+  }
+
+  @Test
+  void aRunningPoolerIsRestartedOnlyForNewFiles() throws IOException {
+    create(Ports.DEFAULT, "");
+    FakeMachine web = new FakeMachine(folder.resolve("web"), "192.0.2.9");
+    join(web, "pooler");
+    assertThat(web.read("etc/regent-pooler/members")).startsWith("192.0.2.1:5432:7626\n");
+    assertThat(web.root.resolve("etc/regent-pooler/passwords")).doesNotExist();
+
+    web.install("usr/sbin/pgbouncer");
+    join(web, "pooler");
+    join(web, "pooler");
+
+    assertThat(web.commands).containsOnlyOnce("systemctl restart regent-pooler");
+    assertThat(web.said.getLast()).isEqualTo(Host.UNCHANGED);
+  }
+
+  @Test
+  void anAddedMemberGetsTheCurrentConfigurationAndPasswords() throws IOException {
+    create(Ports.DEFAULT, "");
+    join(first, "pg-1");
+    first.write("etc/regent/secrets/app", "changed");
+    first.write(
+        "etc/regent/application.conf",
+        first
+            .read("etc/regent/application.conf")
+            .replace("\"192.0.2.2\"}", "\"192.0.2.2\",\n priority = 7}")
+            .replace("  ]\n", "]\n# A comment.\ntiming.lease = 6s\n"));
+    ListedMember third = ListedMember.parse("data", "pg-3=192.0.2.4");
+
+    first.failing.add("regent add");
+    assertThatThrownBy(() -> new AddMember(first.host()).run(third)).hasMessageContaining("fail");
+    assertThat(bundle("pg-3")).doesNotExist();
+    first.failing.clear();
+    new AddMember(first.host()).run(third);
+
+    MemberFiles files = unpacked("pg-3");
+    assertThat(files.settings().members())
+        .extracting(member -> member.name() + ":" + member.priority())
+        .containsExactly("pg-1:0", "pg-2:7", "arbiter:0", "pg-3:0");
+    assertThat(files.configurationFile()).content().contains("# A comment.\ntiming.lease = 6s");
+    assertThat(files.folder().resolve("secrets/app")).hasContent("changed");
+    assertThat(unpacked("pooler").folder().resolve("pooler/passwords/app")).hasContent("changed");
+
+    first.outputs.put(
+        "regent status",
+        "{\"members\": [{\"name\": \"pg-3\", \"role\": \"data\", \"address\": \"192.0.2.4:7355\"}]}");
+    Map<Path, Object> before = first.snapshot();
+    new AddMember(first.host()).run(third);
+    create(Ports.DEFAULT, "");
+    assertThat(first.snapshot()).isEqualTo(before);
+    assertThat(first.commands).filteredOn(line -> line.startsWith("regent add")).hasSize(1);
+  }
+
+  @Test
+  void closedPortsAreReadFromTheReportsOfCurrentAndReleasedMembers() {
+    String current =
+        """
+        {"findings": [{"problem": "other words", "code": "PORT_UNREACHABLE",
+          "details": {"member": "p", "ports": "7355, 5432"}}]}""";
+    String released = "{\"findings\": [{\"problem\": \"cannot connect to p (h), port 7355\"}]}";
+
+    assertThat(PeerChecks.closedPorts(current, "p")).contains("7355, 5432");
+    assertThat(PeerChecks.closedPorts(released, "p")).contains("7355");
+    assertThat(PeerChecks.closedPorts(current, "a")).isEmpty();
+    assertThat(PeerChecks.closedPorts("not JSON", "p")).isEmpty();
+  }
+
+  @Test
+  void aSmallMachineKeepsTheDefaultMemorySettingsAndIsWarnedAboutLargeOnes() throws IOException {
+    first.write("sys/fs/cgroup/memory.max", (1000L << 20) + "\n");
+    Memory small = Memory.of(first.host());
+
+    assertThat(small.settings()).isEmpty();
+    assertThat(small.warning("500MB")).isEmpty();
+    assertThat(small.warning("4000MB").orElseThrow()).contains("half of this machine's 1000 MB");
+  }
+}
