@@ -171,7 +171,7 @@ final class ConfigurationText {
             String.join("\n", remaining), ConfigParseOptions.defaults().setOriginDescription(name));
       } catch (ConfigException e) {
         int wrong = lineOf(e);
-        if (wrong < 1 || wrong > remaining.size() || remaining.get(wrong - 1).isEmpty()) {
+        if (wrong < 1 || remaining.get(wrong - 1).isEmpty()) {
           return ConfigFactory.empty();
         }
         remaining.set(wrong - 1, "");

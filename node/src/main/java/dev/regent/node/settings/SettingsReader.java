@@ -89,6 +89,11 @@ public final class SettingsReader {
    * @param extraDefaults defaults that take precedence over reference.conf
    */
   private static Config loadOwn(Optional<Path> file, Config overrides, Config extraDefaults) {
+    if (file.filter(Files::notExists).isPresent()) {
+      throw new SettingsException(
+          "%s does not exist: if this machine is not a member yet, run regent setup"
+              .formatted(file.get()));
+    }
     Optional<ConfigurationText> text = file.flatMap(ConfigurationText::of);
     Optional<String> mistake = text.flatMap(ConfigurationText::errorMessage);
     if (mistake.isPresent()) {

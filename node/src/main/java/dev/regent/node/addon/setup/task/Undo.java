@@ -16,7 +16,6 @@ import dev.regent.node.settings.SettingsReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** Ends this machine's membership, and returns PostgreSQL to Debian's unit. No data is deleted. */
