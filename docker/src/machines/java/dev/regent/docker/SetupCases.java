@@ -254,7 +254,7 @@ abstract class SetupCases {
         .contains(" online ", versioned("/var/lib/postgresql/17/main"));
     said.lines()
         .map(String::strip)
-        .filter(line -> line.matches("(drop|reassign) .*;"))
+        .filter(line -> line.matches("(alter|drop|reassign) .*;"))
         .forEach(statement -> sql(FIRST, statement));
     assertThat(sql(FIRST, "select rolname from pg_roles where rolcanlogin order by 1"))
         .isEqualTo("app\npostgres");

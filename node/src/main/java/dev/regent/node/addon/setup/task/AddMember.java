@@ -46,7 +46,7 @@ public record AddMember(Host host) {
         ClusterConfiguration.withMember(
             Files.readString(own.configurationFile()), own.configuration(), added, ports);
     Map<String, String> secrets = secrets(folder, settings, added);
-    boolean isRecorded = isRecorded(added, ports);
+    boolean isRecorded = folder.members().contains(added) && isRecorded(added, ports);
     if (isRecorded && hasCurrentBundle(folder, added, configuration, secrets)) {
       host.say(
           "%s is already a member, and its bundle is %s. %s",
@@ -103,9 +103,9 @@ public record AddMember(Host host) {
   private boolean isRecorded(ListedMember added, Ports ports) throws IOException {
     String status = host.programs().run("regent", "status", "--json").text();
     for (JsonNode row : PlainJson.mapper().readTree(status).path("members")) {
-      if (row.path("name").asText().equals(added.name())
+      if (row.path("member").asText().equals(added.name())
           && row.path("address").asText().equals(added.hostInAddress() + ":" + ports.protocol())
-          && row.path("role").asText().equals(ListedMember.ARBITER) != added.isData()
+          && row.path("postgresPort").isNumber() == added.isData()
           && !row.path("leaving").asBoolean()) {
         return true;
       }
@@ -116,7 +116,7 @@ public record AddMember(Host host) {
   private boolean hasCurrentBundle(
       ClusterFolder folder, ListedMember added, String configuration, Map<String, String> secrets)
       throws IOException {
-    if (!Files.exists(folder.bundle(added.name())) || !folder.members().contains(added)) {
+    if (!Files.exists(folder.bundle(added.name()))) {
       return false;
     }
     try (TemporaryFolder content = TemporaryFolder.create()) {

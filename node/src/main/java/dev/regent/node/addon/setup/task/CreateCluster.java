@@ -13,8 +13,10 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings.Certificate;
+import dev.regent.node.settings.ServerCertificate;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.KnownVersions;
 import java.io.IOException;
@@ -106,7 +108,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
       return file.render(binaries, Optional.empty(), Memory.of(host).settings());
     }
     Lockouts lockouts = new Lockouts(host, existing.get());
-    Optional<Certificate> certificate = lockouts.ownCertificate();
+    Optional<Certificate> certificate = lockouts.ownCertificate().filter(this::isUsable);
     lockouts.confirm(lockouts.find(secrets, certificate), acceptChanges);
     certificate.ifPresent(
         files ->
@@ -116,6 +118,16 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
                 files.file(), files.key()));
     // An existing database keeps its own memory settings.
     return file.render(binaries, certificate, "");
+  }
+
+  private boolean isUsable(Certificate certificate) {
+    try {
+      var unused = ServerCertificate.read(certificate);
+      return true;
+    } catch (IOException e) {
+      host.say("The cluster cannot keep your server certificate: %s", Failures.describe(e));
+      return false;
+    }
   }
 
   /** Returns the programs of the existing database, or else those of the newest version. */

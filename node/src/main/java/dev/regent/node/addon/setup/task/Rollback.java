@@ -7,6 +7,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Undoes a change that fails, or that the operator interrupts with Ctrl-C or a signal. */
 final class Rollback {
+  private final Thread worker = Thread.currentThread();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private boolean isUndoing;
+
   private Rollback() {}
 
   interface Step {
@@ -14,26 +18,35 @@ final class Rollback {
   }
 
   static void onFailure(Step change, Step undo) throws IOException {
-    Thread worker = Thread.currentThread();
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    // The JVM exits when its shutdown hooks return, so this one waits for the rollback.
-    Thread hook =
-        new Thread(
-            () -> {
-              worker.interrupt();
-              ended.join();
-            });
+    Rollback rollback = new Rollback();
+    Thread hook = new Thread(rollback::onSignal);
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       change.run();
     } catch (IOException | RuntimeException e) {
-      var unused = Thread.interrupted(); // The rollback must be able to wait for programs.
+      rollback.beginUndo();
       undoAfter(e, undo);
       throw e;
     } finally {
-      ended.complete(null);
+      rollback.ended.complete(null);
       remove(hook);
     }
+  }
+
+  /** The JVM exits when its shutdown hooks return, so this one waits for the rollback. */
+  private void onSignal() {
+    synchronized (this) {
+      // Ctrl-C also ends the program that is running, so the rollback may already have begun.
+      if (!isUndoing) {
+        worker.interrupt();
+      }
+    }
+    ended.join();
+  }
+
+  private synchronized void beginUndo() {
+    isUndoing = true;
+    var unused = Thread.interrupted(); // The rollback must be able to wait for programs.
   }
 
   private static void undoAfter(Exception failure, Step undo) {

@@ -27,6 +27,7 @@ public record Undo(Host host) {
       """
       The database keeps the superuser regent, the roles replicator and rewind, and the database regent_members.
       To remove them, run these statements as postgres once the server accepts writes:
+        alter database regent_members is_template false;
         drop database regent_members;
         reassign owned by regent, replicator, rewind to postgres;
         drop owned by regent, replicator, rewind;

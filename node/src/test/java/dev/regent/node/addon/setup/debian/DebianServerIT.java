@@ -54,6 +54,7 @@ class DebianServerIT {
       assertThat(new MemberSlots(machine.host(), cluster.data()).drop()).isEmpty();
     } finally {
       run("pg_ctl", "stop", "-t", 300, "-D", cluster.data());
+      Files.delete(root.resolve("usr/lib/postgresql/17/bin")); // JUnit would warn about the link.
     }
     assertThat(new MemberSlots(machine.host(), cluster.data()).drop())
         .containsExactly("regent_pg_2");

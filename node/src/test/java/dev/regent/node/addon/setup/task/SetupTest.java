@@ -191,7 +191,7 @@ class SetupTest {
 
     first.outputs.put(
         "regent status",
-        "{\"members\": [{\"name\": \"pg-3\", \"role\": \"data\", \"address\": \"192.0.2.4:7355\"}]}");
+        "{\"members\": [{\"member\": \"pg-3\", \"postgresPort\": 5432, \"address\": \"192.0.2.4:7355\"}]}");
     Map<Path, Object> before = first.snapshot();
     new AddMember(first.host()).run(third);
     create(Ports.DEFAULT, "");
