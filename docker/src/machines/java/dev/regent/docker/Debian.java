@@ -32,7 +32,11 @@ enum Debian {
     String release = name().toLowerCase(Locale.ROOT);
     String tag = "%s-machines-%s-%s".formatted(Compose.PROJECT, release, target);
     Program.build(
-        Duration.ofMinutes(10), RECIPE, tag, "--build-arg=RELEASE=" + release, "--target=" + target);
+        Duration.ofMinutes(10),
+        RECIPE,
+        tag,
+        "--build-arg=RELEASE=" + release,
+        "--target=" + target);
     return tag;
   }
 }

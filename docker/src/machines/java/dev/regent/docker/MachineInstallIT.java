@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the other ways to get Regent onto machines: Ansible, the RPM, the archive and an update. */
+/**
+ * Tests the other ways to get Regent onto machines: Ansible, the RPM, the archive and an update.
+ */
 final class MachineInstallIT {
   private static final List<Machine> MEMBERS = List.of(ARBITER, SECOND, FIRST);
   private static final TypedPage OTHER_SYSTEMS =
@@ -55,8 +57,8 @@ final class MachineInstallIT {
   }
 
   /**
-   * No RPM-based distribution is at hand, so this test uses Debian's {@code rpm}, and moves Debian's
-   * PostgreSQL programs to where the PGDG RPMs have them.
+   * No RPM-based distribution is at hand, so this test uses Debian's {@code rpm}, and moves
+   * Debian's PostgreSQL programs to where the PGDG RPMs have them.
    */
   @Test
   void theRpmAndTheArchiveFindPostgresqlInThePgdgLayout() throws IOException {
@@ -73,7 +75,8 @@ final class MachineInstallIT {
           rm -r /var/log/postgresql""");
     }
     FIRST.put(MachineCluster.built("*.rpm"), "/root/regent.rpm");
-    FIRST.type("apt-get install --no-install-recommends rpm >/dev/null; rpm -i --nodeps regent.rpm");
+    FIRST.type(
+        "apt-get install --no-install-recommends rpm >/dev/null; rpm -i --nodeps regent.rpm");
     for (Machine each : List.of(SECOND, ARBITER)) {
       each.put(MachineCluster.built("*-linux-*.tar.gz"), "/root/regent.tar.gz");
       each.type(OTHER_SYSTEMS.blocks("Install the archive").getFirst());

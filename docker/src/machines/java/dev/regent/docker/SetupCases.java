@@ -178,7 +178,8 @@ abstract class SetupCases {
   @Order(6)
   void aNewMachineGetsThePasswordsThatAreInForce() throws IOException {
     for (Machine each : List.of(FIRST, SECOND)) {
-      each.type("for role in replicator rewind app; do echo new-$role >/etc/regent/secrets/$role; done");
+      each.type(
+          "for role in replicator rewind app; do echo new-$role >/etc/regent/secrets/$role; done");
     }
     cluster.primary().type("regent passwords");
     MachineCluster.boot(debian.withPostgres(), THIRD);
