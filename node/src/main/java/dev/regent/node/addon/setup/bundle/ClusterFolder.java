@@ -26,6 +26,8 @@ public record ClusterFolder(Host host, Path path) {
   public static final String MEMBERS = "members";
   public static final String POOLER = "pooler";
 
+  private static final String AUTHORITY_KEY = "authority.key";
+
   /** Returns the directory at its usual place. */
   public static ClusterFolder of(Host host) {
     return new ClusterFolder(host, host.path("/root/regent"));
@@ -37,7 +39,7 @@ public record ClusterFolder(Host host, Path path) {
   }
 
   public boolean hasAuthority() {
-    return Files.exists(path.resolve("authority.key"));
+    return Files.exists(path.resolve(AUTHORITY_KEY));
   }
 
   public Path secrets() {
@@ -148,7 +150,14 @@ public record ClusterFolder(Host host, Path path) {
     }
   }
 
-  /** Copies the files of another directory here, and replaces files of the same name. */
+  /** Makes this directory issue certificates with the CA of another one. */
+  public void copyAuthorityFrom(ClusterFolder other) throws IOException {
+    for (String name : List.of(Credentials.AUTHORITY, AUTHORITY_KEY)) {
+      Files.copy(other.path.resolve(name), path.resolve(name));
+    }
+  }
+
+  /** Stores the new and changed files of another directory here. */
   public void takeFrom(ClusterFolder draft) throws IOException {
     Files.createDirectories(secrets());
     List<Path> files;
@@ -156,7 +165,10 @@ public record ClusterFolder(Host host, Path path) {
       files = all.filter(Files::isRegularFile).map(draft.path::relativize).toList();
     }
     for (Path file : files) {
-      if (!file.equals(Path.of(MEMBERS))) {
+      boolean isPresent =
+          Files.exists(path.resolve(file))
+              && Files.mismatch(path.resolve(file), draft.path.resolve(file)) < 0;
+      if (!isPresent && !file.equals(Path.of(MEMBERS))) {
         Durable.write(path.resolve(file), Files.readAllBytes(draft.path.resolve(file)));
       }
     }

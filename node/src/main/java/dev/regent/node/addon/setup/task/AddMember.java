@@ -60,7 +60,7 @@ public record AddMember(Host host) {
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       // The bundle is created first, so that a failure leaves no member that cannot join.
       ClusterFolder draft = new ClusterFolder(host, temporary.path());
-      host.copy(folder.path(), draft.path());
+      draft.copyAuthorityFrom(folder);
       draft.store(members, configuration, secrets);
       draft.packMember(added);
       draft.packPooler(ports);
