@@ -69,8 +69,7 @@ final class MachineInstallIT {
           """
           systemctl start postgresql@15-main
           pg_dropcluster --stop 15 main
-          mkdir /usr/pgsql-15
-          mv /usr/lib/postgresql/15/bin /usr/pgsql-15
+          mv /usr/lib/postgresql/15 /usr/pgsql-15
           rm /usr/bin/pg_lsclusters
           rm -r /var/log/postgresql""");
     }
