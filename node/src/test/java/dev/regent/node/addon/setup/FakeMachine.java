@@ -54,6 +54,16 @@ public final class FakeMachine implements Programs, Network {
     Files.createDirectories(root.resolve("run/systemd/system"));
     write("proc/meminfo", "MemTotal:       16384000 kB\n");
     write("etc/passwd", "root:x:0:0::/root:/bin/sh\nwww:x:33:33::/:/bin/sh\n");
+    outputs.put("pg_lsclusters", "Ver Cluster Port Status Owner Data directory Log file\n");
+  }
+
+  /** Makes {@code pg_lsclusters} list the cluster 17/main. */
+  public void listCluster(Path data, String log) {
+    String format = "%-3s %-7s %-4s %-6s %-8s %-" + data.toString().length() + "s %s\n";
+    outputs.put(
+        "pg_lsclusters",
+        format.formatted("Ver", "Cluster", "Port", "Status", "Owner", "Data directory", "Log file")
+            + format.formatted("17", "main", "5432", "online", "postgres", data, log));
   }
 
   public Host host() {

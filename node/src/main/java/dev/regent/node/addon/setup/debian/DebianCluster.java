@@ -1,9 +1,12 @@
 package dev.regent.node.addon.setup.debian;
 
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.SetupException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,9 +19,8 @@ import java.util.stream.Stream;
  * @param data its data directory according to Debian's configuration
  */
 public record DebianCluster(String version, String name, int port, Path data) {
-  /** Matches the columns up to the data directory. The column after it is the log file. */
-  private static final Pattern LINE =
-      Pattern.compile("(\\S+) +(\\S+) +(\\d+) +\\S+ +\\S+ +(/.*?) +\\S+ *");
+  /** Matches the version, the name and the port. A cluster without a port is not listed. */
+  private static final Pattern FIRST_COLUMNS = Pattern.compile("(\\S+) +(\\S+) +(\\d+) ");
 
   /** The lowest object ID, and thus file name, of an object that a user has created. */
   private static final long FIRST_USER_OID = 16384;
@@ -28,29 +30,45 @@ public record DebianCluster(String version, String name, int port, Path data) {
     if (!host.has("pg_lsclusters")) {
       return List.of();
     }
-    return host.programs()
-        .run("pg_lsclusters", "--no-header")
-        .orFail()
-        .text()
-        .lines()
-        .map(LINE::matcher)
-        .filter(Matcher::matches)
-        .map(
-            line ->
-                new DebianCluster(
-                    line.group(1),
-                    line.group(2),
-                    Integer.parseInt(line.group(3)),
-                    Path.of(line.group(4))))
-        .toList();
+    List<String> lines = host.programs().run("pg_lsclusters").orFail().bytes().lines().toList();
+    // The last two columns may contain spaces, so only the header shows where they begin.
+    String header = lines.isEmpty() ? "" : lines.getFirst();
+    int start = header.indexOf("Data directory");
+    int end = header.indexOf("Log file");
+    if (start < 0 || end < start) {
+      throw new SetupException("the output of pg_lsclusters has an unknown format: %s", header);
+    }
+    List<DebianCluster> clusters = new ArrayList<>();
+    for (String line : lines) {
+      Matcher columns = FIRST_COLUMNS.matcher(line);
+      if (columns.lookingAt()) {
+        byte[] data = line.substring(start, end).strip().getBytes(StandardCharsets.ISO_8859_1);
+        clusters.add(
+            new DebianCluster(
+                columns.group(1),
+                columns.group(2),
+                Integer.parseInt(columns.group(3)),
+                Path.of(new String(data, StandardCharsets.UTF_8))));
+      }
+    }
+    return clusters;
   }
 
   public static Optional<DebianCluster> onPort(Host host, int port) throws IOException {
     return all(host).stream().filter(each -> each.port == port).findFirst();
   }
 
-  /** Whether a user has created a database, a table or a tablespace in it. */
+  /**
+   * Whether a user has created a database, a table or a tablespace in it. Throws if its files are
+   * missing, because setup would otherwise replace a database that it cannot see with an empty one.
+   */
   public boolean hasData() throws IOException {
+    if (!Files.isDirectory(data.resolve("base")) && !TakenCluster.isPlaceholder(data)) {
+      throw new SetupException(
+          "the data directory of PostgreSQL's cluster %s is missing or empty (%s): mount its disk,"
+              + " or run pg_dropcluster %s %s if you no longer need that cluster",
+          title(), data, version, name);
+    }
     for (Path folder : List.of(data.resolve("base"), data.resolve("pg_tblspc"))) {
       if (Files.isDirectory(folder) && hasUserObject(folder, 2)) {
         return true;

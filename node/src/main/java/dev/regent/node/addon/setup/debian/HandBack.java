@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
  * @param memberData the data directory that the member has used
  */
 public record HandBack(Host host, TakenCluster taken, Path memberData) {
-  /** Matches the limits in the output of {@code pg_controldata}. */
-  private static final Pattern LIMIT = Pattern.compile("(?m)^(max_\\w+) setting: +(\\d+)$");
+  /** Matches the limits and {@code wal_level} in the output of {@code pg_controldata}. */
+  private static final Pattern LIMIT =
+      Pattern.compile("(?m)^(max_\\w+|wal_level) setting: +(\\w+)$");
 
   public void run() throws IOException {
     Optional<DebianCluster> found = Optional.empty();
@@ -80,7 +81,8 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
   /**
    * Another member may be the primary by now, so this server must start as a standby, even after a
    * power loss. A standby also needs limits such as {@code max_connections} to be at least as high
-   * as the primary's.
+   * as the primary's, and a server with logical slots does not start with a lower {@code
+   * wal_level}.
    */
   private void makeStandby(DebianCluster cluster, Path data) throws IOException {
     PostgresUser postgres = new PostgresUser(host);

@@ -20,6 +20,7 @@ import java.util.Optional;
 public record TakenCluster(Host host, String version, String name) {
   private static final String RECORD = "taken";
   private static final String MARK = "# Added by regent setup";
+  private static final String PLACEHOLDER = "managed-by-regent-";
   private static final String MEMBER_LOG = "/var/log/postgresql/postgresql-regent.log";
 
   /** Returns the cluster that an earlier setup has taken over. */
@@ -96,7 +97,7 @@ public record TakenCluster(Host host, String version, String name) {
   /** Reverts {@link #protect}. */
   void unprotect() throws IOException {
     PostgresUser postgres = new PostgresUser(host);
-    write(original());
+    write(withoutMarks());
     removeLink("pgdata", placeholder());
     removeLink("log", host.path(MEMBER_LOG));
     postgres.run("rm", "-fd", placeholder().resolve("standby.signal"), placeholder());
@@ -124,14 +125,23 @@ public record TakenCluster(Host host, String version, String name) {
   }
 
   /** Returns Debian's {@code postgresql.conf} without the lines that {@link #protect} adds. */
-  private String original() throws IOException {
+  private String withoutMarks() throws IOException {
     String text = new PostgresUser(host).run("cat", file("postgresql.conf")).orFail().bytes();
-    String rest = text.replaceAll("(?md)^.*" + MARK + "\n?", "");
+    return text.replaceAll("(?md)^.*" + MARK + "\n?", "");
+  }
+
+  /** Returns that text with a final line break, so that lines can be appended. */
+  private String original() throws IOException {
+    String rest = withoutMarks();
     return rest.isEmpty() || rest.endsWith("\n") ? rest : rest + "\n";
   }
 
   private void write(String text) throws IOException {
-    new PostgresUser(host).write(file("postgresql.conf"), text);
+    PostgresUser postgres = new PostgresUser(host);
+    // A rollback must restart PostgreSQL even if setup has failed to write this very file.
+    if (!postgres.read(file("postgresql.conf")).equals(Optional.of(text))) {
+      postgres.write(file("postgresql.conf"), text);
+    }
   }
 
   private Path file(String file) {
@@ -140,6 +150,10 @@ public record TakenCluster(Host host, String version, String name) {
 
   /** The name appears in the output of {@code pg_lsclusters}, so it explains itself. */
   private Path placeholder() {
-    return host.path("/var/lib/postgresql/managed-by-regent-%s-%s".formatted(version, name));
+    return host.path("/var/lib/postgresql/%s%s-%s".formatted(PLACEHOLDER, version, name));
+  }
+
+  static boolean isPlaceholder(Path data) {
+    return String.valueOf(data.getFileName()).startsWith(PLACEHOLDER);
   }
 }

@@ -14,14 +14,20 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Ends this machine's membership, and returns PostgreSQL to Debian's unit. No data is deleted. */
 public record Undo(Host host) {
   /** The name of the configuration file after the membership has ended. */
   static final String FORMER = ClusterConfiguration.FILE + ".former";
+
+  private static final Pattern PORT =
+      Pattern.compile("(?m)^[^#\n]*?postgres-port\\h*[=:]\\h*\"?(\\d{1,5})");
 
   private static final String CLEANUP =
       """
@@ -68,8 +74,7 @@ public record Undo(Host host) {
       Durable.rename(file, host.configuration(FORMER));
     }
     NodeSettings settings = settings(FORMER);
-    removeFence(
-        Files.exists(host.configuration(FORMER)) ? settings.postgres().port() : ports.postgres());
+    removeFence(Files.exists(host.configuration(FORMER)) ? portOf(settings) : ports.postgres());
     units.removeDropIns();
     if (!host.isContainer()) {
       releaseData(dataOf(settings));
@@ -101,16 +106,32 @@ public record Undo(Host host) {
     }
   }
 
+  /** An invalid configuration yields the default port, which may belong to another cluster. */
+  private int portOf(NodeSettings settings) throws IOException {
+    List<Integer> written =
+        PORT.matcher(Files.readString(host.configuration(FORMER), StandardCharsets.ISO_8859_1))
+            .results()
+            .map(it -> Integer.valueOf(it.group(1)))
+            .toList();
+    int port = settings.postgres().port();
+    return written.isEmpty() || written.contains(port) || read(FORMER).mistake().isEmpty()
+        ? port
+        : written.getFirst();
+  }
+
   /** The fence would otherwise block all clients. An arbiter has none. */
   private void removeFence(int port) throws IOException {
     host.programs().run("nft", "delete", "table", "inet", "regent_" + port);
   }
 
-  /** Tolerates errors, because an invalid configuration must not prevent removing the package. */
   private NodeSettings settings(String name) {
+    return read(name).settings();
+  }
+
+  /** Tolerates errors, because an invalid configuration must not prevent removing the package. */
+  private SettingsReader.Lenient read(String name) {
     return SettingsReader.readLeniently(
-            () -> SettingsReader.loadOther(host.configuration(name), ConfigFactory.empty()))
-        .settings();
+        () -> SettingsReader.loadOther(host.configuration(name), ConfigFactory.empty()));
   }
 
   private Path dataOf(NodeSettings settings) {

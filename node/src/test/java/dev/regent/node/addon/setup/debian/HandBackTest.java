@@ -25,7 +25,7 @@ class HandBackTest {
     machine.write(MAIN, "port = 5432\n");
     machine.write(START, "# A comment.\nauto\n");
     Files.createDirectories(root.resolve("etc/regent"));
-    machine.outputs.put("pg_lsclusters", "17  main 5432 down postgres %s /a.log\n".formatted(data));
+    machine.listCluster(data, "/a.log");
     TakenCluster.take(
         machine.host(), DebianCluster.onPort(machine.host(), 5432).orElseThrow(), data);
   }
@@ -53,6 +53,35 @@ class HandBackTest {
     assertThat(machine.root.resolve("var/lib/postgresql").toFile().list()).containsExactly("17");
     assertThat(data.resolve("standby.signal")).exists();
     assertThat(machine.read(DATA + "/postgresql.auto.conf")).contains("work_mem = 1MB");
+    assertThat(machine.commands).endsWith("systemctl start postgresql@17-main");
+  }
+
+  @Test
+  void theLimitsAndTheWalLevelOfTheLastRunAreKept() throws IOException {
+    String program = "usr/lib/postgresql/17/bin/pg_controldata";
+    machine.install(program);
+    machine.write(
+        program,
+        """
+        #!/bin/sh
+        echo 'wal_level setting:          logical'
+        echo 'wal_log_hints setting:      on'
+        echo 'max_prepared_xacts setting: 7'
+        """);
+
+    handBack(data);
+
+    assertThat(machine.read(DATA + "/postgresql.auto.conf"))
+        .endsWith("\nwal_level = logical\nmax_prepared_transactions = 7\n");
+  }
+
+  @Test
+  void aTakeoverThatCouldNotWriteTheConfigurationIsRolledBack() throws IOException {
+    machine.write(MAIN, "port = 5432");
+    Files.createDirectory(machine.root.resolve(MAIN + ".new"));
+
+    handBack(data);
+
     assertThat(machine.commands).endsWith("systemctl start postgresql@17-main");
   }
 

@@ -147,6 +147,19 @@ class SetupTest {
   }
 
   @Test
+  void leavingWithAnInvalidConfigurationRemovesTheFenceOfItsOwnPort() throws IOException {
+    create(Ports.parse("8355,8356,8626,5433"), "");
+    join(first, "pg-1");
+    first.write("etc/regent/machine.conf", "an invalid {");
+
+    new Undo(first.host()).run(Ports.DEFAULT);
+
+    assertThat(first.commands)
+        .filteredOn(line -> line.startsWith("nft delete"))
+        .containsExactly("nft delete table inet regent_5433");
+  }
+
+  @Test
   void aRunningPoolerIsRestartedOnlyForNewFiles() throws IOException {
     create(Ports.DEFAULT, "");
     FakeMachine web = new FakeMachine(folder.resolve("web"), "192.0.2.9");
