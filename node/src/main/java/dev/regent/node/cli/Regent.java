@@ -55,6 +55,11 @@ import picocli.CommandLine.Model.CommandSpec;
           + " clients, 2 wrong usage, 78 invalid configuration."
     })
 public final class Regent {
+  private static final String CLUSTER_SETTING_HINT =
+      "If the cluster setting conflicts with this member's application.conf, correct that file."
+          + " Otherwise run regent config unset KEY, with --offline if the node is stopped. That"
+          + " removes the setting on every member, even with --offline.";
+
   private Regent() {}
 
   private static Map<String, Supplier<Object>> commands(
@@ -121,11 +126,7 @@ public final class Regent {
               if (failure instanceof SettingsException wrong) {
                 command.getErr().println("regent: configuration: " + wrong.getMessage());
                 if (String.valueOf(wrong.getMessage()).contains(Overlay.ORIGIN)) {
-                  command
-                      .getErr()
-                      .println(
-                          "To remove a cluster setting, run regent config unset KEY. Add --offline"
-                              + " if the node is stopped.");
+                  command.getErr().println(CLUSTER_SETTING_HINT);
                 }
                 return ExitStatus.CONFIGURATION;
               }

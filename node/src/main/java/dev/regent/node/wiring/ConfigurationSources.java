@@ -82,7 +82,10 @@ final class ConfigurationSources {
 
   void failed(String reason) {
     if (!reason.equals(failure)) {
-      LOG.warn("the cluster settings are not applied yet, and will be tried again: {}", reason);
+      LOG.warn(
+          "the cluster settings are not applied yet, and will be tried again. Until this is fixed,"
+              + " the node may not start again after a stop: {}",
+          reason);
     }
     failure = reason;
   }
@@ -94,14 +97,14 @@ final class ConfigurationSources {
   /** The doctor's check. */
   List<Finding> findings() {
     String reason = failure;
-    return reason.isEmpty()
-        ? List.of()
-        : List.of(
-            Finding.warning(
-                ProblemCode.CLUSTER_SETTING_NOT_APPLIED,
-                "this member cannot apply the cluster settings, and keeps its previous values: "
-                    + reason,
-                "run regent config show, then change or unset the setting, or install what is"
-                    + " missing on this member"));
+    return reason.isEmpty() ? List.of() : List.of(notApplied(reason));
+  }
+
+  static Finding notApplied(String reason) {
+    return Finding.warning(
+        ProblemCode.CLUSTER_SETTING_NOT_APPLIED,
+        "this member cannot apply the cluster settings, and keeps its previous values: " + reason,
+        "run regent config show, then change or unset the setting, or install what is missing on"
+            + " this member. Until then, do not restart the node, because it may not start again");
   }
 }

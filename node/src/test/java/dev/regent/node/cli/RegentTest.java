@@ -11,12 +11,14 @@ import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.settings.cluster.Overlay;
 import dev.regent.protocol.status.MemberRow;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,15 @@ class RegentTest {
         started.add(settings);
         return 7;
       };
+
+  @Test
+  void aClusterSettingThatPreventsAStartIsRemovedOnlyAsTheLastResort() {
+    config = Overlay.with(config, Map.of("timing.lease", "1ms"));
+
+    assertThat(run("node").err())
+        .containsSubsequence("correct that file", "--offline", "on every member");
+    assertThat(started).isEmpty();
+  }
 
   @Test
   void url() {

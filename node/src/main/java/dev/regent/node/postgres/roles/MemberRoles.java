@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Maintains the roles that the other data members log in with. On the primary, it restores the
  * roles' privileges and resets their passwords to those in the secrets directory. A changed
  * password or a missing privilege would disconnect every standby. A password that was withdrawn is
- * never set again.
+ * set again only by {@code regent passwords --allow-withdrawn}.
  */
 public final class MemberRoles {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRoles.class);
@@ -106,6 +106,7 @@ public final class MemberRoles {
     boolean isFileUnchanged = Integer.valueOf(password.hashCode()).equals(lastMatching.get(name));
     if (fits) {
       lastMatching.put(name, password.hashCode());
+      outdated.remove(name);
     }
     if (fits && role.sound()) {
       return;
@@ -139,7 +140,8 @@ public final class MemberRoles {
     outdated.put(name, both);
     LOG.warn(
         "the file {} in the secrets directory has a password that was withdrawn, so the role keeps"
-            + " its current password. Copy the current file from another data member",
+            + " its current password. Copy the current file from another data member. If all data"
+            + " members have this password, run regent passwords --allow-withdrawn on the primary",
         name);
     return true;
   }

@@ -69,7 +69,8 @@ public final class PasswordCheck {
                 + roles.stream().map(RolesAndDatabases::secretOf).collect(Collectors.joining(", ")),
             "copy the current files from another data member. If this member has the new"
                 + " passwords, put them on every data member and run regent passwords on the"
-                + " primary"));
+                + " primary. If all data members have these passwords, run regent passwords"
+                + " --allow-withdrawn on the primary"));
   }
 
   /** Returns the roles whose passwords differ, or empty if this member's catalog cannot tell. */

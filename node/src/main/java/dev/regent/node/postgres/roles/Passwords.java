@@ -111,6 +111,9 @@ public final class Passwords {
           setPassword(session, role, stored.get());
           changed.add(role);
         }
+        if (allowsWithdrawn) {
+          withdrawn.forget(role, secrets.password(RolesAndDatabases.secretOf(role)));
+        }
       }
       return new Outcome(changed, missing);
     }

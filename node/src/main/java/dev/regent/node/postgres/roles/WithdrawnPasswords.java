@@ -57,6 +57,19 @@ final class WithdrawnPasswords {
     return of(role).stream().anyMatch(verifier -> ScramVerifier.fits(verifier, password));
   }
 
+  /** Records that this password of the role is in use again, so that Regent may restore it. */
+  void forget(String role, String password) throws SQLException {
+    for (String verifier : of(role)) {
+      if (ScramVerifier.fits(verifier, password)) {
+        try (Session session = sessions.open(MEMBERS_DATABASE, TIMEOUT)) {
+          session.run(
+              "delete from %s where role = '%s' and verifier = '%s'"
+                  .formatted(TABLE, role, verifier));
+        }
+      }
+    }
+  }
+
   /**
    * Runs the statement that changes a role's password, and records the previous password in the
    * same transaction.

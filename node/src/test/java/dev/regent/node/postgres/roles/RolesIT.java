@@ -213,6 +213,31 @@ class RolesIT {
     assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();
     assertThat(passwords.apply(true).changed()).containsExactly("app");
     one.session("app", "app", "new app").close();
+
+    aPasswordThatIsAllowedAgainIsRestored(one, passwords);
+  }
+
+  /** A wrong file on the primary withdraws the password that all other members have. */
+  private static void aPasswordThatIsAllowedAgainIsRestored(TestMember one, Passwords passwords)
+      throws Exception {
+    Path file = one.settings.secrets().resolve("replicator");
+    Files.writeString(file, "mistyped");
+    one.ask("keep", one.postgres.runMaintenance());
+    Files.writeString(file, "third replicator");
+    assertThat(one.ask("passwords", one.postgres.passwordProblems(Optional.empty())))
+        .singleElement()
+        .asString()
+        .contains("run regent passwords --allow-withdrawn on the primary");
+    assertThat(passwords.apply(true).changed()).containsExactly("replicator");
+
+    try (Session session = one.superuser()) {
+      session.run("alter role replicator password 'x'");
+    }
+    one.ask("keep", one.postgres.runMaintenance());
+
+    assertThat(passwords.matching()).contains("replicator");
+    Files.writeString(file, "mistyped");
+    assertThatThrownBy(passwords::apply).hasMessageContaining("withdrawn: replicator.");
   }
 
   private static String passwordProblems(TestMember one) {
