@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
       "Sets the passwords of the roles postgres, replicator, rewind and app to"
           + " those in the secrets directory.",
       "Existing sessions and replication are not interrupted. First put the new"
-          + " passwords into that directory on every data member."
+          + " passwords into that directory on every data member. On servers, regent setup"
+          + " --passwords applies the primary's files and copies them to the other members."
     },
     mixinStandardHelpOptions = true,
     footer = {"", "Run this command on the primary.", "Exit status: 0 done, 1 failed."})

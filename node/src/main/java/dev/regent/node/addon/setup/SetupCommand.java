@@ -5,6 +5,7 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.task.AddMember;
+import dev.regent.node.addon.setup.task.CopyPasswords;
 import dev.regent.node.addon.setup.task.CreateCluster;
 import dev.regent.node.addon.setup.task.Join;
 import dev.regent.node.addon.setup.task.Undo;
@@ -126,14 +127,27 @@ final class SetupCommand implements Callable<Integer> {
           "Stop running this machine as a member, and hand PostgreSQL back to its own service.")
   private boolean undo;
 
+  @Option(
+      names = "--passwords",
+      description =
+          "Apply the passwords in this machine's secrets directory, and copy them to the other data"
+              + " members with ssh. Run this on the primary.")
+  private boolean passwords;
+
+  /** The primary passes this option over ssh. */
+  @Option(names = CopyPasswords.RECEIVE, hidden = true)
+  private boolean receivePasswords;
+
   /** The package passes this option when it is updated. */
   @Option(names = "--protect-data", hidden = true)
   private boolean protectData;
 
   @Override
   public Integer call() {
-    if (Stream.of(bundle != null, added != null, undo).filter(given -> given).count() > 1) {
-      throw new ParameterException(spec.commandLine(), "use only one of --join, --add and --undo");
+    if (Stream.of(bundle != null, added != null, undo, passwords).filter(given -> given).count()
+        > 1) {
+      throw new ParameterException(
+          spec.commandLine(), "use only one of --join, --add, --passwords and --undo");
     }
     try {
       if (Ownership.ofProcess() != Ownership.ROOT) {
@@ -154,6 +168,10 @@ final class SetupCommand implements Callable<Integer> {
       new Undo(host).run(chosen);
     } else if (protectData) {
       new Undo(host).protectData();
+    } else if (passwords) {
+      new CopyPasswords(host).send();
+    } else if (receivePasswords) {
+      new CopyPasswords(host).receive(System.in);
     } else if (bundle != null) {
       new Join(host, emptyUnlogged, acceptChanges).run(bundle.toAbsolutePath());
     } else if (added != null) {
