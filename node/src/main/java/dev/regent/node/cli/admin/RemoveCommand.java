@@ -33,8 +33,10 @@ import picocli.CommandLine.Parameters;
           + " cannot remove a member that the cluster needs to survive a failure: add"
           + " its replacement first. If the replacement does not have its data within 30 s, the"
           + " command is refused: repeat it when the clone has finished.",
-      "Also remove the member from application.conf on the other members. That"
-          + " is not urgent, because the recorded member list overrides the file.",
+      "Also update regent.members in application.conf on the other members: add the replacement,"
+          + " and remove this member. A node does not start if that list has fewer than three"
+          + " members or two data members. The edit is not urgent, because the recorded member list"
+          + " overrides the file.",
       "Run this command on any other member.",
       "Exit status: 0 done, 1 refused (nothing was changed) or not finished in time, 2 wrong "
           + "usage."

@@ -77,9 +77,18 @@ public final class DataMove {
     }
     checkSource(source);
     refuseIf(
+        Files.exists(moved) && source.startsWith(moved.toRealPath()),
+        "%s leads to the live database, so the copy cannot go there: create another directory on that disk, and use it instead"
+            .formatted(moved));
+    refuseIf(
         Files.exists(moved, NOFOLLOW_LINKS),
         "%s already exists: choose another directory, or delete it if an interrupted move left it there"
             .formatted(moved));
+    Optional<String> hiding = unit.optionThatHides(disk);
+    refuseIf(
+        hiding.isPresent(),
+        "the systemd unit hides %s from the node: choose another directory, or run systemctl edit regent and add the lines [Service] and %s=no"
+            .formatted(disk, hiding.orElse("")));
     refuseIf(
         !unit.allowsWrites(disk),
         "the systemd unit makes %s read-only for the node: %s"

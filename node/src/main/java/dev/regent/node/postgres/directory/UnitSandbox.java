@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -17,6 +19,12 @@ import java.util.stream.Stream;
 public record UnitSandbox(String properties) {
   private static final int TIMEOUT_SECONDS = 10;
 
+  /** The directories that each of these options hides from the node. */
+  private static final Map<String, List<String>> HIDDEN =
+      Map.of(
+          "ProtectHome", List.of("/home", "/root", "/run/user"),
+          "PrivateTmp", List.of("/tmp", "/var/tmp"));
+
   /** Asks systemd. Without systemd, or without an answer, no directory counts as read-only. */
   public static UnitSandbox ofThisMachine() throws InterruptedException {
     if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
@@ -27,7 +35,7 @@ public record UnitSandbox(String properties) {
           new ProcessBuilder(
                   "systemctl",
                   "show",
-                  "--property=ProtectSystem,ReadWritePaths,StateDirectory",
+                  "--property=ProtectSystem,ProtectHome,PrivateTmp,ReadWritePaths,StateDirectory",
                   "regent.service")
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
@@ -41,6 +49,15 @@ public record UnitSandbox(String properties) {
     } catch (IOException e) {
       return new UnitSandbox("");
     }
+  }
+
+  /** Returns the option that hides the directory, even if {@code ReadWritePaths} lists it. */
+  Optional<String> optionThatHides(Path directory) {
+    return HIDDEN.entrySet().stream()
+        .filter(option -> values(option.getKey()).contains("yes"))
+        .filter(option -> option.getValue().stream().anyMatch(directory::startsWith))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   /** Whether the node may write to the directory, which must not contain symbolic links. */

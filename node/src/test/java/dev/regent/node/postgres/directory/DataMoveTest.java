@@ -132,6 +132,31 @@ class DataMoveTest {
   }
 
   @Test
+  void moveBackToAMountPointNeverAdvisesDeletingTheLinkToTheDatabase() throws IOException {
+    move(data);
+    DataMove onMountPoint = new DataMove(DataLocation.of(data));
+    onMountPoint.to(disk, NO_UNIT, line -> {});
+
+    assertThatThrownBy(() -> onMountPoint.to(data, NO_UNIT, line -> {}))
+        .hasMessageContaining("leads to the live database")
+        .hasMessageNotContaining("delete");
+
+    Path back = Files.createDirectory(data.resolve("back"));
+    onMountPoint.to(back, NO_UNIT, line -> {});
+    assertDatabaseIn(back.resolve("pgdata"));
+  }
+
+  @Test
+  void homeAndTemporaryDirectoriesAreHiddenEvenIfTheyAreListedAsWritable() {
+    UnitSandbox unit = new UnitSandbox("ProtectHome=yes\nPrivateTmp=yes\nReadWritePaths=/home/pg");
+
+    assertThat(unit.optionThatHides(Path.of("/home/pg"))).contains("ProtectHome");
+    assertThat(unit.optionThatHides(Path.of("/var/tmp/pg"))).contains("PrivateTmp");
+    assertThat(unit.optionThatHides(Path.of("/homestead"))).isEmpty();
+    assertThat(new UnitSandbox("ProtectHome=no").optionThatHides(Path.of("/home/pg"))).isEmpty();
+  }
+
+  @Test
   void diskThatTheUnitMakesReadOnlyIsRefusedWithTheFix() throws IOException {
     String unit =
         "ProtectSystem=strict\nStateDirectory=regent\nReadWritePaths=-/var/lib/postgresql";

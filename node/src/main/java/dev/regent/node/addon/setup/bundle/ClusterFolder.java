@@ -111,7 +111,7 @@ public record ClusterFolder(Host host, Path path) {
   }
 
   /** Packs the data members' addresses, the application password and the CA certificate. */
-  public void packPooler(Ports ports) throws IOException {
+  public void packPooler(List<ListedMember> members, Ports ports) throws IOException {
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       Path content = temporary.path().resolve(POOLER);
       Files.copy(
@@ -122,7 +122,7 @@ public record ClusterFolder(Host host, Path path) {
           Files.createDirectories(content.resolve(MemberFiles.TLS)).resolve(Credentials.AUTHORITY));
       Files.writeString(
           content.resolve(MEMBERS),
-          members().stream()
+          members.stream()
               .filter(ListedMember::isData)
               .map(it -> "%s:%d:%d\n".formatted(it.hostInAddress(), ports.postgres(), ports.http()))
               .collect(Collectors.joining()));

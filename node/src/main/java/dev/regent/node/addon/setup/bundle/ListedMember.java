@@ -46,7 +46,7 @@ public record ListedMember(String role, String name, String host) {
   }
 
   /** Returns this member's entry in the list {@code regent.members}. */
-  String entry(Ports ports) {
+  public String entry(Ports ports) {
     return "{name = \"%s\", role = %s, host = \"%s\"%s}"
         .formatted(name, role, host, ports.asFields());
   }

@@ -40,7 +40,16 @@ public record Units(Host host) {
     String list = folders.stream().map(each -> quoted("", each)).collect(Collectors.joining(" "));
     write(
         DATABASE,
-        "[Unit]\nRequiresMountsFor=%1$s\n[Service]\nReadWritePaths=%1$s\n".formatted(list));
+        "[Unit]\nRequiresMountsFor=%1$s\n[Service]\nReadWritePaths=%1$s\n".formatted(list)
+            // ReadWritePaths cannot reopen a directory that one of these options hides.
+            + (isAnyBelow(folders, "/home", "/root") ? "ProtectHome=no\n" : "")
+            + (isAnyBelow(folders, "/tmp", "/var/tmp") ? "PrivateTmp=no\n" : ""));
+  }
+
+  private boolean isAnyBelow(List<Path> folders, String... parents) {
+    return Stream.of(parents)
+        .map(host::path)
+        .anyMatch(parent -> folders.stream().anyMatch(folder -> folder.startsWith(parent)));
   }
 
   /** Lets the member write to the backup repository. */

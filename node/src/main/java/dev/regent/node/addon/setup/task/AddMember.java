@@ -63,7 +63,7 @@ public record AddMember(Host host) {
       draft.copyAuthorityFrom(folder);
       draft.store(members, configuration, secrets);
       draft.packMember(added);
-      draft.packPooler(ports);
+      draft.packPooler(current(members, added), ports);
       if (!isRecorded) {
         record(added, ports);
       }
@@ -72,6 +72,36 @@ public record AddMember(Host host) {
     host.say(
         "Now copy %s to %s, and run there: %s --join %2$s.bundle",
         folder.bundle(added.name()), added.name(), host.setupCommand());
+    host.say(
+        "On every other member, add this entry to regent.members in application.conf: %s",
+        added.entry(ports));
+  }
+
+  /** Asks the node for the members, because the stored list misses removals and new addresses. */
+  private List<ListedMember> current(List<ListedMember> stored, ListedMember added)
+      throws IOException {
+    List<ListedMember> members = new ArrayList<>();
+    for (JsonNode row : recorded()) {
+      String name = row.path("member").asText();
+      if (!row.path("leaving").asBoolean() && !name.equals(added.name())) {
+        boolean isData = row.path("postgresPort").isNumber();
+        members.add(
+            new ListedMember(
+                isData ? ListedMember.DATA : ListedMember.ARBITER,
+                name,
+                row.path("host").asText()));
+      }
+    }
+    if (members.isEmpty()) {
+      return stored;
+    }
+    members.add(added);
+    return members;
+  }
+
+  private JsonNode recorded() throws IOException {
+    String status = host.programs().run("regent", "status", "--json").text();
+    return PlainJson.mapper().readTree(status).path("members");
   }
 
   private Map<String, String> secrets(
@@ -101,8 +131,7 @@ public record AddMember(Host host) {
 
   /** Whether the cluster has this member. Adding it again would reset its priority. */
   private boolean isRecorded(ListedMember added, Ports ports) throws IOException {
-    String status = host.programs().run("regent", "status", "--json").text();
-    for (JsonNode row : PlainJson.mapper().readTree(status).path("members")) {
+    for (JsonNode row : recorded()) {
       if (row.path("member").asText().equals(added.name())
           && row.path("address").asText().equals(added.hostInAddress() + ":" + ports.protocol())
           && row.path("postgresPort").isNumber() == added.isData()

@@ -72,7 +72,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
       for (ListedMember member : members) {
         draft.packMember(member);
       }
-      draft.packPooler(ports);
+      draft.packPooler(draft.members(), ports);
       folder.takeFrom(draft);
     }
     printNextSteps(folder, members, founder);

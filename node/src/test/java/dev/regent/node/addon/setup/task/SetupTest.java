@@ -12,6 +12,7 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.Network.Response;
+import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -192,7 +193,18 @@ class SetupTest {
     assertThatThrownBy(() -> new AddMember(first.host()).run(third)).hasMessageContaining("fail");
     assertThat(bundle("pg-3")).doesNotExist();
     first.failing.clear();
+    first.outputs.put(
+        "regent status",
+        """
+        {"members": [{"member": "pg-2", "postgresPort": 5432, "host": "192.0.2.22"},
+          {"member": "arbiter", "host": "192.0.2.3"}]}""");
     new AddMember(first.host()).run(third);
+
+    assertThat(first.said.getLast())
+        .endsWith("{name = \"pg-3\", role = data, host = \"192.0.2.4\"}");
+    assertThat(unpacked("pooler").folder().resolve("pooler/members"))
+        .as("the addresses that the cluster has recorded")
+        .hasContent("192.0.2.22:5432:7626\n192.0.2.4:5432:7626\n");
 
     MemberFiles files = unpacked("pg-3");
     assertThat(files.settings().members())
@@ -210,6 +222,16 @@ class SetupTest {
     create(Ports.DEFAULT, "");
     assertThat(first.snapshot()).isEqualTo(before);
     assertThat(first.commands).filteredOn(line -> line.startsWith("regent add")).hasSize(1);
+  }
+
+  @Test
+  void theUnitShowsHomeDirectoriesOnlyToADatabaseThatIsThere() throws IOException {
+    String dropIn = "etc/systemd/system/regent.service.d/database.conf";
+    new Units(first.host()).allowDatabase(List.of(first.root.resolve("srv/pg")));
+    assertThat(first.read(dropIn)).doesNotContain("=no");
+
+    new Units(first.host()).allowDatabase(List.of(first.root.resolve("home/pg")));
+    assertThat(first.read(dropIn)).endsWith("/home/pg\nProtectHome=no\n");
   }
 
   @Test
