@@ -94,7 +94,9 @@ class JdbcPostgresIT {
       assertThat(told.timeline()).isEqualTo(2);
       assertThat(told.lsn()).isGreaterThanOrEqualTo(seen.confirmed());
       CompletableFuture<Void> commit =
-          CompletableFuture.runAsync(() -> unchecked(() -> one.app("insert into t values (2)")));
+          CompletableFuture.runAsync(
+              () -> unchecked(() -> one.app("insert into t values (2)")),
+              Thread::startVirtualThread);
       assertThatThrownBy(() -> commit.get(300, TimeUnit.MILLISECONDS))
           .isInstanceOf(TimeoutException.class);
       assertThat(one.ask("probe", one.postgres.probe())).isEqualTo(new Health.Well());
@@ -135,7 +137,9 @@ class JdbcPostgresIT {
       for (int round = 0; round < 10; round++) {
         one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(nobody), 1)));
         CompletableFuture<Void> commit =
-            CompletableFuture.runAsync(() -> unchecked(() -> one.app("insert into t values (1)")));
+            CompletableFuture.runAsync(
+                () -> unchecked(() -> one.app("insert into t values (1)")),
+                Thread::startVirtualThread);
         assertThatThrownBy(() -> commit.get(100, TimeUnit.MILLISECONDS))
             .as("round %d", round)
             .isInstanceOf(TimeoutException.class);

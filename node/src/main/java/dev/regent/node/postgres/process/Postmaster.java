@@ -267,7 +267,17 @@ public final class Postmaster {
     prepareSignals();
     // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
     Thread.ofPlatform().daemon().name("postgresql's log").start(() -> pump(started, log));
-    var unused = started.onExit().thenRun(() -> announce(started));
+    Thread.ofVirtual().name("postgresql's exit").start(() -> awaitExit(started));
+  }
+
+  /** {@link Process#onExit} would need a thread of the common pool, and all of them may be busy. */
+  private void awaitExit(Process started) {
+    try {
+      started.waitFor();
+      announce(started);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

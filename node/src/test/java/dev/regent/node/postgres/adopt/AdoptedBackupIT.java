@@ -155,7 +155,8 @@ class AdoptedBackupIT {
                 } catch (Exception e) {
                   throw new IllegalStateException(e);
                 }
-              });
+              },
+              Thread::startVirtualThread);
       assertThat(Polling.until(LIMIT, LOOK, () -> Files.exists(begun))).isTrue();
       three.ask("detach", three.postgres.detach());
       three.ask("promote", three.postgres.promote(new Epoch(2)));

@@ -123,7 +123,7 @@ class CopySpeedIT {
   private static double felt(TestMember primary, String what, Callable<?> copy) throws Exception {
     AtomicBoolean enough = new AtomicBoolean();
     CompletableFuture<List<Long>> client =
-        CompletableFuture.supplyAsync(() -> commits(primary, enough));
+        CompletableFuture.supplyAsync(() -> commits(primary, enough), Thread::startVirtualThread);
     long sent = sent();
     long start = System.nanoTime();
     copy.call();

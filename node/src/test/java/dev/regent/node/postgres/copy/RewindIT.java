@@ -223,7 +223,8 @@ class RewindIT {
                       "insert into t select 50000 + n, repeat('w', 9000) from"
                           + " generate_series(1, 500) n; delete from t where n > 50000");
                 }
-              });
+              },
+              Thread::startVirtualThread);
       one.ask("rewind", one.postgres.rewindTo(two.upstream()));
       one.ask("start", one.postgres.start());
       writer.join();
@@ -250,7 +251,8 @@ class RewindIT {
                   while (!enough.get()) {
                     write(two, unconfirmed);
                   }
-                });
+                },
+                Thread::startVirtualThread);
         one.ask("rewind", one.postgres.rewindTo(two.upstream()));
         enough.set(true);
         writer.join();

@@ -46,7 +46,8 @@ class SqlBaseBackupIT {
       one.app("create unlogged table u as select generate_series(1, 1000) as n");
       one.app("insert into t select -n, repeat('x', 1000) from generate_series(1, 200000) n");
       AtomicBoolean enough = new AtomicBoolean();
-      CompletableFuture<Long> writer = CompletableFuture.supplyAsync(() -> write(one, enough));
+      CompletableFuture<Long> writer =
+          CompletableFuture.supplyAsync(() -> write(one, enough), Thread::startVirtualThread);
       two.asStandbyOf(one);
       assertThat(writer).isNotDone();
       enough.set(true);

@@ -77,7 +77,8 @@ class StandbyCloneIT {
           } catch (SQLException e) {
             throw new IllegalStateException(e);
           }
-        });
+        },
+        Thread::startVirtualThread);
   }
 
   /**

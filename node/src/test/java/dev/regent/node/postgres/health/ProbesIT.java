@@ -84,6 +84,8 @@ class ProbesIT {
 
       long postmaster = Processes.postmaster(one.settings.dataDirectory());
       Processes.signal("STOP", postmaster);
+      // The signal takes effect only when the postmaster is next scheduled.
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> Processes.isStopped(postmaster))).isTrue();
       assertThat(operator.isTrue("select true")).as("old sessions work").isTrue();
       assertThat(one.ask("probe", one.postgres.probe())).isInstanceOf(Health.Stopped.class);
       Processes.signal("CONT", postmaster);

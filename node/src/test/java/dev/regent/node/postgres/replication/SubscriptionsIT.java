@@ -136,7 +136,8 @@ class SubscriptionsIT {
                 } catch (SQLException e) {
                   LOG.debug("it was ended", e);
                 }
-              });
+              },
+              Thread::startVirtualThread);
       pair.source.run("insert into public.t values (1)");
       await("the first row", () -> pair.has(1));
 

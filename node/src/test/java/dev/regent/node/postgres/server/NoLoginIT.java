@@ -104,7 +104,8 @@ class NoLoginIT {
       one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy(), ghost), 2)));
       CompletableFuture<Void> commit =
           CompletableFuture.runAsync(
-              () -> unchecked(() -> statement.execute("insert into t values (1)")));
+              () -> unchecked(() -> statement.execute("insert into t values (1)")),
+              Thread::startVirtualThread);
       await(() -> one.postgres.replication().toCompletableFuture().join().standbys().size() == 1);
       lock(one);
       assertThat(commit).isNotDone();
@@ -116,14 +117,16 @@ class NoLoginIT {
       two.ask("kill", two.postgres.kill());
       CompletableFuture<Void> another =
           CompletableFuture.runAsync(
-              () -> unchecked(() -> statement.execute("insert into t values (2)")));
+              () -> unchecked(() -> statement.execute("insert into t values (2)")),
+              Thread::startVirtualThread);
       one.ask("none", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
       another.get(1, TimeUnit.MINUTES);
 
       one.ask("first", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
       CompletableFuture<Void> last =
           CompletableFuture.runAsync(
-              () -> unchecked(() -> statement.execute("insert into t values (3)")));
+              () -> unchecked(() -> statement.execute("insert into t values (3)")),
+              Thread::startVirtualThread);
       await(() -> last.isDone() || waits(one));
       assertThat(last).as("waits for the first standby that joins").isNotDone();
       one.ask("none", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
@@ -157,11 +160,13 @@ class NoLoginIT {
         loading.execute("set synchronous_commit = off");
         loading.execute("insert into t select generate_series(1, 20000)");
         CompletableFuture<Void> checkpoint =
-            CompletableFuture.runAsync(() -> unchecked(one::checkpoint));
+            CompletableFuture.runAsync(
+                () -> unchecked(one::checkpoint), Thread::startVirtualThread);
         one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(ghost), 1)));
         CompletableFuture<Void> commit =
             CompletableFuture.runAsync(
-                () -> unchecked(() -> statement.execute("insert into t values (1)")));
+                () -> unchecked(() -> statement.execute("insert into t values (1)")),
+                Thread::startVirtualThread);
         await(() -> commit.isDone() || looks.isTrue(WAITS));
         assertThat(commit).as("round %d", round).isNotDone();
         one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
