@@ -53,6 +53,9 @@ public final class VirtualAddress {
   /** Also true after a failed attempt, which may have added the address anyway. */
   private boolean mayBeAssigned;
 
+  /** The network interface. It is kept, so that renewals and the removal do not depend on DNS. */
+  private String device = "";
+
   private @Nullable Process renewing;
   private String lastError = "";
 
@@ -75,7 +78,13 @@ public final class VirtualAddress {
    * before the address expires, because a restarted primary can resign. Does not block.
    */
   public void removeLeftover() {
-    thread.execute(() -> attempt(() -> run(removal())));
+    thread.execute(
+        () ->
+            attempt(
+                () -> {
+                  findDevice();
+                  run(removal());
+                }));
   }
 
   /** Sets the end of the lease for later calls of {@link #follow}, by {@link System#nanoTime}. */
@@ -99,12 +108,11 @@ public final class VirtualAddress {
     if (!isLeased()) {
       assigned = false;
       if (mayBeAssigned) {
-        mayBeAssigned = false;
         send(removal());
+        mayBeAssigned = false;
       }
       return;
     }
-    mayBeAssigned = true;
     if (!assigned) {
       assign();
     }
@@ -119,7 +127,10 @@ public final class VirtualAddress {
   }
 
   private void assign() throws IOException, InterruptedException {
-    String output = announce(renewal());
+    findDevice();
+    mayBeAssigned = true;
+    String output = run(renewal() + announcement());
+    endAnnouncement();
     if (NetworkInterface.getByInetAddress(InetAddress.getByName(address)) == null) {
       throw new IOException(output.lines().findFirst().orElse("the kernel did not keep it"));
     }
@@ -138,41 +149,39 @@ public final class VirtualAddress {
 
   private void announceAgain() throws IOException, InterruptedException {
     if (assigned && isLeased()) {
-      announce("");
+      send(announcement());
+      endAnnouncement();
     }
   }
 
   /**
-   * Runs the given commands, sends a gratuitous ARP request, and returns the error messages.
+   * Returns the commands that send a gratuitous ARP request.
    *
    * <p>The node may not open raw sockets, so it makes the kernel probe the virtual IP like a
    * neighbor that has the broadcast MAC address. The sender of such a probe is the interface's
    * first address whose network contains the target, whatever {@code arp_announce} is. An address
    * with link scope comes first, so the virtual IP is briefly added a second time with that scope.
    */
-  private String announce(String before) throws IOException, InterruptedException {
-    String device = network();
-    String output =
-        run(
-            before
-                + "addr replace %s/31 dev %s scope link noprefixroute valid_lft 1 preferred_lft 1\n"
-                    .formatted(address, device)
-                + "neigh replace %s dev %s lladdr ff:ff:ff:ff:ff:ff nud probe\n"
-                    .formatted(address, device));
-    Thread.sleep(SEND_TIME);
-    send("neigh del %1$s dev %2$s\naddr del %1$s/31 dev %2$s\n".formatted(address, device));
-    return output;
+  private String announcement() {
+    return "addr replace %s/31 dev %s scope link noprefixroute valid_lft 1 preferred_lft 1\n"
+            .formatted(address, device)
+        + "neigh replace %s dev %s lladdr ff:ff:ff:ff:ff:ff nud probe\n".formatted(address, device);
   }
 
-  private String renewal() throws IOException {
+  private void endAnnouncement() throws IOException, InterruptedException {
+    Thread.sleep(SEND_TIME);
+    send("neigh del %1$s dev %2$s\naddr del %1$s/31 dev %2$s\n".formatted(address, device));
+  }
+
+  private String renewal() {
     long left = leaseEnd - System.nanoTime() + LIFETIME_MARGIN.toNanos();
     long seconds = Math.max(1, Math.ceilDiv(left, TimeUnit.SECONDS.toNanos(1)));
     return "addr replace %1$s/32 dev %2$s valid_lft %3$d preferred_lft %3$d\n"
-        .formatted(address, network(), seconds);
+        .formatted(address, device, seconds);
   }
 
-  private String removal() throws IOException {
-    return "addr del %s/32 dev %s\n".formatted(address, network());
+  private String removal() {
+    return "addr del %s/32 dev %s\n".formatted(address, device);
   }
 
   private void attempt(Step step) {
@@ -192,12 +201,16 @@ public final class VirtualAddress {
     }
   }
 
-  private String network() throws IOException {
+  /** Looks the network interface up once, because a DNS lookup would delay a failover. */
+  private void findDevice() throws IOException {
+    if (!device.isEmpty() && NetworkInterface.getByName(device) != null) {
+      return;
+    }
     NetworkInterface found = NetworkInterface.getByInetAddress(InetAddress.getByName(own));
     if (found == null) {
       throw new IOException("no network interface of this machine has the address " + own);
     }
-    return found.getName();
+    device = found.getName();
   }
 
   /**
