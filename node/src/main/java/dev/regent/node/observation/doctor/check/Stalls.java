@@ -129,8 +129,7 @@ public record Stalls(
               String.join("; ", parts),
               "",
               ("check for snapshots, live migrations, network changes and load peaks at these"
-                      + " times, or set regent.timing.lease to at least %s on every member and run"
-                      + " regent reload")
+                      + " times, or run regent config set timing.lease %s")
                   .formatted(suggested))
           .withDetails(Map.of("lease", suggested));
     }
