@@ -79,6 +79,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   private final Function<MemberId, String> addresses;
   private final Consumer<Boolean> internalWriters;
   private final Runnable suspendWriters;
+  private final Runnable discardHeldRequests;
   private final ActorRef<Event> coordinator;
   private final TimerScheduler<Command> timers;
   private final Deque<Effect.ToFence> waiting = new ArrayDeque<>();
@@ -98,6 +99,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       Function<MemberId, String> addresses,
       Consumer<Boolean> internalWriters,
       Runnable suspendWriters,
+      Runnable discardHeldRequests,
       ActorRef<Event> coordinator,
       ActorContext<Command> context,
       TimerScheduler<Command> timers) {
@@ -106,6 +108,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     this.addresses = addresses;
     this.internalWriters = internalWriters;
     this.suspendWriters = suspendWriters;
+    this.discardHeldRequests = discardHeldRequests;
     this.coordinator = coordinator;
     this.timers = timers;
   }
@@ -117,12 +120,14 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
    *     may run. They are controlled separately, because no fence can block them. This callback
    *     must not block
    * @param suspendWriters suspends those writers ahead of a hold. It must not block
+   * @param discardHeldRequests is called when a hold ends with a reset. It must not block
    */
   public static Behavior<Command> create(
       Fence fence,
       Function<MemberId, String> addresses,
       Consumer<Boolean> internalWriters,
       Runnable suspendWriters,
+      Runnable discardHeldRequests,
       ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
@@ -137,6 +142,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
                           addresses,
                           internalWriters,
                           suspendWriters,
+                          discardHeldRequests,
                           coordinator,
                           context,
                           timers);
@@ -253,6 +259,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     leaseEnd = Optional.empty();
     timers.cancel(Timer.RENEWAL_OVERDUE);
     if (hasHold) {
+      discardHeldRequests.run();
       onHoldChanged(false);
     }
   }
@@ -344,7 +351,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       case RENEWAL_OVERDUE -> coordinator.tell(new Event.RenewalOverdue());
       case SUSPEND_WRITERS -> suspendWriters.run();
       case LEASE_EXPIRED -> changed(false);
-      case HOLD_EXPIRED -> coordinator.tell(new Event.HoldChanged(false));
+      case HOLD_EXPIRED -> {
+        discardHeldRequests.run();
+        coordinator.tell(new Event.HoldChanged(false));
+      }
       case RETRY_COMMAND -> busy = false;
       case RETRY_PEERS -> admitPeers();
       case VERIFY ->

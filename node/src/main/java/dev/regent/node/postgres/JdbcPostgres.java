@@ -241,6 +241,11 @@ public final class JdbcPostgres implements Postgres {
   }
 
   @Override
+  public void discardHeldRequests() {
+    server.discardHeldRequests();
+  }
+
+  @Override
   public CompletionStage<Void> checkpoint() {
     return server.checkpoint();
   }

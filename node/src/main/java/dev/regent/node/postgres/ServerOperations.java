@@ -126,6 +126,10 @@ final class ServerOperations {
     }
   }
 
+  void discardHeldRequests() {
+    components.internalWriters.discardHeldRequests();
+  }
+
   /**
    * Suspends the background workers of a primary. Does nothing during a shutdown, because the
    * shutdown would wait for suspended workers.
@@ -172,6 +176,7 @@ final class ServerOperations {
   }
 
   private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {
+    components.internalWriters.discardHeldRequests();
     runs.next();
     components.internalWriters.resume();
     return Calls.call(

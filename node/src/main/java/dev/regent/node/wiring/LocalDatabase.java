@@ -348,6 +348,7 @@ record LocalDatabase(
                 member -> currentMembers.member(member).orElseThrow().host(),
                 accessListener(address),
                 () -> postgres.admitInside(false),
+                postgres::discardHeldRequests,
                 events),
             "fencing");
     context.spawn(

@@ -36,6 +36,7 @@ class FencingTest {
   private final TestProbe<Event> events = stage.probe(Event.class);
   private final TestProbe<Long> holds = stage.probe(Long.class);
   private final AtomicInteger suspensions = new AtomicInteger();
+  private final AtomicInteger discards = new AtomicInteger();
   private final ActorRef<Fencing.Command> fencing =
       stage.spawn(
           Fencing.create(
@@ -43,6 +44,7 @@ class FencingTest {
               Object::toString,
               open -> {},
               suspensions::incrementAndGet,
+              discards::incrementAndGet,
               events.getRef()));
 
   private volatile CompletionStage<Boolean> verified = CompletableFuture.completedStage(true);
@@ -89,6 +91,7 @@ class FencingTest {
             new Event.ClientAccessChanged(false), new Event.HoldChanged(false));
     sync();
     assertThat(suspensions).hasValue(1);
+    assertThat(discards).hasValue(1);
   }
 
   @Test
@@ -102,6 +105,7 @@ class FencingTest {
     renew(LEASE);
     assertThat(events.receiveMessage()).isEqualTo(new Event.HoldChanged(false));
     assertThat(holds.receiveMessage() - System.nanoTime()).isNotPositive();
+    assertThat(discards).hasValue(0);
   }
 
   @Test
@@ -115,6 +119,7 @@ class FencingTest {
     assertThat(events.receiveSeveralMessages(2))
         .containsExactly(new Event.HoldChanged(false), new Event.ClientAccessChanged(false));
     holds.expectNoMessage(SILENCE);
+    assertThat(discards).hasValue(1);
   }
 
   @Test

@@ -263,6 +263,12 @@ public interface Postgres {
   void admitInside(boolean clients);
 
   /**
+   * Keeps suspended sessions from executing the requests that arrived while they were held. This
+   * method returns without waiting.
+   */
+  void discardHeldRequests();
+
+  /**
    * Performs a fast shutdown: sessions end, and a primary sends its remaining WAL to the standbys.
    * The server is killed after a deadline. When the result completes, all its processes have
    * exited.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ public final class InternalWriters {
   /** The processes that were sent SIGSTOP and no SIGCONT since. */
   private final Set<ProcessHandle> signalled = ConcurrentHashMap.newKeySet();
 
+  private final AtomicBoolean endsIdleSessions = new AtomicBoolean();
   private boolean watched;
   private volatile boolean suspended;
 
@@ -79,6 +81,18 @@ public final class InternalWriters {
     suspended = false;
   }
 
+  /**
+   * Makes the suspended sessions that are waiting for a request exit when they are resumed. They
+   * would otherwise execute a request that arrived while they were held, long after their client
+   * has given up. Other sessions are spared, because they may be waiting for a standby (S9). Does
+   * not block.
+   */
+  public synchronized void discardHeldRequests() {
+    if (suspended) {
+      endsIdleSessions.set(true);
+    }
+  }
+
   private void work() {
     try {
       while (suspended && !hasBegun()) {
@@ -116,10 +130,13 @@ public final class InternalWriters {
 
   private synchronized void end() {
     watched = false;
+    endsIdleSessions.set(false);
   }
 
   private synchronized boolean isOver() {
-    watched = suspended;
+    if (!suspended) {
+      end();
+    }
     return !watched;
   }
 
@@ -145,12 +162,21 @@ public final class InternalWriters {
    * discards that pending SIGSTOP.
    */
   private void resumeWriters(SignalShell signals) throws IOException, InterruptedException {
+    boolean endsIdle = endsIdleSessions.getAndSet(false);
     for (ProcessHandle child : List.copyOf(signalled)) {
+      if (endsIdle && isSuspendedWhileIdle(child)) {
+        child.destroy();
+      }
       if (child.isAlive()) {
         send(signals, "CONT", child);
       }
       signalled.remove(child);
     }
+  }
+
+  private boolean isSuspendedWhileIdle(ProcessHandle child) {
+    return isStopped.test(child.pid())
+        && Processes.title(child).filter(ProcessTitles::isIdleSession).isPresent();
   }
 
   private boolean mayWrite(ProcessHandle child, ProcessTitles.Kind kind) {

@@ -24,6 +24,8 @@ public final class ProcessTitles {
   private static final String REFERENCE = "background writer";
 
   private static final Pattern REMOTE = Pattern.compile(".* \\S+\\(\\d+\\)( .*)?");
+  private static final Pattern IDLE =
+      Pattern.compile(".* \\S+\\(\\d+\\) idle( in transaction( \\(aborted\\))?)? *");
   private static final Pattern LOCAL = Pattern.compile(".* \\[local]( .*)?");
   private static final Pattern MEMBER =
       Pattern.compile(
@@ -68,6 +70,11 @@ public final class ProcessTitles {
             .filter(title -> title.startsWith(START) && title.endsWith(": " + REFERENCE))
             .min(Comparator.comparingInt(String::length))
             .map(title -> title.substring(0, title.length() - REFERENCE.length()));
+  }
+
+  /** Whether this is the title of a session over TCP that is waiting for its client's request. */
+  static boolean isIdleSession(String title) {
+    return IDLE.matcher(title).matches();
   }
 
   public Kind kindOf(String title) {

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.NeedsPostgres;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
@@ -17,7 +23,7 @@ import org.postgresql.PGConnection;
 /** Which processes of a real server are suspended while clients are blocked (S10). */
 @NeedsPostgres
 class InternalWritersIT {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   @Test
@@ -40,6 +46,69 @@ class InternalWritersIT {
             .isTrue();
       }
     }
+  }
+
+  @Test
+  void aHeldRequestIsExecutedOnlyIfItsSessionContinues(@TempDir Path folder) throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table held (outcome text)");
+
+      CompletableFuture<Boolean> continued = hold(one, "continued");
+      one.postgres.admitInside(true);
+      assertThat(continued.join()).isTrue();
+
+      CompletableFuture<Boolean> reset = hold(one, "reset");
+      one.postgres.discardHeldRequests();
+      one.postgres.admitInside(true);
+      assertThat(reset.join()).isFalse();
+
+      CompletableFuture<Boolean> stopped = hold(one, "stopped");
+      one.ask("stop", one.postgres.stop());
+      assertThat(stopped.join()).isFalse();
+
+      one.ask("start", one.postgres.start());
+      try (Connection reader = one.reader("app", "app", "app:it's \\secret");
+          ResultSet rows =
+              reader.createStatement().executeQuery("select string_agg(outcome, ' ') from held")) {
+        assertThat(rows.next()).isTrue();
+        assertThat(rows.getString(1)).isEqualTo("continued");
+      }
+    }
+  }
+
+  /** Sends an insert to a suspended backend. The result tells whether the insert succeeded. */
+  private static CompletableFuture<Boolean> hold(TestMember member, String outcome)
+      throws Exception {
+    Connection client = member.app();
+    long backend = client.unwrap(PGConnection.class).getBackendPID();
+    ProcessHandle process = ProcessHandle.of(backend).orElseThrow();
+    await(() -> Processes.title(process).filter(ProcessTitles::isIdleSession).isPresent());
+    member.postgres.admitInside(false);
+    await(() -> Processes.isStopped(backend));
+    CompletableFuture<Boolean> inserted =
+        CompletableFuture.supplyAsync(() -> insert(client, outcome), Thread::startVirtualThread);
+    await(() -> hasUnreadRequest(member.settings.port()));
+    return inserted;
+  }
+
+  private static boolean insert(Connection client, String outcome) {
+    try (client) {
+      return client.createStatement().executeUpdate("insert into held values ('" + outcome + "')")
+          == 1;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  /** Whether an established socket on this local port has bytes in its receive queue. */
+  private static boolean hasUnreadRequest(int port) throws IOException {
+    String unread = " *\\d+: \\w+:%04X \\S+ 01 \\w+:(?!0{8}).*".formatted(port);
+    return Files.readAllLines(Path.of("/proc/net/tcp")).stream()
+        .anyMatch(socket -> socket.matches(unread));
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, condition::call)).isTrue();
   }
 
   private static List<Long> suspended(ProcessHandle postmaster) {
