@@ -55,8 +55,14 @@
         path: /etc/regent/application.conf
       register: regent_configuration
 
+    # After an interrupted join, regent setup fails and says how to recover.
+    - name: Look for an interrupted join
+      ansible.builtin.stat:
+        path: /etc/regent/joining
+      register: regent_joining
+
     - name: Join with the bundle
-      when: not regent_configuration.stat.exists
+      when: regent_joining.stat.exists or not regent_configuration.stat.exists
       block:
         - name: Read the bundle
           delegate_to: "{{ groups.regent_data[0] }}"

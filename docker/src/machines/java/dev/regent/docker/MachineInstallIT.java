@@ -54,6 +54,24 @@ final class MachineInstallIT {
         .hasSize(3)
         .allMatch(line -> line.contains("changed=0 "));
     SECOND.type("test -z \"$(find /root -name '*.bundle')\"");
+    theDatabaseThatRegentCreatedOutlivesIt(debian);
+  }
+
+  private void theDatabaseThatRegentCreatedOutlivesIt(Debian debian) {
+    Machine primary = cluster.primary();
+    sql(primary, "create table kept as select 1");
+    (primary.equals(FIRST) ? SECOND : FIRST).type("apt-get remove regent");
+    String section = "Keep a database that Debian's unit does not run";
+    assertThat(primary.type("apt-get purge regent")).contains(section);
+
+    primary.type(
+        TypedPage.read(Path.of("../docs/administration/uninstall.md"))
+            .lines(section)
+            .replace("17", debian.postgres));
+
+    assertThat(sql(primary, "insert into kept values (2); select count(*) from kept"))
+        .isEqualTo("2");
+    assertThat(sql(primary, "select count(*) from pg_replication_slots")).isEqualTo("0");
   }
 
   /**
@@ -117,6 +135,8 @@ final class MachineInstallIT {
     assertThat(SECOND.type("regent setup --join pg-2.bundle")).contains("Nothing was changed.");
     assertThat(FIRST.type("regent setup --add arbiter-2=10.0.7.5 --role arbiter"))
         .contains("arbiter-2.bundle");
+    assertThat(SECOND.type("apt-get install --allow-downgrades ./released.deb; pg_lsclusters"))
+        .contains("/var/lib/postgresql/17/main");
     SECOND.type("apt-get remove regent");
     FIRST.type("apt-get remove regent");
     assertThat(sql(FIRST, "select count(*) from kept")).isEqualTo("1000");

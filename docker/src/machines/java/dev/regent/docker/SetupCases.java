@@ -4,6 +4,7 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.THIRD;
+import static dev.regent.docker.MachineCluster.WEB;
 import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +29,7 @@ abstract class SetupCases {
   private static final String KEPT = "select count(*) from kept";
   private static final String SETTINGS =
       "select current_setting('work_mem'), current_setting('statement_timeout'),"
-          + " current_setting('random_page_cost')";
+          + " current_setting('random_page_cost'), current_setting('max_slot_wal_keep_size')";
 
   /** Connects as a client that verifies the server's own certificate. */
   private static final String VERIFYING_CLIENT =
@@ -63,6 +64,8 @@ abstract class SetupCases {
             mkdir conf.d/old tuning.d
             printf 'work_mem = 8MB\\n# This file has no final line break.' >conf.d/10-base.conf
             echo 'work_mem = 64MB' >>postgresql.conf
+            echo 'max_slot_wal_keep_size = 3GB' >>postgresql.conf
+            echo "log_destination = 'stderr, csvlog'" >>postgresql.conf
             echo 'statement_timeout = 1s' >conf.d/old/timeout.conf
             echo 'random_page_cost = 1.1' >tuning.d/ssd.conf
             echo "include_dir = 'tuning.d'" >>postgresql.conf
@@ -88,6 +91,9 @@ abstract class SetupCases {
   @Test
   @Order(1)
   void setupStopsBeforeItReplacesAPasswordThatClientsUse() {
+    assertThat(FIRST.tryToType("regent status").errors())
+        .contains("run regent setup")
+        .doesNotContain("Exception", "compose");
     assertThat(FIRST.tryToType(CREATE).errors()).contains("the role app would get a new password");
     FIRST.type("test ! -e regent; mkdir -pm 700 regent/secrets; echo first >regent/secrets/app");
 
@@ -122,13 +128,13 @@ abstract class SetupCases {
   @Test
   @Order(4)
   void theAdoptionKeepsSettingsPasswordAndCertificate() {
-    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1");
+    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
 
     assertThat(FIRST.type(JOIN)).contains("pg-1 is running").doesNotContain("nothing was", "would");
 
     cluster.awaitRedundant(FIRST, SECOND);
     for (Machine each : List.of(FIRST, SECOND)) {
-      assertThat(sql(each, SETTINGS)).isEqualTo("64MB|0|1.1");
+      assertThat(sql(each, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
       cluster.await.until(
           "a client that verifies the certificate connects to " + each.name(),
           MachineCluster.TIMEOUT,
@@ -172,6 +178,57 @@ abstract class SetupCases {
 
     assertThat(FIRST.tryToType(versioned("pg_dropcluster 17 main")).errors())
         .contains("This cluster is still running");
+  }
+
+  @Test
+  @Order(5)
+  void theDoctorNoticesThatDebiansConfigurationWasRewritten() {
+    assertThat(
+            FIRST.type(
+                "pg_conftool /etc/postgresql-common/createcluster.conf show -bs create_main_cluster"))
+        .isEqualTo("off\n");
+    FIRST.type(versioned("sed -i '/Added by regent/d' /etc/postgresql/17/main/postgresql.conf"));
+    cluster.await.until("the doctor warns", MachineCluster.TIMEOUT, this::isUnprotected);
+
+    FIRST.type("regent setup --protect-data");
+
+    assertThat(FIRST.type("pg_lsclusters")).contains("managed-by-regent");
+    cluster.await.until("the warning ends", MachineCluster.TIMEOUT, () -> !isUnprotected());
+  }
+
+  private boolean isUnprotected() {
+    return FIRST.tryToType("regent doctor").output().contains("[DATA_DIRECTORY_UNPROTECTED]");
+  }
+
+  @Test
+  @Order(5)
+  void errorsAndFailedLoginsAreInTheLogThatDebiansToolsName() {
+    Machine primary = cluster.primary();
+    primary.tryToType("cd / && runuser -u postgres -- psql -c 'table no_needle'");
+    primary.tryToType("PGPASSWORD=wrong psql -h 127.0.0.1 -U app postgres");
+
+    cluster.await.until(
+        "the log has both lines",
+        MachineCluster.TIMEOUT,
+        () -> {
+          String log = primary.type("cat $(pg_lsclusters -h | awk '{print $7}' | tr -d ,)");
+          return log.contains("no_needle") && log.contains("password authentication failed");
+        });
+  }
+
+  /** Debian 12 has older versions of PgBouncer and systemd. */
+  @Test
+  @Order(5)
+  void thePoolerCanBeJoinedTwiceAndSurvivesAnUpdateOfThePackage() throws IOException {
+    MachineCluster.boot(debian.plain(), WEB);
+    cluster.type("applications/pgbouncer.md", "Install on an application server");
+    assertThat(WEB.type("regent setup --join pooler.bundle")).contains(UNCHANGED);
+
+    WEB.type("dpkg --install regent.deb; systemctl is-enabled regent-pooler");
+
+    assertThat(WEB.type("dpkg-query --show --showformat='${Status}' regent"))
+        .endsWith(" installed");
+    WEB.type("apt-get remove regent");
   }
 
   @Test
@@ -250,7 +307,7 @@ abstract class SetupCases {
 
     assertThat(said).contains("Dropped the members' replication slots", "regent_pg_2");
     assertThat(sql(FIRST, "select count(*) from pg_replication_slots")).isEqualTo("0");
-    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1");
+    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
     assertThat(FIRST.type("pg_lsclusters"))
         .contains(" online ", versioned("/var/lib/postgresql/17/main"));
     said.lines()

@@ -99,7 +99,8 @@ final class Offered {
     command.options().stream()
         // Every command has these options.
         .filter(option -> !option.usageHelp() && !option.versionHelp())
-        .filter(option -> !option.longestName().equals("--protect-data")) // It is for the package.
+        .filter(
+            option -> !option.longestName().equals("--unprotect-data")) // It is for the package.
         .forEach(option -> add(name, option.names()));
     command
         .positionalParameters()

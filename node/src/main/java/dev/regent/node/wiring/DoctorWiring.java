@@ -16,6 +16,7 @@ import dev.regent.node.observation.doctor.check.CollationVersions;
 import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.doctor.check.Confirmations;
 import dev.regent.node.observation.doctor.check.DataDirectoryPlacement;
+import dev.regent.node.observation.doctor.check.DebianClusters;
 import dev.regent.node.observation.doctor.check.DefaultMemory;
 import dev.regent.node.observation.doctor.check.DiskSpeed;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
@@ -156,6 +157,8 @@ record DoctorWiring(
         side -> {
           Postgres postgres = side.postgres();
           checks.add(new DataDirectoryPlacement(new Placement(directory())));
+          checks.add(
+              new DebianClusters(Path.of("/etc/postgresql"), settings.postgres().dataDirectory()));
           checks.add(
               new SourceAddress(
                   side::untranslatedAddress, members::otherData, OwnAddress::towards));

@@ -138,9 +138,16 @@ final class SetupCommand implements Callable<Integer> {
   @Option(names = CopyPasswords.RECEIVE, hidden = true)
   private boolean receivePasswords;
 
-  /** The package passes this option when it is updated. */
-  @Option(names = "--protect-data", hidden = true)
+  @Option(
+      names = "--protect-data",
+      description =
+          "Hide this member's data directory from Debian's cluster tools again, after another"
+              + " program has changed /etc/postgresql.")
   private boolean protectData;
+
+  /** The package passes this option when it is replaced with a version before 0.4.0. */
+  @Option(names = "--unprotect-data", hidden = true)
+  private boolean unprotectData;
 
   @Override
   public Integer call() {
@@ -168,6 +175,8 @@ final class SetupCommand implements Callable<Integer> {
       new Undo(host).run(chosen);
     } else if (protectData) {
       new Undo(host).protectData();
+    } else if (unprotectData) {
+      new Undo(host).unprotectData();
     } else if (passwords) {
       new CopyPasswords(host).send();
     } else if (receivePasswords) {

@@ -26,6 +26,7 @@ public final class FormerSettings {
           "max_locks_per_transaction", 0,
           "max_prepared_transactions", 0,
           "max_replication_slots", 10,
+          "max_slot_wal_keep_size", 2048,
           "max_wal_senders", 10,
           "max_worker_processes", 0,
           "wal_keep_size", 256);

@@ -16,6 +16,7 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -79,6 +80,16 @@ public record ClusterFolder(Host host, Path path) {
 
   /** Packs a member's configuration and credentials. The first call also creates the CA. */
   public void packMember(ListedMember member) throws IOException {
+    packMember(member, Optional.empty());
+  }
+
+  /**
+   * Packs a member's configuration and credentials.
+   *
+   * @param earlier a bundle of the same member, whose certificate is kept if it is from this CA. A
+   *     machine that has joined with that bundle recognizes the new one by the certificate
+   */
+  public void packMember(ListedMember member, Optional<Path> earlier) throws IOException {
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       Path content = temporary.path();
       // An invalid configuration is reported here, and not when the node starts.
@@ -90,6 +101,9 @@ public record ClusterFolder(Host host, Path path) {
               new MemberId(member.name()),
               member.host() + ",localhost",
               now);
+      if (earlier.isPresent()) {
+        keepCredentials(earlier.get(), content.resolve(MemberFiles.TLS));
+      }
       // The setup script of 0.3.0 reads this file.
       Files.copy(path.resolve(MEMBERS), content.resolve(MEMBERS));
       if (member.isData()) {
@@ -99,6 +113,22 @@ public record ClusterFolder(Host host, Path path) {
     } catch (GeneralSecurityException e) {
       throw new IOException(e);
     }
+  }
+
+  private void keepCredentials(Path bundle, Path target) throws IOException {
+    try (TemporaryFolder content = TemporaryFolder.create()) {
+      unpack(host, bundle, content.path());
+      Path credentials = content.path().resolve(MemberFiles.TLS);
+      if (isTrustedBy(credentials)) {
+        host.copy(credentials, target);
+      }
+    }
+  }
+
+  /** Whether a member with this TLS directory accepts the certificates of this CA. */
+  public boolean isTrustedBy(Path credentials) throws IOException {
+    return Files.readString(credentials.resolve(Credentials.AUTHORITY))
+        .contains(Files.readString(path.resolve(Credentials.AUTHORITY)).strip());
   }
 
   private MemberFiles describe(ListedMember member, Path content) throws IOException {

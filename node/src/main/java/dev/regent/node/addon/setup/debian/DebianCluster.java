@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * @param data its data directory according to Debian's configuration
  */
 public record DebianCluster(String version, String name, int port, Path data) {
+  /** The start of the name of the directory that replaces the data directory of a taken cluster. */
+  static final String PLACEHOLDER = "managed-by-regent-";
+
   /** Matches the version, the name and the port. A cluster without a port is not listed. */
   private static final Pattern FIRST_COLUMNS = Pattern.compile("(\\S+) +(\\S+) +(\\d+) ");
 
@@ -63,7 +66,7 @@ public record DebianCluster(String version, String name, int port, Path data) {
    * missing, because setup would otherwise replace a database that it cannot see with an empty one.
    */
   public boolean hasData() throws IOException {
-    if (!Files.isDirectory(data.resolve("base")) && !TakenCluster.isPlaceholder(data)) {
+    if (!Files.isDirectory(data.resolve("base")) && !isPlaceholder()) {
       throw new SetupException(
           "the data directory of PostgreSQL's cluster %s is missing or empty (%s): mount its disk,"
               + " or run pg_dropcluster %s %s if you no longer need that cluster",
@@ -75,6 +78,15 @@ public record DebianCluster(String version, String name, int port, Path data) {
       }
     }
     return false;
+  }
+
+  boolean isPlaceholder() {
+    return String.valueOf(data.getFileName()).startsWith(PLACEHOLDER);
+  }
+
+  /** Whether this is the cluster's data directory, possibly through a symbolic link. */
+  boolean uses(Path directory) throws IOException {
+    return Files.exists(data) && Files.exists(directory) && Files.isSameFile(data, directory);
   }
 
   /** Reads only file names, because a running server may delete a file at any time. */

@@ -23,9 +23,9 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
       Pattern.compile("(?m)^(max_\\w+|wal_level) setting: +(\\w+)$");
 
   public void run() throws IOException {
+    taken.unprotect();
     Optional<DebianCluster> found = Optional.empty();
     if (taken.exists()) {
-      taken.unprotect();
       found =
           DebianCluster.all(host).stream()
               .filter(it -> it.version().equals(taken.version()) && it.name().equals(taken.name()))
@@ -37,6 +37,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
           "Debian's cluster %s/%s no longer exists, so PostgreSQL stays stopped. The data"
               + " directory is kept.",
           taken.version(), taken.name());
+      prepareUnserved();
       return;
     }
     DebianCluster cluster = found.get();
@@ -51,12 +52,19 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
           "%s was upgraded, so the unit %s cannot run it and stays disabled. The data directory is"
               + " kept.",
           data, taken.unit());
+      prepareUnserved();
       return;
     }
     if (isAdopted(data)) {
       // This differs from the member's directory if the member's configuration was unreadable.
       new MemberSlots(host, data).drop();
-      makeStandby(cluster, data);
+      makeStandby(cluster.version(), data);
+      host.say(
+          "%s is read-only, because another member may have accepted writes. Only if you are sure"
+              + " that none has, run pg_ctlcluster %s %s promote",
+          cluster.title(), cluster.version(), cluster.name());
+    } else if (!cluster.uses(memberData)) {
+      prepareUnserved();
     }
     if (moved) {
       taken.moveTo(data);
@@ -84,14 +92,14 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
    * as the primary's, and a server with logical slots does not start with a lower {@code
    * wal_level}.
    */
-  private void makeStandby(DebianCluster cluster, Path data) throws IOException {
+  private void makeStandby(String version, Path data) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     postgres.write(data.resolve("standby.signal"), "");
     // Regent has created this directory to block ALTER SYSTEM.
     postgres.run("rm", "-rf", data.resolve(FormerConfiguration.AUTO + ".tmp")).orFail();
     // The programs may have been uninstalled already, which must not prevent removing Regent.
-    String control =
-        postgres.run("env", "LC_ALL=C", cluster.program(host, "pg_controldata"), data).text();
+    Path program = host.path("/usr/lib/postgresql/%s/bin/pg_controldata".formatted(version));
+    String control = postgres.run("env", "LC_ALL=C", program, data).text();
     String limits =
         LIMIT
             .matcher(control)
@@ -101,10 +109,19 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
     Path original = data.resolve(FormerConfiguration.FOLDER).resolve(FormerConfiguration.AUTO);
     postgres.write(
         data.resolve(FormerConfiguration.AUTO), postgres.read(original).orElse("") + "\n" + limits);
-    host.say(
-        "%s is read-only, because another member may have accepted writes. Only if you are sure"
-            + " that none has, run pg_ctlcluster %s %s promote",
-        cluster.title(), cluster.version(), cluster.name());
+  }
+
+  /** Prepares a database that Debian's unit will not run, in case the operator wants to keep it. */
+  private void prepareUnserved() throws IOException {
+    Optional<String> version = new PostgresUser(host).read(memberData.resolve("PG_VERSION"));
+    if (version.isPresent() && Files.exists(memberData.resolve("regent.conf"))) {
+      makeStandby(version.get().strip(), memberData);
+      host.say(
+          "Debian's unit does not run the member's database in %s. To keep using that database,"
+              + " follow \"Keep a database that Debian's unit does not run\" in"
+              + " docs/administration/uninstall.md.",
+          memberData);
+    }
   }
 
   private void start() throws IOException {

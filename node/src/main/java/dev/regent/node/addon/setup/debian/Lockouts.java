@@ -30,8 +30,15 @@ public record Lockouts(Host host, DebianCluster cluster) {
 
   private static final String ROLES =
       """
-      select rolname, coalesce(rolpassword, '') as verifier from pg_authid
-      where rolcanlogin order by rolname""";
+      select rolname, rolcanlogin, coalesce(rolpassword, '') as verifier from pg_authid
+      where rolcanlogin or rolname in ('app', 'regent', 'replicator', 'rewind')
+      order by rolname""";
+
+  /** Regent keeps a finite limit above its default of 2 GB, but never runs without a limit. */
+  private static final String UNLIMITED_SLOTS =
+      """
+      select slot_name from pg_replication_slots
+      where not temporary and current_setting('max_slot_wal_keep_size') = '-1' order by 1""";
 
   /** Selects the rules that Regent's own rules override, except for those that Debian writes. */
   private static final String RULES =
@@ -111,12 +118,24 @@ public record Lockouts(Host host, DebianCluster cluster) {
     for (JsonNode role : query(ROLES)) {
       String name = role.path("rolname").asText();
       String verifier = role.path("verifier").asText();
+      if (!role.path("rolcanlogin").asBoolean()) {
+        found.add(
+            "the role %s cannot log in, but Regent would give it LOGIN and a password: rename it"
+                .formatted(name));
+        continue;
+      }
       ofRole(name, verifier, secrets).ifPresent(found::add);
       if (verifier.isEmpty() && !name.equals("postgres") && users.contains(name)) {
         found.add(
             "the role %s has no password, and the system user of that name can log in by %s"
                 .formatted(name, Access.SOCKET.consequence));
       }
+    }
+    for (JsonNode slot : query(UNLIMITED_SLOTS)) {
+      found.add(
+          ("the replication slot %s would be lost if its consumer is more than 2 GB behind: set"
+                  + " max_slot_wal_keep_size to a size that the disk can hold, and reload")
+              .formatted(slot.path("slot_name").asText()));
     }
     for (String sql : List.of(RULES, SESSIONS)) {
       for (JsonNode row : query(sql)) {

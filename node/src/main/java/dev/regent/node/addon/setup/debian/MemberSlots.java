@@ -22,7 +22,16 @@ public record MemberSlots(Host host, Path data) {
   /** Drops the slots and returns their names. Does nothing while a server uses the directory. */
   public List<String> drop() throws IOException {
     Path folder = data.resolve("pg_replslot");
-    if (!Files.isDirectory(folder) || isServerRunning()) {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    if (isServerRunning()) {
+      if (Files.exists(data.resolve("regent.conf"))) {
+        host.say(
+            "PostgreSQL is still running in %s, so the members' replication slots remain: drop the"
+                + " physical slots whose names begin with regent_, or they will fill the disk.",
+            data);
+      }
       return List.of();
     }
     PostgresUser postgres = new PostgresUser(host);
@@ -50,12 +59,15 @@ public record MemberSlots(Host host, Path data) {
     return dropped;
   }
 
+  /** After a power loss, the process ID in the lock file may belong to another program. */
   private boolean isServerRunning() throws IOException {
-    return new PostgresUser(host)
-        .read(data.resolve("postmaster.pid"))
-        .flatMap(text -> text.lines().findFirst())
-        .filter(line -> line.matches("-?\\d{1,9}"))
-        .flatMap(line -> ProcessHandle.of(Math.abs(Integer.parseInt(line))))
-        .isPresent();
+    PostgresUser postgres = new PostgresUser(host);
+    String pid =
+        postgres.read(data.resolve("postmaster.pid")).orElse("").lines().findFirst().orElse("");
+    return pid.matches("-?\\d{1,9}")
+        && postgres
+            .read(Path.of("/proc", pid.replace("-", ""), "comm"))
+            .filter(program -> program.matches("(postgres|postmaster)\n"))
+            .isPresent();
   }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
 public record TakenCluster(Host host, String version, String name) {
   private static final String RECORD = "taken";
   private static final String MARK = "# Added by regent setup";
-  private static final String PLACEHOLDER = "managed-by-regent-";
+  private static final String CREATION = "/etc/postgresql-common/createcluster.d";
   private static final String MEMBER_LOG = "/var/log/postgresql/postgresql-regent.log";
 
   /** Returns the cluster that an earlier setup has taken over. */
@@ -55,6 +55,27 @@ public record TakenCluster(Host host, String version, String name) {
         taken.unit());
   }
 
+  /**
+   * Protects the member's data again. An earlier version did not protect it, and other programs may
+   * have rewritten Debian's configuration since.
+   */
+  public static void protectAgain(Host host, Path memberData, int port) throws IOException {
+    Optional<TakenCluster> recorded = find(host);
+    for (DebianCluster cluster : DebianCluster.all(host)) {
+      TakenCluster taken = new TakenCluster(host, cluster.version(), cluster.name());
+      boolean isRecorded = recorded.filter(taken::equals).isPresent();
+      if (cluster.uses(memberData)
+          || (isRecorded && (cluster.isPlaceholder() || cluster.port() == port))) {
+        taken.replaceStartMode("auto", "disabled");
+        taken.protect(memberData);
+        host.say("Debian's cluster %s is disabled and has no access to the data.", cluster.title());
+      } else if (isRecorded) {
+        // The operator has dropped that cluster, and created an unrelated one with its name.
+        taken.forget();
+      }
+    }
+  }
+
   String unit() {
     return "postgresql@%s-%s".formatted(version, name);
   }
@@ -66,13 +87,14 @@ public record TakenCluster(Host host, String version, String name) {
   /** Removes the record that the cluster was taken over. */
   void forget() throws IOException {
     Durable.delete(host.configuration(RECORD));
+    Files.deleteIfExists(creationSettings());
   }
 
   /**
    * Hides the data from Debian's tools, and lets them report the state of the member's server. This
    * method is idempotent.
    */
-  public void protect(Path memberData) throws IOException {
+  void protect(Path memberData) throws IOException {
     if (!exists()) {
       return;
     }
@@ -85,6 +107,7 @@ public record TakenCluster(Host host, String version, String name) {
     if (!Files.exists(file("log"), LinkOption.NOFOLLOW_LINKS)) {
       postgres.run("ln", "-s", host.path(MEMBER_LOG), file("log")).orFail();
     }
+    preventCreation();
     // Without a PID file, Debian's tools probe the socket to see whether the server is running.
     write(
         original()
@@ -94,8 +117,28 @@ public record TakenCluster(Host host, String version, String name) {
                 .formatted(host.path("/var/run/postgresql"), MARK));
   }
 
+  /**
+   * Reinstalling PostgreSQL's package after a purge would register an adopted data directory as a
+   * new cluster, and move the configuration files out of it.
+   */
+  private void preventCreation() throws IOException {
+    if (Files.isDirectory(host.path("/etc/postgresql-common"))) {
+      String script = "umask 022 && mkdir -p \"${0%/*}\" && echo \"$1\" >\"$0\"";
+      String line = "create_main_cluster = false " + MARK;
+      host.programs().run("sh", "-c", script, creationSettings().toString(), line).orFail();
+    }
+  }
+
+  private Path creationSettings() {
+    return host.path(CREATION).resolve("regent.conf");
+  }
+
   /** Reverts {@link #protect}. */
-  void unprotect() throws IOException {
+  public void unprotect() throws IOException {
+    Files.deleteIfExists(creationSettings());
+    if (!exists()) {
+      return;
+    }
     PostgresUser postgres = new PostgresUser(host);
     write(withoutMarks());
     removeLink("pgdata", placeholder());
@@ -150,10 +193,7 @@ public record TakenCluster(Host host, String version, String name) {
 
   /** The name appears in the output of {@code pg_lsclusters}, so it explains itself. */
   private Path placeholder() {
-    return host.path("/var/lib/postgresql/%s%s-%s".formatted(PLACEHOLDER, version, name));
-  }
-
-  static boolean isPlaceholder(Path data) {
-    return String.valueOf(data.getFileName()).startsWith(PLACEHOLDER);
+    return host.path(
+        "/var/lib/postgresql/%s%s-%s".formatted(DebianCluster.PLACEHOLDER, version, name));
   }
 }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -41,6 +42,12 @@ public record AddMember(Host host) {
       throw new SetupException("this machine is not a member: run this command on a data member");
     }
     NodeSettings settings = own.settings();
+    if (settings.tls().enabled() && !folder.isTrustedBy(host.path(settings.tls().folder()))) {
+      throw new SetupException(
+          "%s has the CA of another cluster, whose certificates the members would reject: replace"
+              + " it with the directory from the machine where this cluster was created",
+          folder.path());
+    }
     Ports ports = Ports.of(settings.me());
     String configuration =
         ClusterConfiguration.withMember(
@@ -62,7 +69,9 @@ public record AddMember(Host host) {
       ClusterFolder draft = new ClusterFolder(host, temporary.path());
       draft.copyAuthorityFrom(folder);
       draft.store(members, configuration, secrets);
-      draft.packMember(added);
+      draft.packMember(
+          added,
+          Optional.of(folder.bundle(added.name())).filter(it -> isRecorded && Files.exists(it)));
       draft.packPooler(current(members, added), ports);
       if (!isRecorded) {
         record(added, ports);

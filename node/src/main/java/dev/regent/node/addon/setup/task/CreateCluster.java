@@ -20,6 +20,7 @@ import dev.regent.node.settings.ServerCertificate;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.KnownVersions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,10 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
     ClusterFolder folder = ClusterFolder.of(host);
     if (folder.isComplete() && isSameRequest(folder, requested)) {
       host.say("This cluster has already been created in %s. %s", folder.path(), Host.UNCHANGED);
+      return;
+    }
+    if (!folder.hasAuthority() && isMemberOf(requested)) {
+      host.say("This machine is already a member of this cluster. %s", Host.UNCHANGED);
       return;
     }
     if (folder.isComplete() || folder.hasAuthority()) {
@@ -84,7 +89,22 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
     if (requested.isEmpty() || !folder.members().containsAll(requested)) {
       return false;
     }
-    Config stored = folder.configuration(requested.getFirst());
+    return hasSameOptions(folder.configuration(requested.getFirst()));
+  }
+
+  /** The operator may have deleted the cluster's directory after making a copy of it. */
+  private boolean isMemberOf(List<ListedMember> requested) {
+    MemberFiles own = new MemberFiles(host.path(Host.CONFIGURATION));
+    if (requested.isEmpty() || !Files.exists(own.configurationFile())) {
+      return false;
+    }
+    List<String> known =
+        own.settings().members().stream().map(each -> each.name() + "=" + each.host()).toList();
+    return requested.stream().allMatch(each -> known.contains(each.name() + "=" + each.host()))
+        && hasSameOptions(own.configuration());
+  }
+
+  private boolean hasSameOptions(Config stored) {
     NodeSettings settings = SettingsReader.readLeniently(() -> stored).settings();
     return settings.cluster().equals(cluster)
         && Ports.of(settings.me()).equals(ports)

@@ -74,7 +74,7 @@ public record Undo(Host host) {
       Durable.rename(file, host.configuration(FORMER));
     }
     NodeSettings settings = settings(FORMER);
-    removeFence(Files.exists(host.configuration(FORMER)) ? portOf(settings) : ports.postgres());
+    removeFence(Files.exists(host.configuration(FORMER)) ? portOf(FORMER) : ports.postgres());
     units.removeDropIns();
     if (!host.isContainer()) {
       releaseData(dataOf(settings));
@@ -98,23 +98,34 @@ public record Undo(Host host) {
     }
   }
 
-  /** Applies the protection from Debian's tools to a member that an earlier version has set up. */
+  /** Hides the data of this machine's member from Debian's tools. */
   public void protectData() throws IOException {
+    if (!Files.exists(host.configuration(ClusterConfiguration.FILE))) {
+      host.say("This machine is not a member. %s", Host.UNCHANGED);
+      return;
+    }
+    TakenCluster.protectAgain(
+        host, dataOf(settings(ClusterConfiguration.FILE)), portOf(ClusterConfiguration.FILE));
+  }
+
+  /** Reverts {@link #protectData} for a version before 0.4.0, which does not expect it. */
+  public void unprotectData() throws IOException {
     Optional<TakenCluster> taken = TakenCluster.find(host);
     if (taken.isPresent()) {
-      taken.get().protect(dataOf(settings(ClusterConfiguration.FILE)));
+      taken.get().unprotect();
     }
   }
 
   /** An invalid configuration yields the default port, which may belong to another cluster. */
-  private int portOf(NodeSettings settings) throws IOException {
+  private int portOf(String name) throws IOException {
+    SettingsReader.Lenient read = read(name);
     List<Integer> written =
-        PORT.matcher(Files.readString(host.configuration(FORMER), StandardCharsets.ISO_8859_1))
+        PORT.matcher(Files.readString(host.configuration(name), StandardCharsets.ISO_8859_1))
             .results()
             .map(it -> Integer.valueOf(it.group(1)))
             .toList();
-    int port = settings.postgres().port();
-    return written.isEmpty() || written.contains(port) || read(FORMER).mistake().isEmpty()
+    int port = read.settings().postgres().port();
+    return written.isEmpty() || written.contains(port) || read.mistake().isEmpty()
         ? port
         : written.getFirst();
   }

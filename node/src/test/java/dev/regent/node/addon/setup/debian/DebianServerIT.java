@@ -51,11 +51,15 @@ class DebianServerIT {
       sql("select pg_create_physical_replication_slot('regent_pg_2', true)");
       sql("select pg_create_physical_replication_slot('barman', true)");
       sql("select pg_create_logical_replication_slot('regent_feed', 'pgoutput')");
+      assertThat(new Lockouts(machine.host(), cluster).find(Map.of(), Optional.empty()))
+          .anyMatch(lockout -> lockout.startsWith("the replication slot barman would be lost"));
       assertThat(new MemberSlots(machine.host(), cluster.data()).drop()).isEmpty();
     } finally {
       run("pg_ctl", "stop", "-t", 300, "-D", cluster.data());
       Files.delete(root.resolve("usr/lib/postgresql/17/bin")); // JUnit would warn about the link.
     }
+    // After a power loss, another program may have the process ID in the lock file.
+    machine.write("data/postmaster.pid", ProcessHandle.current().pid() + "\n");
     assertThat(new MemberSlots(machine.host(), cluster.data()).drop())
         .containsExactly("regent_pg_2");
     assertThat(cluster.data().resolve("pg_replslot").toFile().list())
@@ -122,7 +126,7 @@ class DebianServerIT {
     assertThat(lockouts.find(Map.of("app", "one\n", "superuser", "two"), Optional.empty()))
         .isEmpty();
 
-    sql("create role www login; create role replicator login");
+    sql("create role www login; create role replicator login; create role rewind");
     machine.write(
         "etc/pg_hba.conf",
         HOSTS
@@ -138,6 +142,7 @@ class DebianServerIT {
             "the role app would get a new password",
             "the role postgres would get a new password",
             "the role replicator is reserved for members",
+            "the role rewind cannot log in",
             "the role www has no password",
             "line 3 of pg_hba.conf admits the Unix-domain socket",
             "line 4 of pg_hba.conf admits TCP as postgres",

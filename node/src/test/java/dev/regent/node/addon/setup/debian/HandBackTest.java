@@ -106,6 +106,29 @@ class HandBackTest {
   }
 
   @Test
+  void aRewrittenConfigurationIsProtectedAgain() throws IOException {
+    machine.write(MAIN, "port = 5433\n");
+    machine.write(START, "auto\n");
+
+    TakenCluster.protectAgain(machine.host(), data, 5433);
+
+    assertThat(machine.read(MAIN)).contains("managed-by-regent");
+    assertThat(machine.read(START)).isEqualTo("disabled\n");
+  }
+
+  @Test
+  void anUnrelatedClusterWithTheSameNameIsLeftAlone() throws IOException {
+    machine.write(MAIN, "port = 5432\n");
+    machine.write(START, "auto\n");
+
+    TakenCluster.protectAgain(machine.host(), adopted("var/lib/regent/data"), 5433);
+
+    assertThat(machine.read(MAIN)).isEqualTo("port = 5432\n");
+    assertThat(machine.read(START)).isEqualTo("auto\n");
+    assertThat(TakenCluster.find(machine.host())).isEmpty();
+  }
+
+  @Test
   void aDroppedClusterIsForgotten() throws IOException {
     Files.delete(machine.root.resolve(MAIN));
 

@@ -222,6 +222,23 @@ class SetupTest {
     create(Ports.DEFAULT, "");
     assertThat(first.snapshot()).isEqualTo(before);
     assertThat(first.commands).filteredOn(line -> line.startsWith("regent add")).hasSize(1);
+
+    first.write("etc/regent/secrets/app", "changed again");
+    new AddMember(first.host()).run(third);
+    Path repacked = unpacked("pg-3").folder();
+    assertThat(repacked.resolve("secrets/app")).hasContent("changed again");
+    assertThat(repacked.resolve("tls/member.crt"))
+        .as("the certificate, by which a machine recognizes its bundle")
+        .hasSameTextualContentAs(files.folder().resolve("tls/member.crt"));
+
+    first.write("etc/regent/tls/authority.crt", "another CA");
+    assertThatThrownBy(() -> new AddMember(first.host()).run(third))
+        .hasMessageContaining("the CA of another cluster");
+
+    Files.move(first.root.resolve("root/regent"), folder.resolve("saved"));
+    create(Ports.DEFAULT, "");
+    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThat(first.root.resolve("root/regent")).doesNotExist();
   }
 
   @Test
