@@ -7,7 +7,7 @@ RUN echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe-io
 RUN apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends systemd-sysv dbus openssh-server openssh-client iproute2 >/dev/null
 # Download the packages once, so that each machine does not have to.
-RUN apt-get install -y -qq --download-only curl nftables pgbackrest postgresql >/dev/null
+RUN apt-get install -y -qq --download-only curl needrestart nftables pgbackrest pgbouncer postgresql postgresql-client >/dev/null
 # The machines trust each other's SSH keys, and apt asks no questions.
 RUN ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 \
  && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys \

@@ -28,6 +28,11 @@ enum Debian {
     return image("database");
   }
 
+  /** Adapts a script that is written for PostgreSQL 17, as the manual's commands are. */
+  String versioned(String script) {
+    return script.replaceAll("\\b17(?=[/ -]main)", postgres);
+  }
+
   private String image(String target) {
     String release = name().toLowerCase(Locale.ROOT);
     String tag = "%s-machines-%s-%s".formatted(Compose.PROJECT, release, target);

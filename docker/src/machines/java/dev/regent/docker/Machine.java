@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 record Machine(String name, int number) {
   private static final String NETWORK = Compose.PROJECT + "-machines";
   private static final String SUBNET = "10.0.7.";
+  private static final String OTHER_NETWORK = NETWORK + "-other";
+  private static final String OTHER_SUBNET = "10.0.8.";
 
   /** This is enough to install a package and its dependencies on a busy host. */
   private static final Duration DEADLINE = Duration.ofMinutes(10);
@@ -23,11 +25,28 @@ record Machine(String name, int number) {
         "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
   }
 
+  /** Creates the network of {@link #moveToOtherNetwork}, from which no route leads elsewhere. */
+  static void createOtherNetwork() {
+    Program.docker(
+        "network",
+        "create",
+        "--internal",
+        "--subnet=" + OTHER_SUBNET + "0/24",
+        "--gateway=" + OTHER_SUBNET + "254",
+        OTHER_NETWORK);
+  }
+
+  /** Returns those of the machines that are powered on. */
+  static Stream<Machine> running(List<Machine> machines) {
+    List<String> names = Program.docker("ps", "--format={{.Names}}").lines().toList();
+    return machines.stream().filter(each -> names.contains(each.container()));
+  }
+
   /** Removes all machines. */
   static void removeAll() {
     String all = Program.docker("ps", "--all", "--quiet", "--filter=network=" + NETWORK);
     all.lines().forEach(each -> Program.docker("rm", "--force", "--volumes", each));
-    Program.docker(DEADLINE, "", "network", "rm", NETWORK);
+    Program.docker(DEADLINE, "", "network", "rm", NETWORK, OTHER_NETWORK);
   }
 
   String address() {
@@ -62,6 +81,17 @@ record Machine(String name, int number) {
                 Stream.of(image))
             .flatMap(each -> each)
             .toArray(String[]::new));
+  }
+
+  /**
+   * Moves the machine to the other network, and returns its address there. The former subnet stays
+   * attached as an empty local network, so that no packet to a former address leaves this host.
+   */
+  String moveToOtherNetwork() {
+    Program.docker(
+        "network", "connect", "--ip=" + OTHER_SUBNET + number, OTHER_NETWORK, container());
+    type("ip -4 address flush dev eth0; ip route add %s0/24 dev eth0".formatted(SUBNET));
+    return OTHER_SUBNET + number;
   }
 
   void put(Path file, String target) {

@@ -6,7 +6,6 @@ import static dev.regent.docker.MachineCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -24,9 +23,12 @@ final class MachineBackupIT {
 
   @Test
   void setupEnablesBackupsThatRestoreATableAndTheClusterAfterAFailover() throws IOException {
-    MachineCluster cluster = MachineCluster.begin();
+    MachineCluster cluster = new MachineCluster();
+    Machine.createNetwork();
+    MachineCluster.boot(Debian.TRIXIE.withPostgres(), FIRST, SECOND);
+    MachineCluster.boot(Debian.TRIXIE.plain(), ARBITER);
     ARBITER.type("apt-get install --no-install-recommends pgbackrest >/dev/null");
-    TypedPage.read(Path.of("../docs/install/debian.md"))
+    MachineCluster.page("install/debian.md")
         .type(
             "Create the cluster",
             (machine, lines) ->

@@ -8,7 +8,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -35,6 +37,7 @@ final class MachineCluster {
 
   final Await await = new Await().every(Duration.ofSeconds(1));
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
+  private final Map<Machine, String> changedAddresses = new HashMap<>();
 
   /** Starts plain machines that have the package file but have not installed it. */
   static MachineCluster begin() throws IOException {
@@ -73,22 +76,26 @@ final class MachineCluster {
     }
   }
 
+  static TypedPage page(String path) {
+    return TypedPage.read(Path.of("../docs", path));
+  }
+
   /**
    * Runs on one machine at a time, because the next command may need the cluster to have recovered.
    */
   void type(String page, String section) {
-    TypedPage commands = TypedPage.read(Path.of("../docs", page));
-    commands.type(
-        section,
-        (machine, lines) -> {
-          if (page.equals("upgrades/regent.md")) {
-            awaitRedundant(FIRST, SECOND);
-          }
-          // Repeat the command until the new member has its data.
-          boolean again = lines.contains("regent remove");
-          named(machine)
-              .type(again ? "until %s; do sleep 1; done".formatted(lines.strip()) : lines);
-        });
+    page(page)
+        .type(
+            section,
+            (machine, lines) -> {
+              if (page.equals("upgrades/regent.md")) {
+                awaitRedundant(FIRST, SECOND);
+              }
+              // Repeat the command until the new member has its data.
+              boolean again = lines.contains("regent remove");
+              named(machine)
+                  .type(again ? "until %s; do sleep 1; done".formatted(lines.strip()) : lines);
+            });
   }
 
   static Machine named(String name) {
@@ -101,8 +108,26 @@ final class MachineCluster {
         .strip();
   }
 
+  String addressOf(Machine machine) {
+    return changedAddresses.getOrDefault(machine, machine.address());
+  }
+
+  void recordAddress(Machine machine, String address) {
+    changedAddresses.put(machine, address);
+  }
+
+  /** Asks only running machines, because a request to any other would wait for its timeout. */
   Status status() {
-    return Status.ask(client, ALL.stream().map(each -> each.address() + ":7626"));
+    return Status.ask(client, Machine.running(ALL).map(each -> addressOf(each) + ":7626"));
+  }
+
+  /** Switches over to this member, unless it is the primary, and waits for the standby. */
+  void makePrimary(Machine machine, Machine standby) {
+    awaitRedundant(machine, standby);
+    if (!primary().equals(machine)) {
+      machine.type("regent switchover --to " + machine.name());
+      awaitRedundant(machine, standby);
+    }
   }
 
   Machine primary() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class MachineInstallIT {
   private static final List<Machine> MEMBERS = List.of(ARBITER, SECOND, FIRST);
   private static final TypedPage OTHER_SYSTEMS =
-      TypedPage.read(Path.of("../docs/install/other-distributions.md"));
+      MachineCluster.page("install/other-distributions.md");
 
   private final MachineCluster cluster = new MachineCluster();
 
@@ -45,7 +45,7 @@ final class MachineInstallIT {
     ARBITER.put(Path.of("../machines/ansible"), "/root/ansible");
     String play =
         "mv regent.deb ansible 2>/dev/null || true; cd ansible; export LC_ALL=C.UTF-8\n"
-            + TypedPage.read(Path.of("../docs/install/ansible.md")).lines("Run the playbook");
+            + MachineCluster.page("install/ansible.md").lines("Run the playbook");
 
     ARBITER.type(play);
     cluster.awaitRedundant(FIRST, SECOND);
@@ -65,9 +65,7 @@ final class MachineInstallIT {
     assertThat(primary.type("apt-get purge regent")).contains(section);
 
     primary.type(
-        TypedPage.read(Path.of("../docs/administration/uninstall.md"))
-            .lines(section)
-            .replace("17", debian.postgres));
+        debian.versioned(MachineCluster.page("administration/uninstall.md").lines(section)));
 
     assertThat(sql(primary, "insert into kept values (2); select count(*) from kept"))
         .isEqualTo("2");
@@ -144,7 +142,7 @@ final class MachineInstallIT {
 
   /** Runs the manual's commands, except for those that install the Debian package. */
   private void createCluster() {
-    TypedPage.read(Path.of("../docs/install/debian.md"))
+    MachineCluster.page("install/debian.md")
         .type(
             "Create the cluster",
             (machine, lines) -> {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * versions are conda-forge's, because Debian has only one.
  */
 final class MachineUpgradeIT {
-  private static final Path VERSIONS = Path.of("../target/postgresql").toAbsolutePath().normalize();
+  private static final Path VERSIONS = Path.of("../target/postgresql");
 
   private static MachineCluster cluster;
 
@@ -39,12 +39,12 @@ final class MachineUpgradeIT {
   }
 
   /** These programs must be at the path for which they were installed. */
-  private static void install(Machine machine, String version) {
-    String folder = VERSIONS.resolve(version).toString();
+  private static void install(Machine machine, String version) throws IOException {
+    Path folder = VERSIONS.resolve(version).toRealPath();
     machine.type(
         "mkdir -p /usr/lib/postgresql %s; ln -s %s /usr/lib/postgresql/%s"
-            .formatted(VERSIONS, folder, version));
-    machine.put(Path.of(folder), folder);
+            .formatted(folder.getParent(), folder, version));
+    machine.put(folder, folder.toString());
   }
 
   @AfterAll
@@ -53,7 +53,7 @@ final class MachineUpgradeIT {
   }
 
   @Test
-  void applicationsWaitAtThePoolerAndNothingFails() {
+  void applicationsWaitAtThePoolerAndNothingFails() throws IOException {
     cluster.type("install/debian.md", "Create the cluster");
     cluster.awaitRedundant(FIRST, SECOND);
     cluster.type("applications/pgbouncer.md", "Install on an application server");

@@ -11,9 +11,11 @@ import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -26,6 +28,23 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class MachinesIT {
   private static final String VIRTUAL_ADDRESS = "10.0.7.100";
   private static final String PROXY = "localhost:6433";
+  private static final String PRIMARY_PORT =
+      "%s:5433,%s:5433".formatted(FIRST.address(), SECOND.address());
+
+  /** Drops all packets from and to the machine for six seconds. */
+  private static final String BLACKOUT =
+      """
+      nft --file - <<END
+      table inet chaos {
+        chain arriving { type filter hook prerouting priority -400; iifname eth0 drop; }
+        chain leaving { type filter hook postrouting priority 400; oifname eth0 drop; }
+      }
+      END
+      sleep 6
+      nft delete table inet chaos""";
+
+  private static final String OPEN_TRANSACTIONS =
+      "select count(*) from pg_stat_activity where usename = 'app' and backend_xid is not null";
 
   /** At most ten, because the writer's report lists only ten outages. */
   private static final int KILLS = Integer.getInteger("kills", 1);
@@ -214,7 +233,8 @@ final class MachinesIT {
         """
         regent arbiter remove regent
         systemctl disable --now regent-arbiter
-        rm -r /var/lib/regent/clusters""");
+        rm -r /var/lib/regent/clusters
+        apt-get purge regent""");
   }
 
   private static void awaitArbiter(Machine machine) {
@@ -257,8 +277,76 @@ final class MachinesIT {
     assertThat(FIRST.type("dpkg-query --show --showformat='${Version}' regent")).endsWith(".next");
   }
 
+  /** Each address has an idle and a busy session, both in a transaction that has written a row. */
   @Test
   @Order(4)
+  void blackoutOfThePrimaryWithinTheLeaseEndsNoSession() {
+    WEB.type("apt-get install postgresql-client >/dev/null");
+    ARBITER.type("regent config set timing.lease 10s");
+    Machine primary = cluster.primary();
+    cluster.await.until(
+        "the standby has reconnected with its new timeouts",
+        TIMEOUT,
+        () ->
+            sql(
+                    primary.equals(FIRST) ? SECOND : FIRST,
+                    "select conninfo from pg_stat_wal_receiver where status = 'streaming'")
+                .contains("tcp_user_timeout=21000"));
+    cluster.awaitRedundant(FIRST, SECOND);
+    long epoch = cluster.status().epoch();
+    String printed = ARBITER.type("regent url | awk '$1 == \"libpq\" {print $2}'").strip();
+    List<String> urls =
+        Stream.concat(
+                Stream.of(printed),
+                Stream.of(PRIMARY_PORT, POOLER, PROXY, VIRTUAL_ADDRESS)
+                    .map("postgresql://app@%s/app"::formatted))
+            .toList();
+    WEB.type(
+        "echo '*:*:*:app:%s' >.pgpass; chmod 600 .pgpass"
+            .formatted(FIRST.type("cat /etc/regent/secrets/app").strip()));
+    WEB.type("psql -Xc 'create table survivor (url text)' '%s'".formatted(printed));
+    Map<String, Process> sessions = new LinkedHashMap<>();
+    for (String url : urls) {
+      sessions.put("idle at " + url, startTransaction(url, ""));
+      sessions.put("busy at " + url, startTransaction(url, "select;"));
+    }
+    cluster.await.until(
+        "all transactions are open",
+        TIMEOUT,
+        () -> sql(primary, OPEN_TRANSACTIONS).equals(Integer.toString(sessions.size())));
+
+    primary.type(BLACKOUT);
+
+    // A session that the blackout has doomed may end only when the former lease expires.
+    cluster.await.never(
+        "a session ends",
+        Duration.ofSeconds(6),
+        () -> !sessions.values().stream().allMatch(Process::isAlive));
+    WEB.type("touch commit");
+    cluster.await.until(
+        "all clients exit", TIMEOUT, () -> sessions.values().stream().noneMatch(Process::isAlive));
+    sessions.forEach((session, psql) -> assertThat(psql.exitValue()).as(session).isZero());
+    assertThat(WEB.type("psql -XAtc 'select count(*) from survivor' '%s'".formatted(printed)))
+        .isEqualTo(sessions.size() + "\n");
+    assertThat(cluster.status().epoch()).isEqualTo(epoch);
+    ARBITER.type("regent config unset timing.lease");
+    cluster.awaitRedundant(FIRST, SECOND);
+  }
+
+  /** Inserts a row, and then repeats the statement until the file {@code commit} exists. */
+  private static Process startTransaction(String url, String statement) {
+    return WEB.start(
+        """
+        {
+          echo "begin; insert into survivor values ('%1$s');"
+          until [ -e commit ]; do echo '%2$s'; sleep 0.2; done
+          echo 'commit;'
+        } | psql -Xq --output=/dev/null --set=ON_ERROR_STOP=1 '%1$s'"""
+            .formatted(url, statement));
+  }
+
+  @Test
+  @Order(5)
   void eachRebootLosesNothing() {
     RemoteWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
     for (Machine each : List.of(SECOND, FIRST)) {
@@ -277,15 +365,12 @@ final class MachinesIT {
 
   /** Three clients write at the same time, each through a different way of finding the primary. */
   @Test
-  @Order(4)
+  @Order(5)
   void deathOfThePrimaryLosesNothing() {
     Map<String, RemoteWriter> writers = new LinkedHashMap<>();
     writers.put("direct", RemoteWriter.start(WEB, FIRST, SECOND));
     writers.put("through the pooler", RemoteWriter.start(WEB, FIRST, POOLER));
-    writers.put(
-        "through the primary's port",
-        RemoteWriter.start(
-            WEB, FIRST, "%s:5433,%s:5433".formatted(FIRST.address(), SECOND.address())));
+    writers.put("through the primary's port", RemoteWriter.start(WEB, FIRST, PRIMARY_PORT));
     writers.put(
         "through the virtual address", RemoteWriter.start(WEB, FIRST, VIRTUAL_ADDRESS + ":5432"));
     for (int i = 0; i < KILLS; i++) {
@@ -308,7 +393,7 @@ final class MachinesIT {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void deadMachineIsReplacedAsThePageSays() {
     SECOND.kill();
 
@@ -319,7 +404,7 @@ final class MachinesIT {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void removalOfThePackageGivesPostgresqlBackWithEveryRow() {
     sql(FIRST, "insert into kept values (1001)");
 

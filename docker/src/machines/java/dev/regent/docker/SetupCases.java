@@ -58,7 +58,7 @@ abstract class SetupCases {
       assertThat(each.tryToType("command -v java").succeeded()).as("has a JDK").isFalse();
     }
     FIRST.type(
-        versioned(
+        debian.versioned(
             """
             cd /etc/postgresql/17/main
             mkdir conf.d/old tuning.d
@@ -81,11 +81,6 @@ abstract class SetupCases {
   @AfterAll
   void end() {
     Machine.removeAll();
-  }
-
-  /** The scripts here and in the manual are written for PostgreSQL 17. */
-  private String versioned(String script) {
-    return script.replaceAll("\\b17(?=[/ -]main)", debian.postgres);
   }
 
   @Test
@@ -116,13 +111,14 @@ abstract class SetupCases {
   @Order(3)
   void anEditThatTheServerHasNotLoadedStopsTheAdoption() {
     String started = sql(FIRST, "select pg_postmaster_start_time()");
-    FIRST.type(versioned("echo 'lock_timeout = 2s' >/etc/postgresql/17/main/conf.d/new.conf"));
+    FIRST.type(
+        debian.versioned("echo 'lock_timeout = 2s' >/etc/postgresql/17/main/conf.d/new.conf"));
 
     assertThat(FIRST.tryToType(JOIN).errors())
         .contains("lock_timeout would change from '0' to '2000'");
 
     assertThat(sql(FIRST, "select pg_postmaster_start_time()")).isEqualTo(started);
-    FIRST.type(versioned("rm /etc/postgresql/17/main/conf.d/new.conf"));
+    FIRST.type(debian.versioned("rm /etc/postgresql/17/main/conf.d/new.conf"));
   }
 
   @Test
@@ -176,7 +172,7 @@ abstract class SetupCases {
     assertThat(primary.type("pg_lsclusters")).contains(" online ", "managed-by-regent");
     assertThat(standby.type("pg_lsclusters")).contains(" online,recovery ");
 
-    assertThat(FIRST.tryToType(versioned("pg_dropcluster 17 main")).errors())
+    assertThat(FIRST.tryToType(debian.versioned("pg_dropcluster 17 main")).errors())
         .contains("This cluster is still running");
   }
 
@@ -187,7 +183,8 @@ abstract class SetupCases {
             FIRST.type(
                 "pg_conftool /etc/postgresql-common/createcluster.conf show -bs create_main_cluster"))
         .isEqualTo("off\n");
-    FIRST.type(versioned("sed -i '/Added by regent/d' /etc/postgresql/17/main/postgresql.conf"));
+    FIRST.type(
+        debian.versioned("sed -i '/Added by regent/d' /etc/postgresql/17/main/postgresql.conf"));
     cluster.await.until("the doctor warns", MachineCluster.TIMEOUT, this::isUnprotected);
 
     FIRST.type("regent setup --protect-data");
@@ -262,7 +259,7 @@ abstract class SetupCases {
     THIRD.type("systemctl stop regent");
     assertThat(THIRD.type("pg_lsclusters")).contains(" down");
 
-    THIRD.type(versioned("pg_dropcluster 17 main"));
+    THIRD.type(debian.versioned("pg_dropcluster 17 main"));
 
     assertThat(THIRD.type("apt-get remove regent")).contains("no longer exists");
     THIRD.type("test -e /var/lib/regent/data/PG_VERSION; test ! -e /usr/bin/regent");
@@ -278,7 +275,7 @@ abstract class SetupCases {
     cluster.awaitRedundant(FIRST, SECOND);
 
     FIRST.type(
-        versioned(
+        debian.versioned(
             """
             systemctl stop regent
             cp -a /etc/postgresql saved
@@ -303,13 +300,13 @@ abstract class SetupCases {
     SECOND.type("apt-get remove regent");
 
     String said = FIRST.type("apt-get remove regent");
-    FIRST.type(versioned("pg_ctlcluster 17 main promote"));
+    FIRST.type(debian.versioned("pg_ctlcluster 17 main promote"));
 
     assertThat(said).contains("Dropped the members' replication slots", "regent_pg_2");
     assertThat(sql(FIRST, "select count(*) from pg_replication_slots")).isEqualTo("0");
     assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
     assertThat(FIRST.type("pg_lsclusters"))
-        .contains(" online ", versioned("/var/lib/postgresql/17/main"));
+        .contains(" online ", debian.versioned("/var/lib/postgresql/17/main"));
     said.lines()
         .map(String::strip)
         .filter(line -> line.matches("(alter|drop|reassign) .*;"))

@@ -45,6 +45,15 @@ record TypedPage(String text) {
             .findFirst()
             .orElseThrow(() -> new AssertionError("the page has no section " + heading))
             .group(2);
+    return blocksIn(content);
+  }
+
+  /** Returns the shell code blocks before the first section. */
+  List<String> introduction() {
+    return blocksIn(SECTION.matcher(text).replaceAll(""));
+  }
+
+  private static List<String> blocksIn(String content) {
     return BLOCK.matcher(content).results().map(block -> block.group(1)).toList();
   }
 }
