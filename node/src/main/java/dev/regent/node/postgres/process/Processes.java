@@ -174,10 +174,14 @@ public final class Processes {
 
   /**
    * Loads all classes that {@link #kill(Path)} and {@link #suspend} need, without affecting any
-   * process. Those two methods then keep working after an update has replaced the JAR files on
-   * disk.
+   * process. Those two methods then start without delay, and keep working after an update has
+   * replaced the JAR files on disk.
    */
   public static void rehearse(Path directory, SignalShell signals) throws Exception {
+    long self = ProcessHandle.current().pid();
+    if (!isStopped(self)) {
+      signals.send("0", self); // Signal 0 only checks that the process exists.
+    }
     Seen noProcess = new Seen(0, "0");
     kill(noProcess);
     Path nowhere = directory.resolveSibling(directory.getFileName() + ".nobody");
