@@ -148,6 +148,11 @@
             </goals>
             <configuration>
               <groups>postgres</groups>
+              <systemPropertyVariables>
+                <!-- A test that hangs fails with its stack trace. It needs its own thread, because many waits ignore interrupts. -->
+                <junit.jupiter.execution.timeout.testable.method.default>10m</junit.jupiter.execution.timeout.testable.method.default>
+                <junit.jupiter.execution.timeout.thread.mode.default>separate_thread</junit.jupiter.execution.timeout.thread.mode.default>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

@@ -17,6 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -36,6 +38,12 @@ public final class Binaries {
   private static final Path PACKAGES = Path.of("..", "target", "postgresql");
 
   private static final Map<Path, Integer> MAJOR_VERSIONS = new ConcurrentHashMap<>();
+
+  /**
+   * JUnit warns about each link that {@link #bare} creates, which would bury the build's output.
+   */
+  private static final Logger CLEANUP_LOG =
+      Logger.getLogger("org.junit.jupiter.engine.extension.TempDirectory");
 
   private Binaries() {}
 
@@ -61,6 +69,7 @@ public final class Binaries {
 
   /** Returns a directory with only the programs that an embedded distribution has. */
   static Path bare(Path folder) throws Exception {
+    CLEANUP_LOG.setLevel(Level.SEVERE);
     Path installed = installed();
     Path bare = Files.createDirectories(folder.resolve("bare"));
     for (String program : List.of("initdb", "pg_ctl", "postgres")) {

@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
     matches = "\\d+",
     disabledReason = "a benchmark; run ./regent test CopySpeedIT -Dregent.gigabytes=10")
 @NeedsPostgres
+@Timeout(value = 1, unit = TimeUnit.DAYS)
 class CopySpeedIT {
   private static final Logger LOG = LoggerFactory.getLogger(CopySpeedIT.class);
   private static final int GIGABYTES = Integer.getInteger("regent.gigabytes", 1);

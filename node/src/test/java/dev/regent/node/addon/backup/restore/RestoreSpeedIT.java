@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
     matches = "\\d+",
     disabledReason = "a benchmark; run ./regent test RestoreSpeedIT -Dregent.gigabytes=10")
 @NeedsPostgres
+@Timeout(value = 1, unit = TimeUnit.DAYS)
 class RestoreSpeedIT {
   private static final int GIGABYTES = Integer.getInteger("regent.gigabytes", 1);
   private static final int ROWS = GIGABYTES * 910_000;
