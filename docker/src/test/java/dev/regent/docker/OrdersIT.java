@@ -17,6 +17,9 @@ final class OrdersIT {
   /** This is longer than an election would take. */
   private static final Duration LONG = Duration.ofSeconds(5);
 
+  /** The command rejects a time in the past, and a busy machine takes seconds to start it. */
+  private static final Duration SCHEDULE_LEAD = Duration.ofSeconds(15);
+
   @Test
   void switchoverThereAndBackNothingLost(Cluster cluster) throws IOException {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
@@ -28,7 +31,7 @@ final class OrdersIT {
             .readTree(cluster.exec(Member.ARBITER, "regent", "switchover", "--json").output());
     cluster.awaitRedundant();
     run.goesOn();
-    Instant at = Instant.now().plusSeconds(5).truncatedTo(ChronoUnit.SECONDS);
+    Instant at = Instant.now().plus(SCHEDULE_LEAD).truncatedTo(ChronoUnit.SECONDS);
     String back =
         cluster
             .exec(old, "regent", "switchover", "--to", old.service(), "--at", at.toString())
@@ -84,6 +87,7 @@ final class OrdersIT {
     RunningWriter run = cluster.write().start();
 
     cluster.exec(Member.ARBITER, "regent", "pause");
+    awaitPaused(cluster, primary.partner()); // The majority may not include the standby.
     Status before = cluster.status();
     for (Member each : List.of(primary, primary.partner())) {
       Instant begin = Instant.now();
@@ -102,6 +106,21 @@ final class OrdersIT {
     cluster.awaitRedundant();
 
     run.finish().assertNothingLost();
+  }
+
+  /** Reads the member's metrics, because its status also includes what other members know. */
+  private static void awaitPaused(Cluster cluster, Member member) {
+    cluster
+        .waiting()
+        .until(
+            member + " has recorded the pause",
+            Cluster.TIMEOUT,
+            () ->
+                cluster
+                    .tryExec(member, "curl", "-fs", "http://127.0.0.1:7626/metrics")
+                    .output()
+                    .lines()
+                    .anyMatch(line -> line.startsWith("regent_paused 1")));
   }
 
   /**
@@ -129,6 +148,7 @@ final class OrdersIT {
     cluster.awaitRedundant();
 
     run.finish().assertNothingLost();
+    cluster.reload(CommitLevel.REMOTE_APPLY); // Later tests must not inherit the timeout.
     assertThat(told).contains(standby + " is being cloned again", standby + " has a new copy");
     assertThat(told.chars().filter(each -> each == '\n').count())
         .as("one line that changes, on a terminal: %s", told)
@@ -140,7 +160,9 @@ final class OrdersIT {
   void passwordsRenewedUnderLoad(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
-    String stream = "select string_agg(pid::text, ',') from pg_stat_replication";
+    // A member that tests a password also has a WAL sender for a moment.
+    String stream =
+        "select string_agg(pid::text, ',') from pg_stat_replication where state = 'streaming'";
     String streams = cluster.ask(primary, stream);
     RunningWriter run = cluster.write().start();
 

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.testing.NeedsPostgres;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,11 +17,18 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A real guard over a real server. */
 @NeedsPostgres
+@Isolated // It measures time, and must renew a lease within half a second.
 class GuardProcessIT {
   private static final Duration BLINK = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+  /** The guard rejects a lease that expires before it has read the request. */
+  private static final Duration FIRST_LEASE = Duration.ofSeconds(1);
 
   @TempDir Path folder;
   private Path data;
@@ -41,7 +47,8 @@ class GuardProcessIT {
         signal("STOP", node.pid());
         long stopped = System.nanoTime();
         assertThat(lastServed(one) - stopped).isLessThan(LeaseFeeder.LEASE.plus(BLINK).toNanos());
-        assertThat(Processes.any(data)).isFalse();
+        // The client's backend is not necessarily the last process that the guard kills.
+        assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> !Processes.any(data))).isTrue();
       } finally {
         node.destroyForcibly();
       }
@@ -65,13 +72,9 @@ class GuardProcessIT {
         Connection client = one.app();
         Statement statement = client.createStatement()) {
       Guard guard = GuardProcess.start(data, () -> {});
-      long end = System.nanoTime() + Duration.ofMillis(50).toNanos();
-      assertThat(guard.lease(end)).isTrue();
-      while (System.nanoTime() - end < LeaseWatch.KILL_DELAY.dividedBy(2).toNanos()) {
-        guard.answers();
-      }
-      assertThat(ProcessHandle.current().children().anyMatch(child -> isSuspended(child.pid())))
-          .isTrue();
+      assertThat(guard.lease(System.nanoTime() + FIRST_LEASE.toNanos())).isTrue();
+      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, guard::suspends)).isTrue();
+      assertThat(Processes.isStopped(Processes.postmaster(data))).isTrue();
       assertThat(guard.lease(System.nanoTime() + Duration.ofMinutes(1).toNanos())).isTrue();
       statement.execute("select 1");
       guard.killServer();
@@ -82,7 +85,7 @@ class GuardProcessIT {
   void releasedGuardLetsLiveUntilItsNodeEnds() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Guard guard = GuardProcess.start(data, () -> {});
-      long end = System.nanoTime() + Duration.ofMillis(300).toNanos();
+      long end = System.nanoTime() + FIRST_LEASE.toNanos();
       assertThat(guard.lease(end)).isTrue();
       guard.release();
       while (System.nanoTime() - end < 0) {
@@ -104,9 +107,9 @@ class GuardProcessIT {
       Guard guard = GuardProcess.start(data, () -> said.complete(null));
       CompletableFuture<Void> ended = new CompletableFuture<>();
       one.postgres.onExit(() -> ended.complete(null));
-      assertThat(guard.lease(System.nanoTime() + Duration.ofMillis(50).toNanos())).isTrue();
-      ended.get(5, TimeUnit.SECONDS);
-      said.get(5, TimeUnit.SECONDS);
+      assertThat(guard.lease(System.nanoTime() + FIRST_LEASE.toNanos())).isTrue();
+      ended.get(1, TimeUnit.MINUTES);
+      said.get(1, TimeUnit.MINUTES);
       assertThat(guard.answers()).isTrue();
       one.ask("start", one.postgres.start());
       assertThat(guard.lease(System.nanoTime() + Duration.ofSeconds(60).toNanos())).isTrue();
@@ -176,14 +179,6 @@ class GuardProcessIT {
       }
     } catch (SQLException e) {
       return served;
-    }
-  }
-
-  private static boolean isSuspended(long pid) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(pid), "stat")).contains(") T ");
-    } catch (IOException e) {
-      return false; // It has ended.
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
 class NftablesFenceIT {
   private static final Logger LOG = LoggerFactory.getLogger(NftablesFenceIT.class);
   private static final Duration LEASE = Duration.ofSeconds(1);
+
+  /** This lease does not expire during a test, however busy the machine is. */
+  private static final Duration LONG_LEASE = Duration.ofMinutes(5);
 
   /**
    * Clients may be cut off this long before the lease ends, so that a slow call cannot extend it.
@@ -62,10 +67,8 @@ class NftablesFenceIT {
 
   @Test
   void closedByDefaultAndRefusesAtOnce() {
-    long start = System.nanoTime();
-    assertThatThrownBy(Net::connect).isInstanceOf(IOException.class);
-    took("refusal", start);
-    assertThat(System.nanoTime() - start).isLessThan(Duration.ofMillis(500).toNanos());
+    // If the first SYN were dropped, the attempt would time out before its retransmission.
+    assertThatThrownBy(Net::connect).isInstanceOf(ConnectException.class);
   }
 
   /** S10: a pooler on the database's own machine is a client, too. */
@@ -73,7 +76,7 @@ class NftablesFenceIT {
   void loopbackIsShutLikeEveryOtherWay() throws Exception {
     String[] connect = {"bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/" + Net.PORT};
     assertThat(Net.inside(connect)).isFalse();
-    done(fence.open(System.nanoTime() + LEASE.toNanos()));
+    done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
     assertThat(Net.inside(connect)).isTrue();
     done(fence.close());
     assertThat(Net.inside(connect)).isFalse();
@@ -83,20 +86,17 @@ class NftablesFenceIT {
   @Test
   void openSessionIsCutWhenTheLeaseEnds() throws Exception {
     for (int round = 0; round < 10; round++) {
-      long end = System.nanoTime() + Duration.ofMillis(600).toNanos();
+      long start = System.nanoTime();
+      long end = start + Duration.ofMillis(600).toNanos();
       assertThat(done(fence.open(end))).isTrue();
+      long call = System.nanoTime() - start;
       try (Socket session = Net.connect()) {
-        assertThatThrownBy(
-                () -> {
-                  while (true) {
-                    Net.echo(session);
-                  }
-                })
-            .isInstanceOf(IOException.class);
+        assertThat(lastServed(session) - end).isLessThan(BLINK.toNanos());
       }
       long late = System.nanoTime() - end;
       LOG.info("cut {} ms after the lease's end", late / 1e6);
-      assertThat(late).isBetween(-EARLY.toNanos(), BLINK.toNanos());
+      // The fence shortens the lease by the time that it expects a call to take.
+      assertThat(late).isGreaterThan(-EARLY.toNanos() - call);
     }
     assertThatThrownBy(Net::connect).isInstanceOf(IOException.class);
   }
@@ -104,8 +104,10 @@ class NftablesFenceIT {
   /** A client that waits for an answer has nothing to send that could be rejected. */
   @Test
   void answerThatComesTooLateIsAReset() throws Exception {
-    done(fence.open(System.nanoTime() + Duration.ofMillis(400).toNanos()));
+    done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
     try (Socket session = Net.connect()) {
+      Net.echo(session); // The server is slow to start its first session.
+      done(fence.open(System.nanoTime() + Duration.ofMillis(400).toNanos()));
       long start = System.nanoTime();
       session.getOutputStream().write(EchoServer.SLOW);
       assertThatThrownBy(() -> session.getInputStream().read())
@@ -139,17 +141,12 @@ class NftablesFenceIT {
     Ruleset rules = new Ruleset(Net.PORT, 0);
     Nft nft = new Nft(net.nft(""), rules.adopt());
     assertThat(nft.apply(() -> rules.open(100)).done()).isFalse(); // Nothing is prepared.
-    assertThat(nft.apply(() -> rules.prepare(100)).done()).isTrue();
+    assertThat(nft.apply(() -> rules.prepare(LONG_LEASE.toMillis())).done()).isTrue();
     assertThatThrownBy(Net::connect).isInstanceOf(IOException.class);
-    assertThat(nft.apply(() -> rules.open(100)).done()).isTrue();
+    assertThat(nft.apply(() -> rules.open(LONG_LEASE.toMillis())).done()).isTrue();
     try (Socket session = Net.connect()) {
-      assertThatThrownBy(
-              () -> {
-                while (true) {
-                  Net.echo(session);
-                }
-              })
-          .isInstanceOf(IOException.class);
+      assertThat(nft.apply(() -> rules.extend(100)).done()).isTrue();
+      lastServed(session);
     }
     assertThat(nft.apply(() -> rules.extend(1000)).done()).isFalse();
     assertThat(nft.apply(() -> rules.prepare(50)).done()).isTrue();
@@ -163,18 +160,12 @@ class NftablesFenceIT {
   void slowCallsOpenAccessAndLeaveItOpenNoLongerThanTheLease() throws Exception {
     Fence slow = fence("sleep 0.06", List.of());
     done(slow.install());
-    long end = System.nanoTime() + LEASE.toNanos();
+    // Opening access takes at least three slow calls, all of which must end within the lease.
+    long end = System.nanoTime() + LEASE.multipliedBy(3).toNanos();
     assertThat(done(slow.open(end))).isTrue();
     try (Socket session = Net.connect()) {
-      assertThatThrownBy(
-              () -> {
-                while (true) {
-                  Net.echo(session);
-                }
-              })
-          .isInstanceOf(IOException.class);
+      assertThat(lastServed(session) - end).isLessThan(BLINK.toNanos());
     }
-    assertThat(System.nanoTime() - end).isLessThan(BLINK.toNanos());
   }
 
   /** Applications on a member's machine are clients like all others. */
@@ -260,7 +251,7 @@ class NftablesFenceIT {
   /** A member that is added or removed changes nothing about clients. */
   @Test
   void peersComeAndGoAndClientAccessStaysAsItIs() throws Exception {
-    done(fence.open(System.nanoTime() + LEASE.multipliedBy(5).toNanos()));
+    done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
     try (Socket client = Net.connect()) {
       done(fence.peers(List.of(new Fence.Peer(Net.OUTSIDE, false))));
       Net.echo(client);
@@ -348,18 +339,13 @@ class NftablesFenceIT {
     assertThat(Net.inside(here)).isFalse();
     done(fence.readers(false));
 
-    assertThat(done(fence.open(System.nanoTime() + LEASE.toNanos()))).isTrue();
+    assertThat(done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()))).isTrue();
     assertThat(Net.inside(here)).isTrue();
     try (Socket session = Net.connectTo(PRIMARY_PORT)) {
-      assertThat(done(fence.open(System.nanoTime() + LEASE.toNanos()))).isTrue();
+      assertThat(done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()))).isTrue();
       Net.echo(session);
-      assertThatThrownBy(
-              () -> {
-                while (true) {
-                  Net.echo(session);
-                }
-              })
-          .isInstanceOf(IOException.class);
+      done(fence.open(System.nanoTime() + LEASE.toNanos()));
+      lastServed(session);
     }
     assertThatThrownBy(() -> Net.connectTo(PRIMARY_PORT)).isInstanceOf(IOException.class);
   }
@@ -370,6 +356,25 @@ class NftablesFenceIT {
     assertThat(done(fence.open(System.nanoTime() + Duration.ofMinutes(1).toNanos()))).isTrue();
     assertThatThrownBy(() -> Net.connectThrough(PRIMARY_PORT).close())
         .isInstanceOf(IOException.class);
+  }
+
+  /**
+   * Sends requests until the session is reset, and returns when the last answered one was sent.
+   * Unlike the time of the error, that time is not later if this thread is delayed.
+   */
+  private static long lastServed(Socket session) throws IOException {
+    session.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
+    AtomicLong served = new AtomicLong(System.nanoTime() - LONG_LEASE.toNanos());
+    assertThatThrownBy(
+            () -> {
+              while (true) {
+                long sent = System.nanoTime();
+                Net.echo(session);
+                served.set(sent);
+              }
+            })
+        .isInstanceOf(SocketException.class);
+    return served.get();
   }
 
   /** Creates a fence that replaces the previous one. */

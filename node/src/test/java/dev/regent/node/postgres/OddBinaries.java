@@ -85,6 +85,11 @@ public final class OddBinaries {
             .formatted(member.settings.dataDirectory().resolveSibling("data.regent/clone"), on));
   }
 
+  /** Returns binaries whose base backups copy all files, but end only when they are cancelled. */
+  public static Path copyingUntilCancelled(TestMember member) throws IOException {
+    return copying(member, "%s/pg_basebackup \"$@\" && sleep 600");
+  }
+
   private static Path copying(TestMember member, String lines) throws IOException {
     Path binaries =
         script(folder(member), "exec %s/postgres \"$@\"".formatted(member.settings.binaries()));

@@ -47,6 +47,7 @@ public final class TestMember implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TestMember.class);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration STREAMING_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(5);
 
   public final MemberId me;
@@ -212,19 +213,23 @@ public final class TestMember implements AutoCloseable {
   /** Waits until the standby streams from this member. */
   public void awaitStreaming(TestMember standby) throws Exception {
     String name = standby.copy().applicationName();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> standby(name).equals("streaming")))
+    assertThat(Polling.until(STREAMING_TIMEOUT, LOOK, () -> standby(name).equals("streaming")))
         .as("%s streams", name)
         .isTrue();
   }
 
+  /** Returns the standby's state, which is empty if a busy machine has made the query time out. */
   private String standby(String name) {
     return postgres
         .replication()
+        .thenApply(view -> view.standby(name).map(ReplicationView.Standby::state).orElse(""))
+        .exceptionally(
+            failure -> {
+              LOG.info("{} has not reported its standbys", me, failure);
+              return "";
+            })
         .toCompletableFuture()
-        .join()
-        .standby(name)
-        .map(ReplicationView.Standby::state)
-        .orElse("");
+        .join();
   }
 
   /** Simulates a restarted node, which knows nothing of the server that this one has started. */

@@ -285,7 +285,8 @@ public interface Postgres {
    *
    * @param shutDown receives the end of the WAL as soon as the database is shut down and the
    *     successor has all WAL. At that point no session exists or can begin, although some server
-   *     processes may still be running. It is not called if the successor does not receive all WAL
+   *     processes may still be running. It is not called if the successor does not receive all WAL,
+   *     and may not be called if the server exits right after it has sent that WAL
    */
   CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown);
 

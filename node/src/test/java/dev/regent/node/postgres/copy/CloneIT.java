@@ -88,7 +88,10 @@ class CloneIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       assumeTrue(Files.exists(one.settings.binaries().resolve(ProgramBaseBackup.PROGRAM)));
-      one.app("create table damaged as select repeat('x', 200) from generate_series(1, 1000)");
+      // Autovacuum would dirty the page in shared buffers, and a checkpoint would then repair it.
+      one.app(
+          "create table damaged with (autovacuum_enabled = off)"
+              + " as select repeat('x', 200) from generate_series(1, 1000)");
       one.app("create table whole as select 1 as n");
       one.checkpoint();
       try (Connection app = one.app();

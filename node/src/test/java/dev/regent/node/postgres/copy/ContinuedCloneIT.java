@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
@@ -15,8 +16,11 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.NeedsPostgres;
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -71,15 +75,22 @@ class ContinuedCloneIT {
   /** Starts a clone, interrupts it near the end, and returns the partial directory. */
   private static Path breakOff(TestMember one, TestMember two) throws Exception {
     Path begun = two.settings.dataDirectory().resolveSibling("data.regent/clone");
+    two.postgres = two.with(OddBinaries.copyingUntilCancelled(two));
     CompletableFuture<DataDirectory.Present> clone =
         two.postgres.cloneFrom(one.upstream()).toCompletableFuture();
-    assertThat(
-            Polling.until(
-                TIMEOUT, LOOK, () -> Files.exists(begun) && Durable.sizeOf(begun) > ENOUGH))
-        .isTrue();
+    assertThat(Polling.until(TIMEOUT, LOOK, () -> isNearlyComplete(begun))).isTrue();
     two.ask("stop", two.postgres.stop());
     assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
+    two.postgres = two.reborn();
     return begun;
+  }
+
+  private static boolean isNearlyComplete(Path clone) throws IOException {
+    try {
+      return Durable.sizeOf(clone) > ENOUGH;
+    } catch (NoSuchFileException | UncheckedIOException e) {
+      return false; // The clone has not begun, or pg_basebackup has just renamed a WAL file.
+    }
   }
 
   /** The file had 4 MB when its folder was listed, and is still longer than its old version. */
@@ -116,7 +127,17 @@ class ContinuedCloneIT {
     log.addAppender(said);
     clone.call();
     log.detachAppender(said);
-    return (Long) said.list.getFirst().getArgumentArray()[1];
+    synchronized (said) {
+      // Other test classes log their clones at the same time, but their databases are small.
+      List<Object[]> sizes =
+          said.list.stream()
+              .filter(event -> event.getMessage().startsWith("reused "))
+              .map(ILoggingEvent::getArgumentArray)
+              .filter(megabytes -> (Long) megabytes[0] + (Long) megabytes[1] > ENOUGH >> 20)
+              .toList();
+      assertThat(sizes).hasSize(1);
+      return (Long) sizes.getFirst()[1];
+    }
   }
 
   private TestMember filled() throws Exception {
@@ -137,7 +158,10 @@ class ContinuedCloneIT {
   }
 
   private static void damage(TestMember one) throws Exception {
-    one.app("create table damaged as select repeat('x', 200) from generate_series(1, 10000)");
+    // Autovacuum would dirty the page in shared buffers, and a checkpoint would then repair it.
+    one.app(
+        "create table damaged with (autovacuum_enabled = off)"
+            + " as select repeat('x', 200) from generate_series(1, 10000)");
     one.checkpoint();
     Path file =
         one.settings.dataDirectory().resolve(text(one, "select pg_relation_filepath('damaged')"));

@@ -60,7 +60,10 @@ class ServerLogIT {
       awaitLine("ERROR:  relation \"needle\" does not exist.*");
       awaitLine("FATAL:  password authentication failed for user \"app\"");
       awaitLine("LOG:  duration: .*pg_sleep.*x' as z");
+      // The servers of other test classes write to the same logger.
+      String postmaster = "[%d]".formatted(Processes.postmaster(one.settings.dataDirectory()));
       assertThat(lines)
+          .filteredOn(line -> line.contains(postmaster))
           .anyMatch(line -> line.contains("received SIGHUP"))
           .noneMatch(line -> line.contains("contains errors"));
     }
@@ -68,7 +71,7 @@ class ServerLogIT {
 
   private void awaitLine(String message) throws Exception {
     Polling.until(
-        Duration.ofSeconds(10),
+        Duration.ofMinutes(1),
         Duration.ofMillis(10),
         () -> lines.stream().anyMatch(line -> line.matches(PREFIX + message)));
     assertThat(lines).anyMatch(line -> line.matches(PREFIX + message), message);

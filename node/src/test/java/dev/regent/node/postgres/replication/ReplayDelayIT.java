@@ -32,7 +32,7 @@ class ReplayDelayIT {
   void keepsItsDelayAcrossABrokenLinkAndARestartUntilItMustCatchUp() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
-      one.app("create table t (n int)");
+      createTable(one, two);
       Upstream there = at(one, one.settings.port());
       PostgresSettings later =
           PostgresSettingsBuilder.from(two.settings)
@@ -79,7 +79,7 @@ class ReplayDelayIT {
   void aPromotionReplaysTheRest() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
-      one.app("create table t (n int)");
+      createTable(one, two);
       PostgresSettings later =
           PostgresSettingsBuilder.from(two.settings)
               .remote(new PostgresSettings.Remote(Duration.ofHours(1), ""))
@@ -98,6 +98,16 @@ class ReplayDelayIT {
 
   private static Upstream at(TestMember primary, int port) {
     return new Upstream(primary.me, "127.0.0.1", port, true, true);
+  }
+
+  /**
+   * Returns when the standby has the table, because the delay would also hold back its creation.
+   */
+  private static void createTable(TestMember one, TestMember two) throws Exception {
+    one.app("create table t (n int)");
+    try (Session session = two.sessions().open("app", LIMIT)) {
+      await(() -> session.isTrue("select exists(select from pg_class where relname = 't')"));
+    }
   }
 
   /** Adds a row, and returns when the standby has received it. */

@@ -78,17 +78,23 @@ class DemotionIT {
    */
   @Test
   void largeSegmentsMakeNoCrashOfAPlannedStop() throws Exception {
-    Map<String, String> own = Map.of("archive_mode", "on", "archive_command", "/bin/true");
+    // The archiver keeps the server running until the end of the WAL has been reported.
+    Path open = folder.resolve("open");
+    String command = "until [ -e %s ]; do sleep 0.05; done".formatted(open);
+    Map<String, String> own = Map.of("archive_mode", "on", "archive_command", command);
     try (TestMember one = TestMember.member("one", folder, own);
         TestMember two = TestMember.member("two", folder, own)) {
       one.postgres = one.with(OddBinaries.withSegmentsOf(512, one));
       one.asFirstPrimary();
       two.asStandbyOf(one);
       CompletableFuture<Position> shutDown = new CompletableFuture<>();
-      Optional<Position> end =
-          one.ask("demote", one.postgres.demote(two.copy(), shutDown::complete));
-      assertThat(end).as("it was not killed").isPresent().contains(shutDown.join());
-      assertThat(two.ask("detach", two.postgres.detach())).isEqualTo(end.get());
+      CompletableFuture<Optional<Position>> stop =
+          one.postgres.demote(two.copy(), shutDown::complete).toCompletableFuture();
+      CompletableFuture.anyOf(shutDown, stop).join();
+      assertThat(shutDown).as("the end of the WAL is reported before the server exits").isDone();
+      Files.createFile(open);
+      assertThat(one.ask("demote", stop)).as("it was not killed").contains(shutDown.join());
+      assertThat(two.ask("detach", two.postgres.detach())).isEqualTo(shutDown.join());
     }
   }
 

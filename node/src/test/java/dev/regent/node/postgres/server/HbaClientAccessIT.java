@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Client access by pg_hba.conf, in a real server. */
 @NeedsPostgres
 class HbaClientAccessIT {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(5);
   private static final String REFUSED = "28000";
   private static final String BUSY = "select count(*) from generate_series(1, 2000000000)";
@@ -94,6 +94,7 @@ class HbaClientAccessIT {
       one.ask("admit", one.postgres.admit(true));
       try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), one.settings.port());
           Socket asked = new Socket(InetAddress.getLoopbackAddress(), one.settings.port())) {
+        asked.setSoTimeout((int) TIMEOUT.toMillis());
         startup(asked);
         assertThat(asked.getInputStream().read()).as("asks for a password").isEqualTo('R');
         one.ask("block", one.postgres.admit(false));
@@ -126,6 +127,7 @@ class HbaClientAccessIT {
   @Test
   void processThatNeverHasASessionIsLeftInPeace() throws Exception {
     try (TestMember one = TestMember.shutPrimaryWithAWorker("one", folder)) {
+      await(() -> !workers(one).isEmpty());
       List<ProcessHandle> workers = workers(one);
       assertThat(workers).hasSize(1);
       one.ask("admit", one.postgres.admit(true));
@@ -189,7 +191,7 @@ class HbaClientAccessIT {
       one.postgres.onExit(() -> exit.complete(null));
       long postmaster = Processes.postmaster(one.settings.dataDirectory());
       ProcessHandle.of(postmaster).orElseThrow().destroyForcibly();
-      exit.get(5, TimeUnit.SECONDS);
+      exit.get(1, TimeUnit.MINUTES);
       assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
           .hasMessageContaining("still run");
       one.ask("kill", one.postgres.kill());
@@ -220,15 +222,17 @@ class HbaClientAccessIT {
       two.ask("clone", two.postgres.cloneFrom(one.upstream()));
       two.ask("start", two.postgres.start());
       two.ask("follow", two.postgres.follow(one.upstream()));
-      await(() -> count(one, "backend_type = 'walsender'") == 1);
-      String sender =
-          text(one, "select pid from pg_stat_activity where backend_type = 'walsender'");
+      one.awaitStreaming(two);
+      // The WAL senders of the clone and of the slot's creation may not have exited yet.
+      String senders =
+          "select pid from pg_stat_replication where application_name = '%s'"
+              .formatted(two.copy().applicationName());
+      String sender = text(one, senders);
       one.ask("block", one.postgres.admit(false));
-      assertThat(text(one, "select pid from pg_stat_activity where backend_type = 'walsender'"))
-          .isEqualTo(sender);
+      assertThat(text(one, senders)).isNotEmpty().isEqualTo(sender);
       two.ask("detach", two.postgres.detach());
       two.ask("follow again", two.postgres.follow(one.upstream()));
-      await(() -> count(one, "backend_type = 'walsender'") == 1);
+      await(() -> !text(one, senders + " and state = 'streaming' and pid <> " + sender).isEmpty());
     }
   }
 

@@ -107,6 +107,7 @@ class NoLoginIT {
               () -> unchecked(() -> statement.execute("insert into t values (1)")),
               Thread::startVirtualThread);
       await(() -> one.postgres.replication().toCompletableFuture().join().standbys().size() == 1);
+      await(() -> waits(one)); // An INSERT that began after the lock would wait for the catalogs.
       lock(one);
       assertThat(commit).isNotDone();
       Lsn after =
@@ -152,6 +153,8 @@ class NoLoginIT {
         Connection load = one.app();
         Statement loading = load.createStatement()) {
       statement.execute("create table t as select generate_series(1, 20000) n");
+      // The checkpoint that follows the promotion could otherwise end at any time.
+      one.checkpoint();
       String last = looks.text(CHECKPOINT);
       one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(ghost), 1)));
       assertThat(looks.text(CHECKPOINT)).as("clients wait for no checkpoint").isEqualTo(last);

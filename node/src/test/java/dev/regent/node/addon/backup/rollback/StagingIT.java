@@ -116,7 +116,7 @@ class StagingIT {
   }
 
   private static String text(TestMember member, String query) throws Exception {
-    try (Session session = member.sessions().open("app", Duration.ZERO)) {
+    try (Session session = member.sessions().open("app", Duration.ofMinutes(1))) {
       return session.text(query);
     }
   }
