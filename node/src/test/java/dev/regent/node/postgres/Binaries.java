@@ -43,7 +43,7 @@ public final class Binaries {
    * JUnit warns about each link that {@link #bare} creates, which would bury the build's output.
    */
   private static final Logger CLEANUP_LOG =
-      Logger.getLogger("org.junit.jupiter.engine.extension.TempDirectory");
+      Logger.getLogger("org.junit.jupiter.engine.extension.TempDirectory$CloseablePath");
 
   private Binaries() {}
 
