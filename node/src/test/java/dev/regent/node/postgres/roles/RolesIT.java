@@ -69,6 +69,8 @@ class RolesIT {
         try (Session fresh = one.superuser()) {
           assertThat(fresh.text("select session_user")).as(act).isEqualTo("regent");
           fresh.run("create temporary table writes()");
+          // The exiting backend would otherwise drop it while "drop role" lists the role's objects.
+          fresh.run("drop table writes");
         }
       }
       assertThatThrownBy(() -> boss.execute("drop role regent"))
