@@ -24,9 +24,7 @@ final class MachineBackupIT {
   @Test
   void setupEnablesBackupsThatRestoreATableAndTheClusterAfterAFailover() throws IOException {
     MachineCluster cluster = new MachineCluster();
-    Machine.createNetwork();
-    MachineCluster.boot(Debian.TRIXIE.withPostgres(), FIRST, SECOND);
-    MachineCluster.boot(Debian.TRIXIE.plain(), ARBITER);
+    MachineCluster.bootMembers(Debian.TRIXIE);
     ARBITER.type("apt-get install --no-install-recommends pgbackrest >/dev/null");
     MachineCluster.page("install/debian.md")
         .type(

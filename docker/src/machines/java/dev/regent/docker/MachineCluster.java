@@ -65,6 +65,13 @@ final class MachineCluster {
     }
   }
 
+  /** Creates the network, and starts two machines with PostgreSQL and a plain one. */
+  static void bootMembers(Debian debian) throws IOException {
+    Machine.createNetwork();
+    boot(debian.withPostgres(), FIRST, SECOND);
+    boot(debian.plain(), ARBITER);
+  }
+
   /** Returns the package file that matches this pattern. */
   static Path built(String glob) throws IOException {
     return find(Path.of("../machines/target"), glob);

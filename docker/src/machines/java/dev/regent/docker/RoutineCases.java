@@ -41,9 +41,7 @@ abstract class RoutineCases {
 
   @BeforeAll
   void begin() throws IOException {
-    Machine.createNetwork();
-    MachineCluster.boot(debian.withPostgres(), FIRST, SECOND);
-    MachineCluster.boot(debian.plain(), ARBITER);
+    MachineCluster.bootMembers(debian);
     FIRST.type(debian.versioned("systemctl start postgresql@17-main"));
     sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
     cluster.type("install/debian.md", "Create the cluster");

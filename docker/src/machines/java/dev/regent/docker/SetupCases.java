@@ -50,9 +50,7 @@ abstract class SetupCases {
 
   @BeforeAll
   void begin() throws IOException {
-    Machine.createNetwork();
-    MachineCluster.boot(debian.withPostgres(), FIRST, SECOND);
-    MachineCluster.boot(debian.plain(), ARBITER);
+    MachineCluster.bootMembers(debian);
     for (Machine each : List.of(FIRST, SECOND, ARBITER)) {
       each.type("apt-get install --no-install-recommends ./regent.deb >/dev/null");
       assertThat(each.tryToType("command -v java").succeeded()).as("has a JDK").isFalse();
