@@ -98,10 +98,7 @@ final class MachineCluster {
               if (page.equals("upgrades/regent.md")) {
                 awaitRedundant(FIRST, SECOND);
               }
-              // Repeat the command until the new member has its data.
-              boolean again = lines.contains("regent remove");
-              named(machine)
-                  .type(again ? "until %s; do sleep 1; done".formatted(lines.strip()) : lines);
+              named(machine).type(lines);
             });
   }
 
