@@ -42,7 +42,14 @@ abstract class RoutineCases {
   @BeforeAll
   void begin() throws IOException {
     MachineCluster.bootMembers(debian);
-    FIRST.type(debian.versioned("systemctl start postgresql@17-main"));
+    // Unlike a real disk, a container's file system cannot rename a directory of its image.
+    FIRST.type(
+        debian.versioned(
+            """
+            systemctl stop postgresql@17-main
+            mv /var/lib/postgresql/17/main /var/lib/postgresql/copy
+            mv /var/lib/postgresql/copy /var/lib/postgresql/17/main
+            systemctl start postgresql@17-main"""));
     sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
     cluster.type("install/debian.md", "Create the cluster");
     cluster.awaitRedundant(FIRST, SECOND);
@@ -90,7 +97,7 @@ abstract class RoutineCases {
     cluster.awaitRedundant(FIRST, SECOND);
     awaitWorkMemory(SECOND, "24MB");
     assertThat(ARBITER.type("regent history").lines())
-        .filteredOn(line -> line.contains("postgres.settings.work_mem is now 24MB"))
+        .filteredOn(line -> line.contains("postgres.settings.work_mem is now \"24MB\""))
         .map(line -> line.split(" +", -1)[2])
         .containsExactlyInAnyOrder("pg-1", "pg-2", "arbiter");
   }

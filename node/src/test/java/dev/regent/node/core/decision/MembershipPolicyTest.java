@@ -266,6 +266,18 @@ class MembershipPolicyTest {
         "the cluster is paused: run regent resume first");
   }
 
+  @Test
+  void aRemovalWaitsForAReplacementThatIsStillStarting() {
+    ClusterState added =
+        clusterState(1, 2, MASTER, ONLY_SLAVE).withVoters(ALL.without(THIRD)).withMemberList(FOUR);
+    assertDeclined(
+        TestNode.primary(Fixtures.pair(MASTER), added)
+            .knows(new Event.WitnessesHeard(Set.of(MASTER, ARBITER), Set.of())),
+        new OperatorCommand.Remove(SLAVE),
+        true,
+        "the replacement [pg-third] does not answer yet: start its node, and repeat this command");
+  }
+
   /** It may have the only copy of a commit, so it stays a member until nothing depends on it. */
   @Test
   void whoIsRemovedIsMarkedThenOutOfTheSetThenOutOfTheCountThenGone() {

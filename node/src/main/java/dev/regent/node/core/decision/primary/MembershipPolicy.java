@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which nodes are members. Members do not automatically vote or confirm commits: {@link
@@ -71,9 +72,7 @@ public final class MembershipPolicy {
     if (taken.isPresent()) {
       return taken;
     }
-    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
-    answering.add(context.me());
-    answering.remove(member);
+    Set<MemberId> answering = answeringWithout(member, context);
     Voters voters = primary.committed().voters();
     if (!voters.contains(member) || voters.hasMajority(answering)) {
       return Optional.empty();
@@ -109,6 +108,12 @@ public final class MembershipPolicy {
    */
   public static Optional<String> reasonToWait(
       OperatorCommand.Remove command, Primary primary, DecisionContext context) {
+    List<MemberId> awaited = awaitedReplacements(command.member(), primary, context);
+    if (!awaited.isEmpty()) {
+      return Optional.of(
+          "the replacement %s does not answer yet: start its node, and repeat this command"
+              .formatted(awaited));
+    }
     List<MemberId> standbys =
         context.rules().memberList().members().stream()
             .filter(it -> it.promotable() && !it.leaving())
@@ -176,22 +181,13 @@ public final class MembershipPolicy {
     if (member.equals(context.me())) {
       return Optional.of("%s is the primary: run regent switchover first".formatted(member));
     }
-    if (context.rules().isLeaving(member)
-        || !context.rules().memberList().contains(member)
-        // A member in another site neither votes nor confirms commits.
-        || context.rules().isRemote(member)) {
+    // For a replacement that is still starting, reasonToWait rejects the command instead.
+    if (!isCounted(member, context) || !awaitedReplacements(member, primary, context).isEmpty()) {
       return Optional.empty();
     }
-    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
-    answering.add(context.me());
-    answering.remove(member);
-    List<Member> rest =
-        context.rules().memberList().members().stream()
-            .filter(configured -> !configured.leaving() && answering.contains(configured.name()))
-            .filter(configured -> !context.rules().isRemote(configured.name()))
-            .toList();
-    long promotable = rest.stream().filter(Member::promotable).count();
-    if (rest.size() < VoterPolicy.MIN_VOTERS || promotable < MIN_DATA_MEMBERS) {
+    Set<MemberId> answering = answeringWithout(member, context);
+    List<Member> rest = counted(answering::contains, context);
+    if (!survivesFailure(rest)) {
       return Optional.of(
           ("without %s, only %s would be reachable, which is too few to survive a failure: add a"
                   + " replacement first")
@@ -207,6 +203,52 @@ public final class MembershipPolicy {
         : Optional.of(
             "without %2$s, too few of the voters %1$s are reachable to form a majority"
                 .formatted(counted, member));
+  }
+
+  /**
+   * The members that were added but do not answer yet, if the removal lacks only them. A new member
+   * becomes a voter when it first answers.
+   */
+  private static List<MemberId> awaitedReplacements(
+      MemberId removed, Primary primary, DecisionContext context) {
+    Set<MemberId> answering = answeringWithout(removed, context);
+    Predicate<MemberId> isAwaited =
+        it ->
+            !it.equals(removed)
+                && !answering.contains(it)
+                && !primary.committed().voters().contains(it);
+    boolean lacksOnlyThem =
+        isCounted(removed, context)
+            && !survivesFailure(counted(answering::contains, context))
+            && survivesFailure(counted(isAwaited.or(answering::contains), context));
+    return lacksOnlyThem
+        ? counted(isAwaited, context).stream().map(Member::name).toList()
+        : List.of();
+  }
+
+  private static Set<MemberId> answeringWithout(MemberId member, DecisionContext context) {
+    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
+    answering.add(context.me());
+    answering.remove(member);
+    return answering;
+  }
+
+  /** A member that is leaving, or is in another site, does not help to survive a failure. */
+  private static boolean isCounted(MemberId member, DecisionContext context) {
+    return context.rules().memberList().contains(member)
+        && !context.rules().isLeaving(member)
+        && !context.rules().isRemote(member);
+  }
+
+  private static List<Member> counted(Predicate<MemberId> wanted, DecisionContext context) {
+    return context.rules().memberList().members().stream()
+        .filter(it -> isCounted(it.name(), context) && wanted.test(it.name()))
+        .toList();
+  }
+
+  private static boolean survivesFailure(List<Member> members) {
+    return members.size() >= VoterPolicy.MIN_VOTERS
+        && members.stream().filter(Member::promotable).count() >= MIN_DATA_MEMBERS;
   }
 
   /**
