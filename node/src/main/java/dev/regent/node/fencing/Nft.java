@@ -59,8 +59,13 @@ final class Nft {
    * The result of a call.
    *
    * @param output standard output and standard error
+   * @param timedOut whether nft did not answer, so that the batch may or may not have been applied
    */
-  record Outcome(boolean done, String output) {}
+  record Outcome(boolean done, String output, boolean timedOut) {
+    Outcome(boolean done, String output) {
+      this(done, output, false);
+    }
+  }
 
   /** The process, and its output line by line. An empty item marks the end of the output. */
   private record Running(Process process, BlockingQueue<Optional<String>> lines) {
@@ -160,7 +165,7 @@ final class Nft {
       if (line == null) {
         end();
         return new Outcome(
-            false, program + " has not answered within " + TIMEOUT.toSeconds() + " s");
+            false, program + " has not answered within " + TIMEOUT.toSeconds() + " s", true);
       }
       if (line.isEmpty()) {
         end();

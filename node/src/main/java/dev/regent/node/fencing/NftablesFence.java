@@ -33,7 +33,7 @@ public final class NftablesFence implements Fence {
    */
   private static final Duration SLACK = Duration.ofMillis(50);
 
-  /** How many calls may be spent on correcting a timeout that would expire too early. */
+  /** How many calls may be spent on one change, if they are unexpectedly fast or slow. */
   private static final int ATTEMPTS = 3;
 
   /**
@@ -227,7 +227,7 @@ public final class NftablesFence implements Fence {
   }
 
   private boolean isIntact() throws IOException, InterruptedException {
-    Nft.Outcome listing = nft.apply(rules::list);
+    Nft.Outcome listing = applyUntilAnswered(rules.list());
     return listing.done() && Ruleset.withoutElements(listing.output()).equals(installed);
   }
 
@@ -363,11 +363,12 @@ public final class NftablesFence implements Fence {
   private Nft.Outcome load(Ruleset.Peers known, boolean reserved)
       throws IOException, InterruptedException {
     String translation = source.filter(it -> reserved).map(rules::source).orElse("");
-    Nft.Outcome owned = nft.apply(() -> rules.table(known, detached, true, reserved) + translation);
+    Nft.Outcome owned =
+        applyUntilAnswered(rules.table(known, detached, true, reserved) + translation);
     removable = !owned.done();
     return owned.done()
         ? owned
-        : nft.apply(() -> rules.table(known, detached, false, reserved) + translation);
+        : applyUntilAnswered(rules.table(known, detached, false, reserved) + translation);
   }
 
   /**
@@ -389,12 +390,29 @@ public final class NftablesFence implements Fence {
   }
 
   private String listing() throws IOException, InterruptedException {
-    Nft.Outcome listing = nft.apply(rules::list);
+    Nft.Outcome listing = applyUntilAnswered(rules.list());
     if (!listing.done()) {
       throw new FenceException(
           "the firewall table is missing right after it was loaded: " + listing.output());
     }
     return Ruleset.withoutElements(listing.output());
+  }
+
+  /**
+   * Repeats an idempotent batch that got no answer, as happens when the machine is paused. The
+   * callers would otherwise conclude that the rules were changed, or that the kernel lacks a
+   * feature.
+   */
+  private Nft.Outcome applyUntilAnswered(String batch) throws IOException, InterruptedException {
+    for (int attempt = 1; true; attempt++) {
+      Nft.Outcome outcome = nft.apply(() -> batch);
+      if (!outcome.timedOut()) {
+        return outcome;
+      }
+      if (attempt == ATTEMPTS) {
+        throw new FenceException(outcome.output());
+      }
+    }
   }
 
   private void apply(String batch) throws IOException, InterruptedException {

@@ -42,11 +42,16 @@ class NftablesFenceTest {
     private long now = 1_000_000_000_000L;
     private long openUntil;
     private int closings;
+    private int unansweredCalls;
     private final List<String> batches = new ArrayList<>();
 
     Nft.Outcome apply(Supplier<String> batch) {
       String orders = batch.get();
       batches.add(orders);
+      if (unansweredCalls > 0) {
+        unansweredCalls--;
+        return new Nft.Outcome(false, "nft has not answered within 2 s", true);
+      }
       long millis = durations.size() > 1 ? durations.remove() : durations.element();
       now += Duration.ofMillis(millis).toNanos();
       if (orders.contains("delete element inet regent_5432 lease") && now >= openUntil) {
@@ -138,6 +143,28 @@ class NftablesFenceTest {
     orphans = Set.of(new OrphanedSockets.Connection("10.0.0.1", "10.0.0.9", 40001));
     fence.verify().toCompletableFuture().join();
     assertThat(firewall.batches.getLast()).contains("orphans4").doesNotContain("add element");
+  }
+
+  @Test
+  void anUnansweredCheckDoesNotEndSessions() {
+    fence.install().toCompletableFuture().join();
+    assertThat(renewed()).isTrue();
+    firewall.batches.clear();
+    firewall.unansweredCalls = 1;
+
+    assertThat(fence.verify().toCompletableFuture().join()).isTrue();
+
+    assertThat(firewall.batches).allMatch(batch -> batch.startsWith("list table"));
+  }
+
+  @Test
+  void anUnansweredInstallationDoesNotFallBackToWeakerRules() {
+    firewall.unansweredCalls = 2;
+
+    fence.install().toCompletableFuture().join();
+
+    assertThat(fence.isRemovable()).isFalse();
+    assertThat(fence.portTo(5432)).as("addresses are translated").isNotEqualTo(5432);
   }
 
   /** Otherwise neither the log nor the history would show why the sessions ended. */
