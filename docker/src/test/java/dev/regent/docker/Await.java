@@ -11,10 +11,10 @@ import java.util.function.Supplier;
  *
  * @param period the time between two checks
  */
-record Await(Duration period) {
+public record Await(Duration period) {
 
   /** Checks ten times a second. */
-  Await() {
+  public Await() {
     this(Duration.ofMillis(100));
   }
 
@@ -24,12 +24,12 @@ record Await(Duration period) {
   }
 
   /** Waits until the condition holds. */
-  void until(String what, Duration deadline, BooleanSupplier condition) {
+  public void until(String what, Duration deadline, BooleanSupplier condition) {
     present(what, deadline, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
   }
 
   /** Waits until the supplier returns a value. */
-  <T> T present(String what, Duration deadline, Supplier<Optional<T>> question) {
+  public <T> T present(String what, Duration deadline, Supplier<Optional<T>> question) {
     long end = System.nanoTime() + deadline.toNanos();
     do {
       Optional<T> answer = question.get();
@@ -42,7 +42,7 @@ record Await(Duration period) {
   }
 
   /** Checks repeatedly for this long, and fails if the condition ever holds. */
-  void never(String what, Duration during, BooleanSupplier condition) {
+  public void never(String what, Duration during, BooleanSupplier condition) {
     long end = System.nanoTime() + during.toNanos();
     do {
       if (condition.getAsBoolean()) {

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param container the name of its container and host
  */
-record Beside(String container) implements AutoCloseable {
+public record Beside(String container) implements AutoCloseable {
   private static final String START =
       """
       initdb --auth=trust --username=postgres --pgdata=/tmp/data >/tmp/initdb
@@ -17,7 +17,7 @@ record Beside(String container) implements AutoCloseable {
       exec postgres -D /tmp/data -c listen_addresses=* -c unix_socket_directories=/tmp -c wal_level=logical""";
 
   /** Starts a server from the members' image, and waits until it answers. */
-  static Beside start(Cluster cluster, String name) {
+  public static Beside start(Cluster cluster, String name) {
     Beside beside = new Beside(Compose.PROJECT + "-" + name);
     beside.close();
     Program.docker(
@@ -39,7 +39,7 @@ record Beside(String container) implements AutoCloseable {
   }
 
   /** Runs these statements, and returns the result of the last one. */
-  String ask(String... statements) {
+  public String ask(String... statements) {
     return tried(statements).orFail().output().strip();
   }
 

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Properties;
 
 /** A client on this host that queries one member, whatever its role, as user {@code app}. */
-final class Client implements AutoCloseable {
+public final class Client implements AutoCloseable {
   private final String url;
   private final Properties properties = new Properties();
   private Optional<Connection> session = Optional.empty();
 
-  Client(Member member, String password) {
+  public Client(Member member, String password) {
     url = "jdbc:postgresql://127.0.0.1:%d/app".formatted(member.postgresPort());
     properties.setProperty("user", "app");
     properties.setProperty("password", password);
@@ -29,7 +29,7 @@ final class Client implements AutoCloseable {
   }
 
   /** Returns the single value of the result; empty if the member does not answer. */
-  Optional<String> answer(String question) {
+  public Optional<String> answer(String question) {
     try {
       Connection open =
           session.isPresent() ? session.get() : DriverManager.getConnection(url, properties);

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * The cluster of docker-compose.yml, and the faults that the tests inject. Only one can run on a
  * machine.
  */
-final class Cluster {
+public final class Cluster {
   /** The timeout for events that must happen, but that a busy machine may delay. */
-  static final Duration TIMEOUT = Duration.ofMinutes(3);
+  public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** This is longer than any test. */
   private static final Duration NEVER = Duration.ofHours(1);
@@ -44,7 +44,7 @@ final class Cluster {
   private Optional<CommitLevel> level = Optional.empty();
 
   /** Starts a new cluster without any earlier data, and waits until it is redundant. */
-  Startup fresh(CommitLevel commits) {
+  public Startup fresh(CommitLevel commits) {
     return fresh(Profile.NONE, commits);
   }
 
@@ -105,7 +105,7 @@ final class Cluster {
   }
 
   /** Returns a redundant cluster: the current one if it is reusable, or else a new one. */
-  Cluster redundant(CommitLevel commits) {
+  public Cluster redundant(CommitLevel commits) {
     return redundant(commits, NEVER);
   }
 
@@ -122,7 +122,7 @@ final class Cluster {
   }
 
   /** Makes the next test start a new cluster. */
-  void spoil() {
+  public void spoil() {
     level = Optional.empty();
   }
 
@@ -179,7 +179,7 @@ final class Cluster {
   }
 
   /** Stops them gracefully, as an operator does; returns when they have exited. */
-  void stop(Member... members) {
+  public void stop(Member... members) {
     Compose.members("stop", members);
   }
 
@@ -224,20 +224,20 @@ final class Cluster {
   }
 
   /** Sends SIGKILL to all processes in the containers. */
-  void kill(Member... members) {
+  public void kill(Member... members) {
     Compose.members("kill", members);
   }
 
-  void start(Member... members) {
+  public void start(Member... members) {
     Compose.members("start", members);
   }
 
   /** Freezes all processes in the container. */
-  void pause(Member member) {
+  public void pause(Member member) {
     Compose.members("pause", member);
   }
 
-  void unpause(Member member) {
+  public void unpause(Member member) {
     Compose.members("unpause", member);
   }
 
@@ -251,16 +251,16 @@ final class Cluster {
   }
 
   /** The links between its members. */
-  Network network() {
+  public Network network() {
     return new Network(profile);
   }
 
-  Program.Result exec(Member member, String... program) {
+  public Program.Result exec(Member member, String... program) {
     return tryExec(member, program).orFail();
   }
 
   /** Runs a program in the member's container, and returns its result even if it fails. */
-  Program.Result tryExec(Member member, String... program) {
+  public Program.Result tryExec(Member member, String... program) {
     return Compose.exec(member, program);
   }
 
@@ -283,7 +283,7 @@ final class Cluster {
   }
 
   /** Queries a member's PostgreSQL as an administrator, whether or not clients have access. */
-  String ask(Member member, String question) {
+  public String ask(Member member, String question) {
     return exec(member, psql(question)).output().strip();
   }
 
@@ -293,7 +293,7 @@ final class Cluster {
   }
 
   /** Uses Regent's own role, because a test may have locked the superuser out. */
-  static String[] psql(String... statements) {
+  public static String[] psql(String... statements) {
     return Stream.concat(
             Stream.of("psql", "-h", SOCKET, "-U", "regent", "-d", "app", "-XAtq"),
             Stream.of(statements).flatMap(each -> Stream.of("-c", each)))
@@ -331,7 +331,7 @@ final class Cluster {
   }
 
   /** Runs containers in the place of members that are stopped. */
-  OneOffContainer oneOff() {
+  public OneOffContainer oneOff() {
     return new OneOffContainer(compose);
   }
 
@@ -350,7 +350,7 @@ final class Cluster {
   }
 
   /** The member on which clients can write. */
-  Member primary() {
+  public Member primary() {
     return await.present(
         "a primary that serves",
         TIMEOUT,
@@ -365,7 +365,7 @@ final class Cluster {
     return Optional.ofNullable(System.getenv("REGENT_IMAGE")).orElse("regent:latest");
   }
 
-  Status awaitRedundant() {
+  public Status awaitRedundant() {
     return await
         .every(REDUNDANCY_POLL_INTERVAL)
         .present(
@@ -374,7 +374,7 @@ final class Cluster {
             () -> Optional.of(status()).filter(now -> now.redundant(profile)));
   }
 
-  Status await(String what, Predicate<Status> condition) {
+  public Status await(String what, Predicate<Status> condition) {
     return await.present(what, TIMEOUT, () -> Optional.of(status()).filter(condition));
   }
 
@@ -387,7 +387,7 @@ final class Cluster {
   }
 
   /** Saves the members' logs. */
-  void keepLogs(Path file) {
+  public void keepLogs(Path file) {
     try {
       Files.writeString(file, status() + "\n" + logs().all());
     } catch (IOException e) {

@@ -3,7 +3,7 @@ package dev.regent.docker;
 import java.util.Locale;
 
 /** The commit levels: {@code synchronous_commit}. */
-enum CommitLevel {
+public enum CommitLevel {
   REMOTE_APPLY,
   REMOTE_WRITE,
   OFF;

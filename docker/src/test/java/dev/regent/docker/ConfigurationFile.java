@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /** A modifiable copy of application.conf for the members. The repository's file stays unchanged. */
-final class ConfigurationFile {
+public final class ConfigurationFile {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String NAME = "application.conf";
 
@@ -50,7 +50,7 @@ final class ConfigurationFile {
   }
 
   /** Appends settings to the file that {@link #write} created. */
-  static void add(String settings) {
+  public static void add(String settings) {
     try {
       Files.writeString(folder().resolve(NAME), settings, StandardOpenOption.APPEND);
     } catch (IOException e) {

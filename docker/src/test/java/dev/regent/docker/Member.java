@@ -1,7 +1,7 @@
 package dev.regent.docker;
 
 /** The services of docker-compose.yml that are members, and their addresses for this host. */
-enum Member {
+public enum Member {
   PG_MASTER("pg-master", "172.28.76.11", 7626, 5432),
   PG_SLAVE("pg-slave", "172.28.76.12", 17626, 15432),
   ARBITER("arbiter", "172.28.76.13", 27626, 0),
@@ -25,7 +25,7 @@ enum Member {
   }
 
   /** Its address in the members' own network. */
-  String address() {
+  public String address() {
     return address;
   }
 
@@ -39,7 +39,7 @@ enum Member {
   }
 
   /** The PostgreSQL port that is published on this host; 0 for an arbiter. */
-  int postgresPort() {
+  public int postgresPort() {
     return postgresPort;
   }
 
@@ -49,7 +49,7 @@ enum Member {
   }
 
   /** The other data member of the two. */
-  Member partner() {
+  public Member partner() {
     return switch (this) {
       case PG_MASTER -> PG_SLAVE;
       case PG_SLAVE -> PG_MASTER;

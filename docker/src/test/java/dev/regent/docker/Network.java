@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** The links between members, cut by a separate firewall table in a member's container. */
-record Network(Profile profile) {
+public record Network(Profile profile) {
   /**
    * Drops all packets between these members. Clients have other addresses and still reach them.
    *
    * @return the time of the cut
    */
-  Instant cut(Member one, Member... others) {
+  public Instant cut(Member one, Member... others) {
     StringBuilder rules =
         new StringBuilder(
             """
@@ -30,7 +30,7 @@ record Network(Profile profile) {
    *
    * @return the time of the cut
    */
-  Instant isolate(Member member) {
+  public Instant isolate(Member member) {
     return cut(
         member, profile.members().stream().filter(other -> other != member).toArray(Member[]::new));
   }
@@ -61,7 +61,7 @@ record Network(Profile profile) {
   }
 
   /** Removes all cuts of a member. */
-  void heal(Member member) {
+  public void heal(Member member) {
     Compose.nft(member, "add table inet chaos\ndelete table inet chaos");
   }
 }

@@ -12,4 +12,4 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(Engine.class)
 @Tag("containers")
-@interface OnContainers {}
+public @interface OnContainers {}

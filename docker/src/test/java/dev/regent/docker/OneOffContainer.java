@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Containers that run one command and exit, in the place of members and services that are stopped.
  */
-record OneOffContainer(Compose compose) {
+public record OneOffContainer(Compose compose) {
   /** Runs a node for at most a minute, with an additional configuration line. */
   private static final String NODE =
       """
@@ -49,7 +49,7 @@ record OneOffContainer(Compose compose) {
   }
 
   /** Runs a service, with these arguments in place of its own command, if there are any. */
-  Program.Result run(String service, String... words) {
+  public Program.Result run(String service, String... words) {
     List<String> all = new ArrayList<>(List.of("run", "--rm", "--no-deps", "-T", service));
     all.addAll(List.of(words));
     return compose.run(all.toArray(String[]::new));

@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The files that the tests write to {@code docker/target}. */
-final class Output {
+public final class Output {
   private static final Logger LOG = LoggerFactory.getLogger(Output.class);
   private static final Path TARGET = Path.of("target").toAbsolutePath();
 
   private Output() {}
 
   /** A file in that folder, which is created if necessary. */
-  static Path file(String folder, String name) {
+  public static Path file(String folder, String name) {
     return folder(folder).resolve(name);
   }
 

@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs programs of this host, each with a deadline. */
-final class Program {
+public final class Program {
   private static final Path NOTHING = Path.of("/dev/null");
 
   private Program() {}
 
   /** The result of a program. */
-  record Result(List<String> command, int status, String output, String errors) {
-    boolean succeeded() {
+  public record Result(List<String> command, int status, String output, String errors) {
+    public boolean succeeded() {
       return status == 0;
     }
 
     /** Returns itself if the program succeeded, and fails otherwise. */
-    Result orFail() {
+    public Result orFail() {
       if (!succeeded()) {
         throw new AssertionError(
             "%s ended with status %d%n%s%s"

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The status of the members that answer, as any observer reads it, with this cluster's members. */
-record Status(dev.regent.playground.cluster.Status all) {
+public record Status(dev.regent.playground.cluster.Status all) {
   long epoch() {
     return all.epoch();
   }
@@ -39,7 +39,7 @@ record Status(dev.regent.playground.cluster.Status all) {
   }
 
   /** Whether clients can write on this member. */
-  boolean serves(Member member) {
+  public boolean serves(Member member) {
     return all.serves(member.service());
   }
 

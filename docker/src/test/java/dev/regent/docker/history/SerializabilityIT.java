@@ -1,0 +1,89 @@
+package dev.regent.docker.history;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.docker.Cluster;
+import dev.regent.docker.CommitLevel;
+import dev.regent.docker.ConfigurationFile;
+import dev.regent.docker.Member;
+import dev.regent.docker.OnContainers;
+import dev.regent.docker.Output;
+import dev.regent.testing.Slow;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * SERIALIZABLE transactions stay strictly serializable through failovers, unless commits are lost.
+ */
+@OnContainers
+@Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
+@Slow
+final class SerializabilityIT {
+  private static final Logger LOG = LoggerFactory.getLogger(SerializabilityIT.class);
+
+  @Test
+  void noAnomalyThroughFailoversWithTheDefaultSettings(Cluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    try (Workload workload = start(cluster)) {
+      failOver(cluster, workload, cluster::kill, cluster::start);
+      failOver(cluster, workload, cluster::pause, cluster::unpause);
+      failOver(cluster, workload, cluster.network()::isolate, cluster.network()::heal);
+      failOver(cluster, workload, cluster::stop, cluster::start);
+
+      assertThat(check(workload, cluster.primary(), "synchronous")).isEmpty();
+    }
+  }
+
+  @Test
+  void asynchronousCommitsAreLostInAFailover(Cluster cluster) {
+    cluster.redundant(CommitLevel.OFF);
+    cluster.spoil();
+    // The standby must stay eligible while it is cut off, or the primary would prevent the loss.
+    ConfigurationFile.add("regent.replication {gone-after = 5m, maximum-lag = 1GB}\n");
+    cluster.exec(Member.ARBITER, "regent", "reload");
+    try (Workload workload = start(cluster)) {
+      Member old = cluster.primary();
+      cluster.network().cut(old, old.partner());
+      workload.awaitCommits();
+      cluster.kill(old);
+      workload.awaitCommits();
+
+      assertThat(check(workload, old.partner(), "asynchronous"))
+          .extracting(Anomaly::kind)
+          .contains(Anomaly.Kind.LOST_APPEND);
+    }
+  }
+
+  private static Workload start(Cluster cluster) {
+    String password = cluster.exec(Member.PG_MASTER, "cat", "/run/regent/secrets/app").output();
+    return Workload.start(cluster, password::strip, 1);
+  }
+
+  private static void failOver(
+      Cluster cluster, Workload workload, Consumer<Member> fault, Consumer<Member> repair) {
+    workload.awaitCommits();
+    Member old = cluster.primary();
+    fault.accept(old);
+    cluster.await("the standby takes over", now -> now.serves(old.partner()));
+    workload.awaitCommits();
+    repair.accept(old);
+    cluster.awaitRedundant();
+  }
+
+  private static List<Anomaly> check(Workload workload, Member primary, String name) {
+    List<Anomaly> anomalies = workload.check(primary);
+    workload.save(Output.file("histories", name + ".txt"));
+    LOG.info(
+        "{}: transactions {}, anomalies {}",
+        name,
+        workload.summary(),
+        anomalies.stream().collect(groupingBy(Anomaly::kind, counting())));
+    return anomalies;
+  }
+}
