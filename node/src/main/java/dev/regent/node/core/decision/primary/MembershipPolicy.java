@@ -115,10 +115,9 @@ public final class MembershipPolicy {
               .formatted(awaited));
     }
     List<MemberId> standbys =
-        context.rules().memberList().members().stream()
-            .filter(it -> it.promotable() && !it.leaving())
+        counted(it -> !it.equals(context.me()), context).stream()
+            .filter(Member::promotable)
             .map(Member::name)
-            .filter(it -> !it.equals(context.me()) && !context.rules().isRemote(it))
             .toList();
     List<MemberId> others =
         standbys.stream()
