@@ -57,14 +57,16 @@ final class ArchivedCluster {
     trial.configure(lines);
   }
 
-  /** Waits until the schedule has taken this many backups, and the newest one can be restored. */
+  /**
+   * Waits until the schedule has taken this many full backups, and the newest one can be restored.
+   */
   void awaitBackups(int count) {
     trial.await("the repository has %d backups".formatted(count), now -> backups() >= count);
     Instant restorable = Instant.now().plusSeconds(1);
     trial.await("the backup's last second has passed", now -> Instant.now().isAfter(restorable));
   }
 
-  /** Counts the complete backups in pgBackRest's list. */
+  /** Counts the complete full backups in pgBackRest's list. */
   long backups() {
     Path folder = cluster.folder().resolve("repository/backup");
     String[] stanzas = folder.toFile().list();
@@ -75,7 +77,7 @@ final class ArchivedCluster {
     try {
       return Files.exists(info)
           ? Files.readAllLines(info).stream()
-              .filter(line -> line.matches("\\d{8}-\\d{6}F.*"))
+              .filter(line -> line.matches("\\d{8}-\\d{6}F=.*"))
               .count()
           : 0;
     } catch (IOException e) {

@@ -30,7 +30,7 @@ final class ClusterRestoreIT {
     Outcome restored = archived.restore(standby, time);
     assertThat(restored.err()).as("the first command's work is reused").doesNotContain("Replaying");
     assertThat(archived.query(ROWS)).isEqualTo("1");
-    assertThat(archived.backups()).as("one backup of each database system").isEqualTo(2);
+    assertThat(archived.backups()).as("one full backup of each database system").isEqualTo(2);
     for (Member member : trial.cluster().dataMembers()) {
       assertThat(archived.file(member, "data.former")).isDirectory();
     }

@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Stanza;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
@@ -45,7 +46,8 @@ record Schedule(BackupSettings.Schedule settings) {
     Duration interval = settings.interval().get();
     List<Backup> backups = stanza.backups();
     if (backups.isEmpty() || !backups.getLast().system().equals(system.get())) {
-      return Optional.of(new DueBackup("full", false, "this database has no current backup"));
+      return Optional.of(
+          new DueBackup(LiveCluster.FULL_IF_MISSING, false, "this database has no current backup"));
     }
     Backup newest = backups.getLast();
     if (needsNewBase) {

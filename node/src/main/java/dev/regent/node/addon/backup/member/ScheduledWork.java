@@ -109,7 +109,7 @@ final class ScheduledWork {
       return;
     }
     try {
-      LOG.info("starting a {} backup, because {}", due.get().type(), due.get().reason());
+      LOG.info("starting a backup, because {}", due.get().reason());
       Backup backup =
           LiveCluster.of(repository, cluster)
               .backUp(due.get().type(), due.get().expires(), LOG::debug);

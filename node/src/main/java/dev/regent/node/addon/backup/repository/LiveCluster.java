@@ -19,6 +19,13 @@ import java.util.function.Consumer;
  * the primary's node to run the commands instead.
  */
 public final class LiveCluster {
+  /**
+   * The type to request for a database's first backup. pgBackRest changes it to a full backup if
+   * none exists, and decides that under its lock. If a member and a command both find that the
+   * backup is missing, the database is therefore copied only once.
+   */
+  public static final String FULL_IF_MISSING = "diff";
+
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   private final Repository repository;

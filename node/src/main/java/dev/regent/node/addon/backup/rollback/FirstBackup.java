@@ -95,7 +95,9 @@ final class FirstBackup {
             .awaitPrimary(ClusterWatch.ELECTION_TIMEOUT, any -> true)
             .orElseThrow(() -> new BackupException("no primary accepts clients"));
     try {
-      return Optional.of(LiveCluster.of(repository, status).backUp("full", false, dialog::tell));
+      return Optional.of(
+          LiveCluster.of(repository, status)
+              .backUp(LiveCluster.FULL_IF_MISSING, false, dialog::tell));
     } catch (BackupException e) {
       if (PgBackRest.isLocked(e)) {
         return Optional.empty();

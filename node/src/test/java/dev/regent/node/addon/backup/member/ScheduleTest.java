@@ -6,6 +6,7 @@ import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.Backup.Verification;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Stanza;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.ClusterStatus;
@@ -43,8 +44,9 @@ class ScheduleTest {
   void theFirstBackupOfADatabaseIsImmediateAndExpiresNothing() {
     DatabaseSystem upgraded = new DatabaseSystem("2", 18);
 
-    assertThat(due(stanza(SYSTEM), "01T12:00")).isEqualTo("full");
-    assertThat(due(stanza(upgraded, backup("full", "01T01:05", "")), "01T12:00")).isEqualTo("full");
+    assertThat(due(stanza(SYSTEM), "01T12:00")).isEqualTo(LiveCluster.FULL_IF_MISSING);
+    assertThat(due(stanza(upgraded, backup("full", "01T01:05", "")), "01T12:00"))
+        .isEqualTo(LiveCluster.FULL_IF_MISSING);
   }
 
   @Test
