@@ -1,10 +1,6 @@
 package dev.regent.node.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.entity;
-import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.Directives.post;
 import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
@@ -23,7 +19,6 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /**
  * {@code POST /regent/config}: sets, removes or shows settings on all members. Showing them is a
@@ -55,16 +50,7 @@ public final class ConfigRoutes {
 
   /** Returns the route, which must be placed behind the {@link Authorization}. */
   public Route routes() {
-    return path(
-        segment("regent").slash("config"),
-        () ->
-            post(
-                () ->
-                    extractRequest(
-                        request ->
-                            entity(
-                                Unmarshaller.entityToString(),
-                                text -> submit(text, Operator.of(request))))));
+    return OperatorPost.to(segment("regent").slash("config"), this::submit);
   }
 
   private Route submit(String text, Operator operator) {

@@ -1,10 +1,6 @@
 package dev.regent.node.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.entity;
-import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.Directives.post;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import dev.regent.node.runtime.Failures;
@@ -13,7 +9,6 @@ import dev.regent.protocol.messages.OperatorCommand;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,16 +29,7 @@ public final class OperatorRoutes {
 
   /** Returns the route, which must be placed behind the {@link Authorization}. */
   public Route routes() {
-    return path(
-        segment("regent").slash("orders"),
-        () ->
-            post(
-                () ->
-                    extractRequest(
-                        request ->
-                            entity(
-                                Unmarshaller.entityToString(),
-                                text -> submit(text, Operator.of(request))))));
+    return OperatorPost.to(segment("regent").slash("orders"), this::submit);
   }
 
   private Route submit(String text, Operator operator) {

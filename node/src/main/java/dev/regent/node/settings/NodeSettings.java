@@ -5,6 +5,7 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param me this node's member
  * @param witnessDirectory the directory of the witness record, which must be on durable storage
  */
+@RecordBuilder
 public record NodeSettings(
     String cluster,
     List<Member> members,
@@ -29,7 +31,8 @@ public record NodeSettings(
     Fence fence,
     Management management,
     Tls tls,
-    Hooks hooks) {
+    Hooks hooks)
+    implements NodeSettingsBuilder.With {
 
   public NodeSettings {
     members = List.copyOf(members);
@@ -144,21 +147,6 @@ public record NodeSettings(
       /** Reading needs the operator's token or certificate. */
       TOKEN
     }
-  }
-
-  public NodeSettings withTiming(Timing next) {
-    return new NodeSettings(
-        cluster,
-        members,
-        me,
-        replication,
-        next,
-        postgres,
-        witnessDirectory,
-        fence,
-        management,
-        tls,
-        hooks);
   }
 
   /** Returns the hash that marks messages as belonging to this cluster. */
