@@ -211,6 +211,7 @@ final class Ruleset {
           set detached6 { type ipv6_addr; %s}
           chain clients_in {
             type filter hook input priority -10; policy accept;
+            tcp dport PORT tcp dport @lease accept
             ip saddr @peers4 tcp dport PORT tcp sport 512-1023 accept
             ip6 saddr @peers6 tcp dport PORT tcp sport 512-1023 accept
             ip saddr @older4 tcp dport PORT accept
@@ -220,6 +221,7 @@ final class Ruleset {
           }
           chain clients_out {
             type filter hook output priority -10; policy accept;
+            tcp sport PORT tcp sport @lease accept
             tcp flags & rst == rst accept
             ip daddr @detached4 tcp dport PORT reject with tcp reset
             ip6 daddr @detached6 tcp dport PORT reject with tcp reset
