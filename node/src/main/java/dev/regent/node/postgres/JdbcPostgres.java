@@ -379,7 +379,7 @@ public final class JdbcPostgres implements Postgres {
 
   @Override
   public String synchronousCommit() {
-    return components.synchronousCommit();
+    return components.replayWait.level();
   }
 
   @Override

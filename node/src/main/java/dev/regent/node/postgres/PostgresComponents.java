@@ -42,6 +42,7 @@ import dev.regent.node.postgres.replication.ArchiveCheck;
 import dev.regent.node.postgres.replication.FailoverSlots;
 import dev.regent.node.postgres.replication.Impostors;
 import dev.regent.node.postgres.replication.LastBackup;
+import dev.regent.node.postgres.replication.ReplayWait;
 import dev.regent.node.postgres.replication.ReplicationQuery;
 import dev.regent.node.postgres.replication.SlotCopies;
 import dev.regent.node.postgres.replication.SlotCreationPause;
@@ -155,6 +156,7 @@ final class PostgresComponents {
   final TextIndexes textIndexes;
   final ReplicationQuery replication;
   final ReplayConflicts replayConflicts;
+  final ReplayWait replayWait;
   final Caveats caveats;
   final DamagedFiles damagedFiles;
   final ArchiveCheck archiveCheck;
@@ -258,6 +260,7 @@ final class PostgresComponents {
     replication =
         new ReplicationQuery(
             sessions, settings.probeDeadline(), watch, this::synchronousCommit, impostors);
+    replayWait = new ReplayWait(data, configuration, reload);
     replayConflicts = new ReplayConflicts(postmaster, watch, questions, lowerLimits);
     Walsenders walsenders = new Walsenders(postmaster, replication::sender);
     streamCheck = new StreamCheck(data, sessions);

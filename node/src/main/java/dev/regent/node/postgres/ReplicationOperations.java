@@ -233,7 +233,7 @@ final class ReplicationOperations {
       var unused =
           Calls.run("checking subscriptions", Timeouts.SHORT, components.subscriptions::keep);
     }
-    return view;
+    return components.replayWait.seen(view, components.replication.commits());
   }
 
   CompletionStage<Void> peers(List<Upstream> others) {

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
  * @param secrets a directory with the password files superuser, replicator, rewind and app
  * @param triggerFile the file that an operator creates to request a promotion
  * @param synchronousCommit off, local, remote_write, on or remote_apply
+ * @param replayPatience how long replay on the standbys may lag under {@code remote_apply} before
+ *     commits stop waiting for it; zero if they always wait
  * @param probeDeadline the timeout of each health probe
  * @param stopDeadline how long a fast shutdown may take before it becomes an immediate one
  * @param backupOverdue how old the last backup may be before the status reports it
@@ -40,6 +42,7 @@ public record PostgresSettings(
     Path secrets,
     Path triggerFile,
     String synchronousCommit,
+    Duration replayPatience,
     Duration probeDeadline,
     Duration stopDeadline,
     Duration backupOverdue,

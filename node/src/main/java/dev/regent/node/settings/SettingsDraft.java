@@ -12,6 +12,7 @@ import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.protocol.values.Member;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -102,6 +103,7 @@ final class SettingsDraft {
             postgres,
             me.postgresPort(),
             synchronousCommit,
+            rules.strict() ? Duration.ZERO : replayPatience(rules.dropAfter()),
             new ImpliedSettings(maxStandbyDelay),
             probeDeadline,
             fence,
@@ -262,6 +264,7 @@ final class SettingsDraft {
       Section section,
       int port,
       String synchronousCommit,
+      Duration replayPatience,
       ImpliedSettings implied,
       Duration probeDeadline,
       Fence fence,
@@ -276,6 +279,7 @@ final class SettingsDraft {
             section.path("secrets"),
             section.path("trigger-file"),
             implied.synchronousCommit(synchronousCommit),
+            replayPatience,
             probeDeadline,
             section.duration("stop-deadline"),
             section.duration("backup-overdue-after"),
@@ -399,5 +403,10 @@ final class SettingsDraft {
     }
     section.rejectUnknownKeys();
     return new Hooks(deadline, hooks);
+  }
+
+  /** Commits must stop waiting for replay before the standby would leave the in-sync set. */
+  private static Duration replayPatience(Duration dropAfter) {
+    return Collections.min(List.of(dropAfter.dividedBy(2), Duration.ofMillis(500)));
   }
 }

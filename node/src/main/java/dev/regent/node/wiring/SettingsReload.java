@@ -312,6 +312,7 @@ final class SettingsReload {
   private PostgresSettings reloadable(PostgresSettings next) {
     return PostgresSettingsBuilder.from(settings.postgres())
         .synchronousCommit(next.synchronousCommit())
+        .replayPatience(next.replayPatience())
         .clients(next.clients())
         .remote(next.remote())
         .timeouts(next.timeouts())

@@ -84,6 +84,7 @@ public final class TestMember implements AutoCloseable {
             secrets,
             home.resolve("promote_me"),
             synchronousCommit,
+            Duration.ZERO,
             Duration.ofSeconds(1),
             Duration.ofSeconds(60), // A busy machine may need this long to stop a server.
             Duration.ofDays(8),
@@ -122,7 +123,7 @@ public final class TestMember implements AutoCloseable {
   }
 
   /** Creates a member with the commit level {@code remote_apply}. */
-  static TestMember remoteApplying(String name, Path folder) throws Exception {
+  public static TestMember remoteApplying(String name, Path folder) throws Exception {
     assumeNotRoot();
     return new TestMember(name, folder, Binaries.installed(), true, Map.of(), "remote_apply");
   }
@@ -258,6 +259,7 @@ public final class TestMember implements AutoCloseable {
             settings.secrets(),
             settings.triggerFile(),
             settings.synchronousCommit(),
+            settings.replayPatience(),
             settings.probeDeadline(),
             settings.stopDeadline(),
             settings.backupOverdue(),

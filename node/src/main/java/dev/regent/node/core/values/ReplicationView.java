@@ -81,11 +81,23 @@ public record ReplicationView(
    * @param state as in {@code pg_stat_replication}: startup, catchup, streaming, backup …
    * @param confirmed how far the standby has written, flushed or replayed WAL, depending on {@code
    *     synchronous_commit}
+   * @param isAwaited whether a commit may be waiting for a standby. It is false only if this is a
+   *     synchronous standby and no commit waits
    */
   @RecordBuilder
   public record Standby(
-      String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed)
+      String applicationName,
+      String state,
+      Lsn confirmed,
+      Lsn flushed,
+      Lsn replayed,
+      boolean isAwaited)
       implements StandbyBuilder.With {
+    /** Creates a standby for which commits may be waiting. */
+    public Standby(String applicationName, String state, Lsn confirmed, Lsn flushed, Lsn replayed) {
+      this(applicationName, state, confirmed, flushed, replayed, true);
+    }
+
     /** Creates a standby whose replayed position equals its confirmed position. */
     public Standby(String applicationName, String state, Lsn confirmed, Lsn flushed) {
       this(applicationName, state, confirmed, flushed, confirmed);

@@ -156,6 +156,11 @@ public final class Configuration {
     return HbaLines.admitPhysicalReplication(settings.clients().lines());
   }
 
+  /** The servers of the other data members. */
+  public List<Upstream> peers() {
+    return peers;
+  }
+
   /** The names of the other data members. */
   public List<MemberId> peerNames() {
     return peers.stream().map(Upstream::member).toList();

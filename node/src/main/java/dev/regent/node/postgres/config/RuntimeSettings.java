@@ -19,6 +19,8 @@ import java.util.regex.Pattern;
  *     delay
  * @param retryInterval the value of {@code wal_retrieve_retry_interval}; empty for the short
  *     interval that a streaming standby needs
+ * @param commitLevel the value of {@code synchronous_commit} while replay lags; empty for the
+ *     configured level
  * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
  *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
@@ -31,10 +33,12 @@ public record RuntimeSettings(
     String restoreCommand,
     String replayDelay,
     String retryInterval,
+    String commitLevel,
     String clients)
     implements RuntimeSettingsBuilder.With {
   public static final String CLIENTS = "regent.clients";
-  public static final RuntimeSettings EMPTY = new RuntimeSettings("", "", "", "", "", "", "", "");
+  public static final RuntimeSettings EMPTY =
+      new RuntimeSettings("", "", "", "", "", "", "", "", "");
 
   /**
    * The database parameter. A standby's connection string has it only if the standby synchronizes
@@ -49,6 +53,7 @@ public record RuntimeSettings(
 
   private static final String STANDBY_SLOTS = "synchronized_standby_slots";
   private static final String REPLAY_DELAY = "recovery_min_apply_delay";
+  private static final String COMMIT_LEVEL = "synchronous_commit";
   private static final String RESTORE = "restore_command";
   private static final Pattern ADDRESS =
       Pattern.compile("host='([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:.]*)' ");
@@ -65,6 +70,7 @@ public record RuntimeSettings(
         value(text, RESTORE),
         value(text, REPLAY_DELAY),
         value(text, RETRY_INTERVAL),
+        value(text, COMMIT_LEVEL),
         value(text, CLIENTS));
   }
 
@@ -94,6 +100,7 @@ public record RuntimeSettings(
         + (replayDelay.isEmpty()
             ? ""
             : line(REPLAY_DELAY, replayDelay) + line("hot_standby_feedback", "off"))
+        + (commitLevel.isEmpty() ? "" : line(COMMIT_LEVEL, commitLevel))
         + line("synchronous_standby_names", synchronousStandbyNames)
         + (synchronizedStandbySlots.isEmpty() ? "" : line(STANDBY_SLOTS, synchronizedStandbySlots))
         + line(CLIENTS, clients);
@@ -108,7 +115,7 @@ public record RuntimeSettings(
   /** Sets the upstream and removes any replay delay. */
   public RuntimeSettings streaming(String conninfo, String slot) {
     return new RuntimeSettings(
-        conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", "", clients);
+        conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", "", "", clients);
   }
 
   /** Returns settings with which the standby gets all WAL from the archive and does not stream. */
@@ -121,6 +128,7 @@ public record RuntimeSettings(
         command,
         "",
         DEFAULT_RETRY_INTERVAL,
+        "",
         clients);
   }
 

@@ -14,10 +14,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,18 @@ public final class ReplicationQuery {
         then standby.flush_lsn else standby.replay_lsn end""";
 
   /**
+   * Selects whether commits wait for a standby: {@code none}, {@code new} if all of them began
+   * after the last reload, or {@code old}. The sessions are examined only while the standby lags,
+   * so the result is null otherwise.
+   */
+  private static final String WAITING =
+      """
+      case when not in_recovery and pg_current_wal_flush_lsn() - standby.replay_lsn > 262144
+        then (select case when count(*) = 0 then 'none'
+            when bool_and((query_start >= pg_conf_load_time()) is true) then 'new' else 'old' end
+          from pg_stat_get_activity(null) where wait_event = 'SyncRep') end""";
+
+  /**
    * The query for the replication state. Some functions work only in recovery and others only
    * outside it, so they are guarded by {@code case} expressions.
    *
@@ -76,7 +90,7 @@ public final class ReplicationQuery {
         (select string_agg(pid::text, ',') from pg_stat_get_subscription(null)) as subscriptions,
         (IMPOSTORS) as impostors,
         standby.pid, standby.application_name, standby.state, standby.flush_lsn, standby.replay_lsn,
-        CONFIRMED as confirmed,
+        CONFIRMED as confirmed, standby.sync_priority > 0 as synchronous, WAITING as waiting,
         extract(epoch from standby.DELAY) as delay
       from server left join pg_stat_replication standby
         on standby.application_name <> 'regent'
@@ -112,6 +126,7 @@ public final class ReplicationQuery {
 
   private volatile Map<String, Duration> delays = Map.of();
   private volatile Map<String, Long> senders = Map.of();
+  private volatile ReplayLag.Commits commits = new ReplayLag.Commits(Set.of(), true);
 
   public ReplicationQuery(
       Sessions sessions,
@@ -168,6 +183,7 @@ public final class ReplicationQuery {
     return session.poll(
         SQL.replace("CONFIRMED", confirmation(level))
             .replace("DELAY", delay(level))
+            .replace("WAITING", WAITING)
             .replace("IMPOSTORS", impostors.query()),
         this::read);
   }
@@ -189,6 +205,11 @@ public final class ReplicationQuery {
   /** How long each standby took to confirm WAL according to the last query, by application name. */
   public Map<String, Duration> delays() {
     return delays;
+  }
+
+  /** What commits waited for at the last query. */
+  public ReplayLag.Commits commits() {
+    return commits;
   }
 
   /** The process that streamed to this standby at the last query. */
@@ -220,6 +241,8 @@ public final class ReplicationQuery {
     List<ReplicationView.Standby> standbys = new ArrayList<>();
     Map<String, Duration> confirmedAfter = new HashMap<>();
     Map<String, Long> streaming = new HashMap<>();
+    Set<String> synchronous = new HashSet<>();
+    boolean hasOldWaiters = false;
     rows.next();
     boolean inRecovery = rows.getBoolean("in_recovery");
     int timeline = Math.max(rows.getInt("timeline"), timelineFloor);
@@ -244,13 +267,19 @@ public final class ReplicationQuery {
     do {
       String name = rows.getString("application_name");
       if (name != null) {
+        String waiting = Objects.requireNonNullElse(rows.getString("waiting"), "old");
+        if (rows.getBoolean("synchronous")) {
+          synchronous.add(name);
+          hasOldWaiters |= waiting.equals("old");
+        }
         standbys.add(
             new ReplicationView.Standby(
                 name,
                 rows.getString("state"),
                 lsn(rows.getString("confirmed")),
                 lsn(rows.getString("flush_lsn")),
-                lsn(rows.getString("replay_lsn"))));
+                lsn(rows.getString("replay_lsn")),
+                !synchronous.contains(name) || !waiting.equals("none")));
         if (rows.getString("state").equals("streaming")) {
           streaming.put(name, rows.getLong("pid"));
         }
@@ -259,6 +288,7 @@ public final class ReplicationQuery {
     } while (rows.next());
     delays = confirmedAfter;
     senders = streaming;
+    commits = new ReplayLag.Commits(synchronous, hasOldWaiters);
     return new ReplicationView(inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed);
   }
 

@@ -10,9 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Phase;
+import dev.regent.node.core.decision.state.Standbys;
+import dev.regent.node.core.values.ReplicationView.Standby;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StandbysTest {
   private static final InSyncSet BOTH = Fixtures.set(1, SLAVES, THIRDS);
@@ -43,5 +48,29 @@ class StandbysTest {
     assertThat(wantsBoth(node)).isFalse();
     node.on(seen("0/6000100"));
     assertThat(wantsBoth(node)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, 1, 40, true",
+    "true, 1, 2, false",
+    "false, 0, 20, true",
+    "false, 0, 40, false"
+  })
+  void s7ALaggingStandbyStaysWhileItAdvancesAndNoCommitWaits(
+      boolean isAwaited, int step, int seconds, boolean stays) {
+    TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), clusterState(1, 4, MASTER, BOTH));
+    for (int poll = 0; poll < 10 * seconds; poll++) {
+      Lsn behind = Lsn.parse("0/%X".formatted(0x6000000 + poll * step));
+      node.passes(
+          Duration.ofMillis(100),
+          primarySees(
+              "0/9000000",
+              streaming(SLAVES, "0/9000000"),
+              new Standby(
+                  THIRDS.applicationName(), "streaming", behind, behind, behind, isAwaited)));
+    }
+    Standbys standbys = node.phase(Phase.Primary.class).replication().standbys();
+    assertThat(standbys.wanted(BOTH, node.rules(), node.now()).contains(THIRDS)).isEqualTo(stays);
   }
 }

@@ -41,6 +41,7 @@ class GeneratedFilesTest {
             "cp %f %p",
             "9000",
             "5s",
+            "on",
             "on 7");
     assertThat(RuntimeSettings.parse(settings.render())).isEqualTo(settings);
     assertThat(RuntimeSettings.parse("")).isEqualTo(RuntimeSettings.EMPTY);
@@ -51,10 +52,19 @@ class GeneratedFilesTest {
   void detachingKeepsTheList() {
     RuntimeSettings detached =
         new RuntimeSettings(
-                "host=a", "slot", "ANY 1 (\"b\")", "regent_b", "cp %f %p", "9000", "5s", "on 7")
+                "host=a",
+                "slot",
+                "ANY 1 (\"b\")",
+                "regent_b",
+                "cp %f %p",
+                "9000",
+                "5s",
+                "on",
+                "on 7")
             .detached();
     assertThat(detached)
-        .isEqualTo(new RuntimeSettings("", "", "ANY 1 (\"b\")", "regent_b", "", "", "", "on 7"));
+        .isEqualTo(
+            new RuntimeSettings("", "", "ANY 1 (\"b\")", "regent_b", "", "", "", "", "on 7"));
   }
 
   /** A server with {@code wal_level = replica} would exit if it were told to synchronize slots. */
@@ -507,6 +517,7 @@ class GeneratedFilesTest {
         Path.of("/secrets"),
         Path.of("/tmp/promote_me"),
         "on",
+        Duration.ZERO,
         Duration.ofSeconds(1),
         Duration.ofSeconds(5),
         Duration.ofDays(8),

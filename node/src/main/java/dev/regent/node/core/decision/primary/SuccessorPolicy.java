@@ -100,7 +100,8 @@ public final class SuccessorPolicy {
         .fault(copy.get(), context.rules())
         .map(fault -> "%s is not ready: %s".formatted(target, fault))
         .or(() -> lost(target, context))
-        .or(() -> lag(target, lag, context));
+        .or(() -> lag(target, lag, context))
+        .or(() -> backlog(target, standbys.unreplayed(copy.get()), context));
   }
 
   /**
@@ -178,15 +179,15 @@ public final class SuccessorPolicy {
     if (copy.isEmpty()) {
       return Optional.of("%s does not stream from %s".formatted(target, context.me()));
     }
-    long unreplayed = standbys.unreplayed(copy.get());
     return lag(target, standbys.lsn().bytesAfter(standbys.confirmed(copy.get())), context)
-        .or(
-            () ->
-                unreplayed > context.rules().commits().maximumLag()
-                    ? Optional.of(
-                        "%s has yet to replay %d bytes: clients would wait for it"
-                            .formatted(target, unreplayed))
-                    : Optional.empty());
+        .or(() -> backlog(target, standbys.unreplayed(copy.get()), context));
+  }
+
+  private static Optional<String> backlog(MemberId target, long bytes, DecisionContext context) {
+    return bytes > context.rules().commits().maximumLag()
+        ? Optional.of(
+            "%s has yet to replay %d bytes: clients would wait for it".formatted(target, bytes))
+        : Optional.empty();
   }
 
   private static boolean isAloneInItsSite(MemberId target, DecisionContext context) {

@@ -57,6 +57,9 @@ public record Standbys(
    */
   private static final Duration PENALTY_PERIOD = Duration.ofMinutes(1);
 
+  /** How long a lagging standby may make no progress while no commit waits for it. */
+  private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
+
   /**
    * The replication progress of one standby.
    *
@@ -64,6 +67,9 @@ public record Standbys(
    * @param seenAt when it last had a streaming session
    * @param target the LSN that it must confirm next, within {@code Rules.Timing.dropAfter}
    * @param lateSince when a poll first showed that it had not confirmed the target; empty if it has
+   * @param advancedAt the last poll at which it had confirmed more WAL, or was not late
+   * @param excusedAt the last poll at which it was late, but delayed no commit. Its deadline runs
+   *     from then, so that it stays electable during a long transaction
    * @param drops how often it was dropped from the in-sync set recently
    * @param outUntil the earliest time at which it may rejoin the in-sync set
    */
@@ -75,11 +81,29 @@ public record Standbys(
       Moment seenAt,
       Lsn target,
       Optional<Moment> lateSince,
+      Moment advancedAt,
+      Optional<Moment> excusedAt,
       int drops,
       Moment outUntil) {
 
+    static StandbyProgress unseen(Moment seenAt, Lsn target, Moment now) {
+      return new StandbyProgress(
+          false,
+          Lsn.ZERO,
+          Lsn.ZERO,
+          seenAt,
+          target,
+          Optional.empty(),
+          now,
+          Optional.empty(),
+          0,
+          now);
+    }
+
     public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, Moment now) {
       boolean caughtUp = session.confirmed().compareTo(target) >= 0;
+      Moment advanced = caughtUp || session.confirmed().isAfter(confirmed) ? now : advancedAt;
+      boolean isExcused = !session.isAwaited() && advanced.isNewerThan(STALL_LIMIT, now);
       return StandbyProgressBuilder.from(this)
           .streaming(session.isStreaming())
           .confirmed(session.confirmed())
@@ -87,6 +111,8 @@ public record Standbys(
           .seenAt(session.isStreaming() ? now : seenAt)
           .target(caughtUp ? lsn : target)
           .lateSince(caughtUp ? Optional.empty() : lateSince.or(() -> Optional.of(now)))
+          .advancedAt(advanced)
+          .excusedAt(caughtUp ? Optional.empty() : isExcused ? Optional.of(now) : excusedAt)
           .build();
     }
 
@@ -106,6 +132,7 @@ public record Standbys(
           .seenAt(Moment.later(seenAt, now))
           .target(next)
           .lateSince(Optional.empty())
+          .excusedAt(Optional.empty())
           .build();
     }
 
@@ -130,12 +157,7 @@ public record Standbys(
     Rules.Timing timing = rules.timing();
     Moment seen = now.plus(timing.dropAfter().minus(timing.goneAfter()));
     Map<Copy, StandbyProgress> expected = new HashMap<>();
-    copies.forEach(
-        copy ->
-            expected.put(
-                copy,
-                new StandbyProgress(
-                    false, Lsn.ZERO, Lsn.ZERO, seen, Lsn.ZERO, Optional.empty(), 0, now)));
+    copies.forEach(copy -> expected.put(copy, StandbyProgress.unseen(seen, Lsn.ZERO, now)));
     return new Standbys(expected, Map.of(), Lsn.ZERO, now);
   }
 
@@ -154,10 +176,7 @@ public record Standbys(
                 ReplicationView.Standby seen =
                     rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
                 StandbyProgress before =
-                    standbys.getOrDefault(
-                        copy,
-                        new StandbyProgress(
-                            false, Lsn.ZERO, Lsn.ZERO, now, at, Optional.empty(), 0, now));
+                    standbys.getOrDefault(copy, StandbyProgress.unseen(now, at, now));
                 next.put(copy, before.seen(seen, at, now));
                 Moment since = leaving.get(copy.member());
                 if (since != null && since.isNewerThan(LEAVE_TIMEOUT, now)) {
@@ -293,7 +312,8 @@ public record Standbys(
   }
 
   private boolean isOverdue(StandbyProgress it, Rules.Timing timing) {
-    return it.lateSince()
+    return it.excusedAt()
+        .or(it::lateSince)
         .filter(since -> since.isOlderThan(timing.dropAfter(), polledAt))
         .isPresent();
   }

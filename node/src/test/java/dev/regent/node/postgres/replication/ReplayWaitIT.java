@@ -1,0 +1,96 @@
+package dev.regent.node.postgres.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.core.values.ReplicationView;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A synchronous standby that flushes WAL at once, but replays it seconds later. */
+@NeedsPostgres
+class ReplayWaitIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  @Test
+  void commitsWaitOnlyForTheFlushUntilReplayKeepsUpAgain(@TempDir Path folder) throws Exception {
+    try (TestMember one = TestMember.remoteApplying("one", folder).asFirstPrimary();
+        TestMember two = TestMember.remoteApplying("two", folder).asStandbyOf(one);
+        Session primary = one.superuser();
+        Session standby = two.superuser()) {
+      one.ask("peers", one.postgres.peers(List.of(two.upstream())));
+      one.ask(
+          "configure",
+          one.postgres.configure(
+              PostgresSettingsBuilder.from(one.settings)
+                  .replayPatience(Duration.ofMillis(500))
+                  .build()));
+      one.ask("wait for two", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+      one.app("create table sale (id int)");
+
+      delay(two, standby, "3s");
+      assertThat(
+              Polling.until(
+                  TIMEOUT,
+                  POLL_INTERVAL,
+                  () -> {
+                    primary.run("select pg_logical_emit_message(true, '', repeat('x', 100000))");
+                    poll(one);
+                    return one.postgres.synchronousCommit().equals("on");
+                  }))
+          .isTrue();
+      ReplicationView.Standby seen = poll(one);
+      assertThat(seen.confirmed()).isEqualTo(seen.flushed());
+      assertThat(seen.isAwaited()).isFalse();
+
+      standby.run("select pg_wal_replay_pause()");
+      awaitLevel(one, "on");
+      one.app("insert into sale values (1)"); // Under remote_apply, this commit would hang.
+
+      delay(two, standby, "0");
+      standby.run("select pg_wal_replay_resume()");
+      awaitLevel(one, "remote_apply");
+    }
+  }
+
+  private static ReplicationView.Standby poll(TestMember primary) {
+    return primary.ask("poll", primary.postgres.replication()).standbys().getFirst();
+  }
+
+  private static void awaitLevel(TestMember primary, String level) throws Exception {
+    assertThat(
+            Polling.until(
+                TIMEOUT,
+                POLL_INTERVAL,
+                () -> {
+                  poll(primary);
+                  try (Connection client = primary.app();
+                      Statement query = client.createStatement();
+                      ResultSet rows = query.executeQuery("show synchronous_commit")) {
+                    return Session.Reader.text(rows).equals(level);
+                  }
+                }))
+        .as("clients use %s", level)
+        .isTrue();
+  }
+
+  private static void delay(TestMember standby, Session session, String delay) throws Exception {
+    Files.writeString(
+        standby.settings.dataDirectory().resolve("postgresql.auto.conf"),
+        "recovery_min_apply_delay = '%s'\n".formatted(delay));
+    session.run("select pg_reload_conf()");
+  }
+}
