@@ -256,6 +256,7 @@ class Members {
           PhaseCode.FOLLOWING,
           List.of(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 

@@ -2,6 +2,7 @@ package dev.regent.node;
 
 import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.backup.BackupAddOn;
+import dev.regent.node.addon.cache.CacheAddOn;
 import dev.regent.node.addon.fleet.FleetAddOn;
 import dev.regent.node.addon.pooler.PoolerAddOn;
 import dev.regent.node.addon.setup.SetupAddOn;
@@ -37,6 +38,7 @@ public final class Main {
         new UpgradeAddOn(),
         new BackupAddOn(),
         new PoolerAddOn(),
+        new CacheAddOn(),
         new FleetAddOn(Main::addOns),
         new SetupAddOn());
   }

@@ -1,6 +1,7 @@
 package dev.regent.protocol.messages;
 
 import dev.regent.protocol.status.BackupStatus;
+import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.NearMisses;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * @param findings the problems that this member has found on itself
  * @param backups what the backup repository can restore; empty if none is configured
  * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
+ * @param cache its part in cache warming; empty if it has none
  */
 @RecordBuilder
 public record MemberStatus(
@@ -71,7 +73,8 @@ public record MemberStatus(
     PhaseCode phaseCode,
     List<Finding> findings,
     Optional<BackupStatus> backups,
-    Optional<NearMisses> nearMisses) {
+    Optional<NearMisses> nearMisses,
+    Optional<CacheStatus> cache) {
 
   /**
    * The maximum length of {@code trouble} and {@code loss}, in characters. The limit is needed
@@ -91,6 +94,7 @@ public record MemberStatus(
     upstream = upstream == null ? "" : upstream;
     lastBackup = lastBackup == null ? "" : lastBackup;
     backups = backups == null ? Optional.empty() : backups;
+    cache = cache == null ? Optional.empty() : cache;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);

@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param phaseCode the stable name of the {@code phase}
  * @param findings the problems that the member reports about itself
  * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
+ * @param cache its part in cache warming; empty if it has none
  */
 @RecordBuilder
 public record MemberRow(
@@ -67,7 +68,8 @@ public record MemberRow(
     Optional<String> upstream,
     PhaseCode phaseCode,
     List<Finding> findings,
-    Optional<NearMisses> nearMisses) {
+    Optional<NearMisses> nearMisses,
+    Optional<CacheStatus> cache) {
 
   /** Fills in the fields that another version does not send. */
   public MemberRow {
@@ -79,6 +81,7 @@ public record MemberRow(
     role = text(role);
     phase = text(phase);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
+    cache = cache == null ? Optional.empty() : cache;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     trouble = trouble == null ? Optional.empty() : trouble;
     findings =

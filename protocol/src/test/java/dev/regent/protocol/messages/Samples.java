@@ -1,5 +1,6 @@
 package dev.regent.protocol.messages;
 
+import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
@@ -189,7 +190,8 @@ final class Samples {
         PhaseCode.ACCEPTING_CLIENTS,
         List.of(Finding.warning(ProblemCode.DISK_ALMOST_FULL, "the disk is full", "enlarge it")),
         Optional.empty(),
-        Optional.of(new NearMisses(3, 1, 2100, 0, 400, 300)));
+        Optional.of(new NearMisses(3, 1, 2100, 0, 400, 300)),
+        Optional.of(new CacheStatus(CacheStatus.WARMING, 7, 8192, 4096, 1024)));
   }
 
   private static MemberStatus arbiter() {
@@ -218,6 +220,7 @@ final class Samples {
         "",
         PhaseCode.VOTING,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

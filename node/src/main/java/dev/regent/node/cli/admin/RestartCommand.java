@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,6 +59,8 @@ public final class RestartCommand extends ResultCommand {
       description = "How long to wait for each member. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
+  @Mixin private WarmUp warmUp = new WarmUp();
+
   public RestartCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -65,6 +68,7 @@ public final class RestartCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
+    warmUp.check(spec);
     NodeSettings settings = settingsIgnoringErrors();
     LocalNodeClient node = new LocalNodeClient(settings);
     CommandClient commandClient = new CommandClient(settings);
@@ -108,7 +112,11 @@ public final class RestartCommand extends ResultCommand {
     try {
       names =
           new RollingRestart(
-                  node, commandClient, Duration.ofSeconds(timeout), json ? line -> {} : this::print)
+                  node,
+                  commandClient,
+                  Duration.ofSeconds(timeout),
+                  warmUp,
+                  json ? line -> {} : this::print)
               .run(due);
     } catch (RollingRestart.Failure e) {
       return notDone(String.valueOf(e.getMessage()));

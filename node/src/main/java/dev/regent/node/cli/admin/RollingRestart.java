@@ -33,6 +33,7 @@ final class RollingRestart {
   private final LocalNodeClient node;
   private final CommandClient commandClient;
   private final Duration timeout;
+  private final WarmUp warmUp;
   private final Consumer<String> progress;
 
   /**
@@ -44,10 +45,12 @@ final class RollingRestart {
       LocalNodeClient node,
       CommandClient commandClient,
       Duration timeout,
+      WarmUp warmUp,
       Consumer<String> progress) {
     this.node = node;
     this.commandClient = commandClient;
     this.timeout = timeout;
+    this.warmUp = warmUp;
     this.progress = progress;
   }
 
@@ -140,6 +143,9 @@ final class RollingRestart {
                 status -> status.member(member).filter(MemberRow::reachable).isPresent())
             .orElseThrow(() -> new Failure(member + " does not answer"));
     MemberRow row = before.member(member).orElseThrow();
+    if (row.isPrimary()) {
+      warmUp.await(node, before, successor.map(MemberId::name), progress);
+    }
     OperatorCommand command =
         row.isPrimary()
             ? new OperatorCommand.SwitchOver(

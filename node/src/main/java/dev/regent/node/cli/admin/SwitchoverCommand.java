@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -85,6 +86,8 @@ public final class SwitchoverCommand extends ResultCommand {
       description = "How long to wait for the new primary. Default: ${DEFAULT-VALUE}")
   private int timeout;
 
+  @Mixin private WarmUp warmUp = new WarmUp();
+
   /** The chosen standby, if it has to catch up before it can take over. */
   private Optional<DelayedSuccessor> delayed = Optional.empty();
 
@@ -98,6 +101,7 @@ public final class SwitchoverCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
+    warmUp.check(spec);
     if (to != null && site != null) {
       throw new ParameterException(spec.commandLine(), "--to and --site are mutually exclusive");
     }
@@ -120,6 +124,8 @@ public final class SwitchoverCommand extends ResultCommand {
         return notDone(chosen.objection(status.get()));
       }
     }
+    // The request names the epoch from before this wait, so a failover meanwhile cancels it.
+    warmUp.await(node, status.get(), Optional.ofNullable(to), this::say);
     CommandClient client = new CommandClient(settings);
     Cancellation cancellation = new Cancellation(settings);
     delayed =

@@ -73,6 +73,7 @@ final class StatusTable {
     slots().forEach(text::append);
     text.append('\n').append(clusterState()).append('\n');
     sites.lags().forEach(lag -> text.append(lag).append('\n'));
+    CacheLines.of(status).forEach(line -> text.append(line).append('\n'));
     NearMissLines.of(status).forEach(line -> text.append(line).append('\n'));
     fences().forEach(fence -> text.append(fence).append('\n'));
     status.findings().stream()

@@ -89,6 +89,7 @@ public final class StatusBuilder {
             phase.code(),
             List.of(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return status.withFindings(finding(rules, state, now).stream().toList());
   }

@@ -190,6 +190,7 @@ public final class StatusDocument {
         .slots(Optional.of(answer.slots().stream().map(this::slot).toList()))
         .trouble(nonEmpty(answer.trouble()))
         .nearMisses(answer.nearMisses())
+        .cache(answer.cache())
         .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))
         .upstream(nonEmpty(answer.upstream()));

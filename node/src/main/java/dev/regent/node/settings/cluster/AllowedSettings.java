@@ -16,7 +16,7 @@ public final class AllowedSettings {
 
   private static final Pattern OF_REGENT =
       Pattern.compile(
-          "replication\\..*|timing\\..*"
+          "replication\\..*|timing\\..*|cache\\..*"
               + "|postgres\\.(clients|hba|probe-deadline|stop-deadline|backup-overdue-after|clone-limit)"
               + "|backup\\.(retention|interval|start-time|full-interval|verify-interval)");
 

@@ -95,7 +95,7 @@ public final class SettingKeys {
 
   /** Whether only data members use the setting. */
   public static boolean isOfDataMembers(String key) {
-    return Stream.of("replication.", "postgres.", "fence.").anyMatch(key::startsWith);
+    return Stream.of("replication.", "postgres.", "fence.", "cache.").anyMatch(key::startsWith);
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The primary is p. Site b has the delayed standby s, and the standby t, which has less WAL. */
@@ -28,11 +29,12 @@ class SwitchoverCommandTest {
   private final List<String> commands = new CopyOnWriteArrayList<>();
 
   @TempDir Path folder;
+  private String status = STATUS;
 
   /** The primary rejects the first request for this reason, and later ones because of a pause. */
   private TypedCommand rejected(String reason, String option, String value) throws Exception {
     try (FakeMember member = FakeMember.start()) {
-      member.answers("/regent/status", 200, question -> STATUS);
+      member.answers("/regent/status", 200, question -> status);
       member.answers(
           "/regent/orders",
           200,
@@ -75,5 +77,30 @@ class SwitchoverCommandTest {
   void aStandbyWithoutADelayIsPreferredInASite() throws Exception {
     rejected(PAUSED, "--site", "b");
     assertThat(commands).singleElement().asString().contains("\"t\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "warming, 1, true",
+    "learning, 1, true",
+    "warming, 0, false",
+    "warm, 1, false",
+    "stalled, 1, false"
+  })
+  void aColdSuccessorGetsALimitedTimeToWarmUp(String state, String seconds, boolean waits)
+      throws Exception {
+    status =
+        """
+        {"clusterState": {"primary": "p", "epoch": 2}, "members": [
+          {"member": "p", "reachable": true, "ready": true, "role": "primary", "epoch": 2,
+           "cache": {"state": "publishing", "version": 1}},
+          {"member": "s", "reachable": true, "ready": true, "role": "standby", "inSync": true,
+           "cache": {"state": "%s", "hotBytes": 100, "targetBytes": 100, "cachedBytes": 40}}]}
+        """
+            .formatted(state);
+    TypedCommand run = rejected(PAUSED, "--warm-up", seconds);
+    assertThat((run.out() + run.err()).contains("the cache of s is only 40 % warm"))
+        .isEqualTo(waits);
+    assertThat(commands).as("the switchover is requested in any case").isNotEmpty();
   }
 }

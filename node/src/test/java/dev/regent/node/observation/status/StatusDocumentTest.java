@@ -99,7 +99,8 @@ class StatusDocumentTest {
                 "upstream": null,
                 "phaseCode": "ACCEPTING_CLIENTS",
                 "findings": [ ],
-                "nearMisses": null
+                "nearMisses": null,
+                "cache": null
               }, {
                 "member": "s",
                 "host": "127.0.0.2",
@@ -143,7 +144,8 @@ class StatusDocumentTest {
                 "upstream": null,
                 "phaseCode": "FOLLOWING",
                 "findings": [ ],
-                "nearMisses": null
+                "nearMisses": null,
+                "cache": null
               }, {
                 "member": "a",
                 "host": "127.0.0.3",
@@ -187,7 +189,8 @@ class StatusDocumentTest {
                 "upstream": null,
                 "phaseCode": "VOTING",
                 "findings": [ ],
-                "nearMisses": null
+                "nearMisses": null,
+                "cache": null
               } ],
               "summary": [ {
                 "title": "Primary",

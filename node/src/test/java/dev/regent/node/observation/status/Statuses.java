@@ -115,6 +115,7 @@ public final class Statuses {
         PhaseCode.ACCEPTING_CLIENTS,
         List.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -144,6 +145,7 @@ public final class Statuses {
         "",
         PhaseCode.FOLLOWING,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -175,6 +177,7 @@ public final class Statuses {
         "",
         PhaseCode.VOTING,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -1,0 +1,22 @@
+package dev.regent.node.addon.cache;
+
+import com.typesafe.config.Config;
+import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.addon.api.MemberContext;
+import dev.regent.node.addon.api.MemberExtension;
+
+/** Adds cache warming to Regent. */
+public final class CacheAddOn implements AddOn {
+  @Override
+  public Config configure(Config configuration) {
+    var unused = CacheSettings.read(configuration);
+    return configuration;
+  }
+
+  @Override
+  public MemberExtension extend(MemberContext member) {
+    return member.server().isPresent()
+        ? new CacheExtension(member, member.server().get())
+        : MemberExtension.NONE;
+  }
+}

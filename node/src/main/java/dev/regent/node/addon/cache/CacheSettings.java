@@ -1,0 +1,37 @@
+package dev.regent.node.addon.cache;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.settings.AddOnSettings;
+import dev.regent.node.settings.WrittenSettings;
+import java.util.Map;
+
+/**
+ * The block {@code regent.cache}.
+ *
+ * @param readRate how many bytes a standby may read per second
+ */
+record CacheSettings(boolean isWarming, long readRate) {
+  private static final long MIN_READ_RATE = 1_000_000;
+
+  static CacheSettings read(Config configuration) {
+    return AddOnSettings.read(
+        configuration,
+        "cache",
+        section -> {
+          long rate = section.bytes("read-rate");
+          if (rate < MIN_READ_RATE) {
+            section.reportError("read-rate", "must be at least 1MB");
+          }
+          return new CacheSettings(section.flag("warming"), rate);
+        });
+  }
+
+  static CacheSettings of(WrittenSettings written) {
+    return read(
+        ConfigFactory.parseMap(
+            Map.of(
+                "regent.cache.warming", written.value("cache.warming"),
+                "regent.cache.read-rate", written.value("cache.read-rate"))));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.regent.node.addon.cache;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Computes how much page cache warming may fill, on the machine and within its cgroup's limit. */
+final class MemoryBudget {
+  private MemoryBudget() {}
+
+  /**
+   * Returns three quarters of the memory that programs do not use. The rest is for WAL, for replay
+   * and for the standby's own queries.
+   *
+   * @param root the directory that contains {@code proc} and {@code sys}
+   */
+  static long bytes(Path root) throws IOException {
+    long available = sum(root.resolve("proc/meminfo"), "MemAvailable:") * 1024;
+    Path cgroups = root.resolve("sys/fs/cgroup");
+    for (String line : lines(root.resolve("proc/self/cgroup"))) {
+      String[] fields = line.split(":", 3);
+      if (fields[1].isEmpty() || List.of(fields[1].split(",")).contains("memory")) {
+        // In a container, the directory of its cgroup may be the top of the mount.
+        Path top = fields[1].isEmpty() ? cgroups : cgroups.resolve("memory");
+        Path group = top.resolve(fields[2].substring(1)).normalize();
+        for (; group != null && group.startsWith(top); group = group.getParent()) {
+          available = Math.min(available, unused(group));
+        }
+      }
+    }
+    return Math.max(0, available / 4 * 3);
+  }
+
+  /** Returns the cgroup's limit less the memory that the kernel cannot reclaim. */
+  private static long unused(Path group) throws IOException {
+    long limit = Long.MAX_VALUE;
+    for (String name : List.of("memory.max", "memory.high", "memory.limit_in_bytes")) {
+      for (String value : lines(group.resolve(name))) {
+        limit = value.matches("\\d{1,18}") ? Math.min(limit, Long.parseLong(value)) : limit;
+      }
+    }
+    Path stat = group.resolve("memory.stat");
+    return limit == Long.MAX_VALUE
+        ? limit
+        : limit - Math.max(sum(stat, "anon", "shmem"), sum(stat, "total_rss", "total_shmem"));
+  }
+
+  private static long sum(Path file, String... keys) throws IOException {
+    return lines(file).stream()
+        .map(line -> line.split(" +"))
+        .filter(words -> List.of(keys).contains(words[0]))
+        .mapToLong(words -> Long.parseLong(words[1]))
+        .sum();
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
+  }
+}

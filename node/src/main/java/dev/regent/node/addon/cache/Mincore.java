@@ -1,0 +1,129 @@
+package dev.regent.node.addon.cache;
+
+import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.reflect.Array;
+import java.nio.Buffer;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
+
+/**
+ * Asks Linux with mincore(2) which blocks of a file are in the page cache. No block is read. The
+ * JDK's foreign function API is used through reflection, because Java 21 has it only as a preview.
+ * Not thread-safe.
+ */
+final class Mincore implements PageCache {
+  private static final String FOREIGN = "java.lang.foreign.";
+  private static final int ARGUMENTS = 6;
+  private static final int MAX_PATH = 4096;
+  private static final int MIN_PAGE = 4096;
+  private static final long READ_ONLY_CLOSE_ON_EXEC = 0x80000;
+  private static final long PROT_READ = 1;
+  private static final long MAP_SHARED = 1;
+
+  private final MethodHandle open = function("open");
+  private final MethodHandle close = function("close");
+  private final MethodHandle mmap = function("mmap");
+  private final MethodHandle munmap = function("munmap");
+  private final MethodHandle mincore = function("mincore");
+  private final int pageSize = (int) call(function("getpagesize"));
+
+  /** Holds the file's name, and then one byte for each of its pages. */
+  private final ByteBuffer buffer =
+      ByteBuffer.allocateDirect(RelationFile.MAX_BLOCKS * (RelationFile.BLOCK / MIN_PAGE));
+
+  private final long address = addressOf(buffer);
+
+  /** Fails if this JVM cannot call the C library. */
+  Mincore() throws IOException {}
+
+  @Override
+  public BitSet cached(Path file, int blocks) throws IOException {
+    BitSet cached = new BitSet(blocks);
+    byte[] name = (file + "\0").getBytes(StandardCharsets.UTF_8);
+    if (blocks == 0 || name.length > MAX_PATH) {
+      return cached;
+    }
+    buffer.put(0, name);
+    int descriptor = (int) call(open, address, READ_ONLY_CLOSE_ON_EXEC);
+    if (descriptor < 0) {
+      return cached; // PostgreSQL deletes files at any time.
+    }
+    long length = (long) Math.min(blocks, RelationFile.MAX_BLOCKS) * RelationFile.BLOCK;
+    long mapping = call(mmap, 0, length, PROT_READ, MAP_SHARED, descriptor, 0);
+    call(close, descriptor);
+    if (mapping == -1) {
+      throw new IOException("the file system of %s does not support mmap".formatted(file));
+    }
+    int result = (int) call(mincore, mapping, length, address);
+    call(munmap, mapping, length);
+    for (long at = 0; result == 0 && at < length; at += RelationFile.BLOCK) {
+      if (isResident(at) && isResident(at + RelationFile.BLOCK - 1)) {
+        cached.set((int) (at / RelationFile.BLOCK));
+      }
+    }
+    return cached;
+  }
+
+  private boolean isResident(long offset) {
+    return (buffer.get((int) (offset / pageSize)) & 1) != 0;
+  }
+
+  private static long call(MethodHandle function, long... arguments) throws IOException {
+    long[] all = Arrays.copyOf(arguments, ARGUMENTS);
+    try {
+      return (long) function.invokeExact(all[0], all[1], all[2], all[3], all[4], all[5]);
+    } catch (Throwable e) {
+      throw new IOException("a call of the C library failed", e);
+    }
+  }
+
+  /**
+   * Looks up a function as if it had six long parameters. On 64-bit Linux, such arguments are
+   * passed in registers, and a function ignores those that it does not declare.
+   */
+  private static MethodHandle function(String name) throws IOException {
+    try {
+      Object linker = type("Linker").getMethod("nativeLinker").invoke(null);
+      Object library = type("Linker").getMethod("defaultLookup").invoke(linker);
+      Optional<?> symbol =
+          (Optional<?>) type("SymbolLookup").getMethod("find", String.class).invoke(library, name);
+      Object word = type("ValueLayout").getField("JAVA_LONG").get(null);
+      Object[] words = (Object[]) Array.newInstance(type("MemoryLayout"), ARGUMENTS);
+      Arrays.fill(words, word);
+      Object signature =
+          type("FunctionDescriptor")
+              .getMethod("of", type("MemoryLayout"), words.getClass())
+              .invoke(null, word, words);
+      Object options = Array.newInstance(type("Linker$Option"), 0);
+      return (MethodHandle)
+          type("Linker")
+              .getMethod(
+                  "downcallHandle",
+                  type("MemorySegment"),
+                  type("FunctionDescriptor"),
+                  options.getClass())
+              .invoke(linker, symbol.orElseThrow(), signature, options);
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      throw new IOException("this JVM cannot call " + name, e);
+    }
+  }
+
+  private static long addressOf(Buffer direct) throws IOException {
+    try {
+      Object memory =
+          type("MemorySegment").getMethod("ofBuffer", Buffer.class).invoke(null, direct);
+      return (long) type("MemorySegment").getMethod("address").invoke(memory);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("this JVM cannot call the C library", e);
+    }
+  }
+
+  private static Class<?> type(String name) throws ClassNotFoundException {
+    return Class.forName(FOREIGN + name);
+  }
+}

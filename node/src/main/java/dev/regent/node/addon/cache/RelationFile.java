@@ -1,0 +1,63 @@
+package dev.regent.node.addon.cache;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * One segment of a table or an index.
+ *
+ * @param path the path within the data directory, which is the same on all members
+ */
+record RelationFile(String path) {
+  static final int BLOCK = 8192;
+
+  /** The size of a full segment of 1 GB. */
+  static final int MAX_BLOCKS = 131_072;
+
+  private static final Pattern PATH =
+      Pattern.compile("(base|pg_tblspc/\\d+/PG_\\w+)/\\d+/\\d+(_fsm|_vm)?(\\.\\d+)?");
+
+  /** Rejects any other path, so that a hot set cannot make a standby open arbitrary files. */
+  RelationFile {
+    if (!PATH.matcher(path).matches()) {
+      throw new IllegalArgumentException("not the file of a relation: " + path);
+    }
+  }
+
+  /** Lists the files of all databases and tablespaces, always in the same order. */
+  static List<RelationFile> list(Path data) {
+    List<String> databases = entries(data, "base");
+    for (String tablespace : entries(data, "pg_tblspc")) {
+      entries(data, tablespace).forEach(version -> databases.addAll(entries(data, version)));
+    }
+    return databases.stream()
+        .flatMap(database -> entries(data, database).stream())
+        .filter(PATH.asMatchPredicate())
+        .map(RelationFile::new)
+        .toList();
+  }
+
+  private static List<String> entries(Path data, String folder) {
+    String[] names = data.resolve(folder).toFile().list();
+    List<String> paths = new ArrayList<>();
+    if (names != null) {
+      Arrays.stream(names).sorted().forEach(name -> paths.add(folder + "/" + name));
+    }
+    return paths;
+  }
+
+  /** Returns the file's length in blocks; 0 if it does not exist. */
+  int blocks(Path data) {
+    File file = data.resolve(path).toFile();
+    return (int) Math.min(MAX_BLOCKS, file.length() / BLOCK);
+  }
+
+  /** Returns the database's OID and the file's name, such as {@code 5/16384_vm}. */
+  String inDatabase() {
+    return path.substring(path.lastIndexOf('/', path.lastIndexOf('/') - 1) + 1);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.regent.node.addon.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.CacheStatus;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The columns of pg_buffercache differ between versions, so the oldest and newest are tested. */
+@NeedsPostgres
+class PublisherIT {
+  @ParameterizedTest
+  @ValueSource(ints = {15, 18})
+  void publishesBlocksThatAreOnlyInSharedBuffers(int major, @TempDir Path folder) throws Exception {
+    try (TestMember one = TestMember.ofVersion(major, "one", folder).asFirstPrimary();
+        Session session = one.superuser()) {
+      session.run(
+          "create table public.hot with (autovacuum_enabled = off) as"
+              + " select generate_series(1, 50000) id");
+      RelationFile table =
+          new RelationFile(session.text("select pg_relation_filepath('public.hot')"));
+      for (int read = 0; read < 3; read++) {
+        session.run("select from public.hot where ctid in ('(0,1)', '(63,1)', '(200,1)')");
+      }
+      Path data = one.settings.dataDirectory();
+      List<Long> transactions = new ArrayList<>();
+      OwnTransactions own = new OwnTransactions();
+      own.onBegin(transactions::add);
+      var unused = SharedBuffers.read(one.sessions(), own);
+      SharedBuffers buffers = SharedBuffers.read(one.sessions(), own);
+      assertThat(transactions).as("the function is created once").hasSize(1);
+
+      PageCache empty = (file, blocks) -> new BitSet();
+      CacheStatus status = Publisher.publish(data, List.of(table), buffers, empty);
+      List<HotSet.Entry> entries = new ArrayList<>();
+      new HotSet(List.of(Files.readAllBytes(data.resolve(HotSet.FILE)))).forEach(entries::add);
+
+      assertThat(entries).extracting(HotSet.Entry::file).containsExactly(table);
+      BitSet hot = entries.getFirst().buffered();
+      assertThat(hot.stream()).contains(0, 63, 200).allMatch(block -> block < table.blocks(data));
+      assertThat(status.hotBytes()).isEqualTo(hot.cardinality() * 8192L);
+      assertThat(Publisher.publish(data, List.of(table), buffers, empty)).isEqualTo(status);
+    }
+  }
+}

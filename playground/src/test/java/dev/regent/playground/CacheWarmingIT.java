@@ -1,0 +1,46 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.cluster.Status;
+import dev.regent.protocol.status.CacheStatus;
+import dev.regent.protocol.status.MemberRow;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Follows the hot set from the primary to the standby's status. */
+@OnPlayground(patient = true)
+final class CacheWarmingIT {
+  private static final long TABLE_BYTES = 60_000_000;
+
+  @Test
+  void theStandbyLearnsTheHotSetUntilWarmingIsTurnedOff(TestCluster trial) throws Exception {
+    try (Client client = Client.of(trial.primary(), trial.cluster().passwordFile())) {
+      client.run("create table hot as select repeat('x', 1000) from generate_series(1, 60000)");
+    }
+    String primary = trial.primary().name();
+    String standby = trial.standby().name();
+    trial.await("the primary publishes", now -> cache(now, primary).isPresent());
+    trial.await(
+        "the standby is warm",
+        now ->
+            cache(now, standby)
+                .filter(it -> it.state().equals(CacheStatus.WARM) && it.cachedBytes() > TABLE_BYTES)
+                .isPresent());
+    Operator operator = new Operator(trial.cluster(), standby);
+    assertThat(operator.types("status").out()).contains("cache of " + standby + ": warm");
+
+    assertThat(operator.types("config", "set", "cache.read-rate", "0").err())
+        .contains("must be at least 1MB");
+    assertThat(operator.types("config", "set", "cache.warming", "false").status()).isZero();
+    trial.await(
+        "warming is off",
+        now ->
+            now.members().size() == 3
+                && now.members().values().stream().allMatch(row -> row.cache().isEmpty()));
+  }
+
+  private static Optional<CacheStatus> cache(Status status, String member) {
+    return Optional.ofNullable(status.members().get(member)).flatMap(MemberRow::cache);
+  }
+}
