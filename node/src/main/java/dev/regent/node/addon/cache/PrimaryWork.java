@@ -22,6 +22,7 @@ final class PrimaryWork implements Work {
 
   private final Path data;
   private final ServerContext server;
+  private final ScanPause pauses = new ScanPause();
   private OptionalLong publishedAt = OptionalLong.empty();
   private volatile Optional<CacheStatus> status = Optional.empty();
 
@@ -47,10 +48,8 @@ final class PrimaryWork implements Work {
     } else {
       status = Optional.empty();
     }
-    // The first scan loads classes and creates a function, so its duration says little.
-    Duration pause = publishedAt.isEmpty() ? INTERVAL : Work.pauseAfter(System.nanoTime() - start);
     publishedAt = OptionalLong.of(activity);
-    return pause;
+    return pauses.after(System.nanoTime() - start);
   }
 
   private long activity() throws IOException, SQLException, InterruptedException {

@@ -19,6 +19,7 @@ final class StandbyWork implements Work {
   private final Path data;
   private final Source source;
   private final Supplier<WarmingPlan.Pace> paces;
+  private final ScanPause pauses = new ScanPause();
   private Optional<HotSet> hotSet = Optional.empty();
   private long version;
   private int quietRounds;
@@ -71,7 +72,7 @@ final class StandbyWork implements Work {
     long start = System.nanoTime();
     WarmingPlan plan = new WarmingPlan(data, blocks, pageCache, source.budgetBytes());
     long before = plan.cachedBytes();
-    Duration pause = Work.pauseAfter(System.nanoTime() - start);
+    Duration pause = pauses.after(System.nanoTime() - start);
     report(plan, before);
     quietRounds = 0;
     if (plan.targetBytes() - before <= plan.targetBytes() / 1000) {

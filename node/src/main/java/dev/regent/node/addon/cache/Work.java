@@ -14,10 +14,4 @@ interface Work {
 
   /** Returns the current figures. Any thread may call this method. */
   Optional<CacheStatus> status();
-
-  /** Returns the pause after work that took this long, so that it costs at most 0.5 % of a core. */
-  static Duration pauseAfter(long nanos) {
-    return Duration.ofNanos(
-        Math.clamp(200 * nanos, INTERVAL.toNanos(), Duration.ofHours(1).toNanos()));
-  }
 }

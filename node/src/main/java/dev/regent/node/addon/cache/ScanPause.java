@@ -1,0 +1,20 @@
+package dev.regent.node.addon.cache;
+
+import java.time.Duration;
+
+/** Spaces out a member's scans of its cache, so that they take about 0.5 % of a core. */
+final class ScanPause {
+  private static final long LONGEST = Duration.ofHours(1).toNanos();
+
+  private long previous;
+
+  /**
+   * Returns the pause after a scan that took this many nanoseconds. The shorter of the last two
+   * scans counts, because class loading or a stalled machine can prolong a single one.
+   */
+  Duration after(long nanos) {
+    long cost = Math.min(previous, nanos);
+    previous = nanos;
+    return Duration.ofNanos(Math.clamp(200 * cost, Work.INTERVAL.toNanos(), LONGEST));
+  }
+}
