@@ -44,9 +44,12 @@ final class DoctorIT {
       short=$(openssl x509 -in "$1"/member.crt -days 10 -CA authority.crt -CAkey authority.key)
       echo "$short" >"$1"/member.crt""";
 
-  /** The table can be deleted only while no nft of the node owns it. */
+  /**
+   * The table can be deleted only while no nft of the node owns it. A loop has the exit status of
+   * its body, and kill fails if that nft has just exited.
+   */
   private static final String NO_FENCE =
-      "until nft delete table inet regent_5432; do kill $(pidof nft); done";
+      "until nft delete table inet regent_5432; do kill $(pidof nft) || true; done";
 
   private static final Map<String, String> WRONG_SETTINGS =
       Map.of(
