@@ -148,8 +148,13 @@ public final class WalTail {
       if (read(at)) {
         boolean continues = (page.getShort(INFO) & CONTINUES) != 0;
         long behind = at + (at % segmentSize == 0 ? LONG_HEADER : HEADER);
-        long start = continues ? behind + ((page.getInt(REMAINING) + 7L) & ~7L) : behind;
-        if (start < at + blockSize && start + RECORD_HEADER <= known) {
+        long start =
+            continues
+                ? behind + ((Integer.toUnsignedLong(page.getInt(REMAINING)) + 7) & ~7L)
+                : behind;
+        // Only zeros follow the rest of a switch record, and the WAL continues in the next segment.
+        boolean hasRecord = start < at + blockSize && page.getInt((int) (start - at)) != 0;
+        if (hasRecord && start + RECORD_HEADER <= known) {
           return continues ? start : at;
         }
       }
