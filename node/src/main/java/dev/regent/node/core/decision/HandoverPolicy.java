@@ -88,6 +88,11 @@ final class HandoverPolicy {
   }
 
   private static Phase begin(Primary phase, Optional<MemberId> target, DecisionContext context) {
+    if (target.filter(context.rules()::isRemote).isPresent()) {
+      // The check of the slots connects to the target, which may be the old primary. Its block (S5)
+      // otherwise ends only when a standby joins the in-sync set, as no remote standby does.
+      context.emit(new Effect.BlockUpstream(Optional.empty()));
+    }
     return context
         .emit(new Effect.Checkpoint(target, waitLimit(context)))
         .to(HandingOver.begin(phase, target));

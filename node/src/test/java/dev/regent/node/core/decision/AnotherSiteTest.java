@@ -128,6 +128,9 @@ class AnotherSiteTest {
                     "0/6000000", streaming(SLAVES, "0/6000000"), streaming(THIRDS, "0/6000000")),
                 new Event.CommandReceived(
                     new OperatorCommand.SwitchOver(Optional.of(THIRD), Optional.empty()), 7));
+    assertThat(node.effects(Effect.BlockUpstream.class))
+        .as("the target may be the old primary, which must be asked for its slots")
+        .containsExactly(new Effect.BlockUpstream(Optional.empty()));
     assertThat(node.effects(Effect.Checkpoint.class))
         .extracting(Effect.Checkpoint::successor)
         .containsExactly(Optional.of(THIRD));
