@@ -114,8 +114,10 @@ public final class PossibleLoss {
           .formatted(has, wasPrimary ? "" : missingTime(last, context));
     }
     if (whole && !context.rules().commits().asynchronous()) {
-      return "%s, and lacks no acknowledged commit, judging by the newest known cluster state, %s"
-          .formatted(has, last.version());
+      // A member that was cut off before the others failed does not know their last cluster state.
+      return ("%s, and lacks no acknowledged commit unless the other members continued without it"
+              + " after cluster state %s. In that case, their later commits are lost%s")
+          .formatted(has, last.version(), wasPrimary ? "" : missingTime(last, context));
     }
     if (wasPrimary) {
       return "%s, and is the primary's own WAL: commits that were not on its disk when it crashed are lost"

@@ -69,7 +69,10 @@ class ForcedPromotionPolicyTest {
     assertThat(answer(node))
         .isInstanceOfSatisfying(
             Answer.Accepted.class,
-            accepted -> assertThat(accepted.sentence()).contains("lacks no acknowledged commit"));
+            accepted ->
+                assertThat(accepted.sentence())
+                    .contains(
+                        "lacks no acknowledged commit unless", "their later commits are lost"));
   }
 
   @Test
