@@ -109,7 +109,7 @@ final class ServerOperations {
           for (ServerExtension extension : components.extensions) {
             extension.afterPromotion();
           }
-          components.slotRecord.promoted();
+          components.slotRecord.promoted(epoch);
           // The delay must apply again if this server soon becomes a standby again.
           components.walReceiver.catchUp(false);
           promoted = isCurrent;

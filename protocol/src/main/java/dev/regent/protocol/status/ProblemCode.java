@@ -115,6 +115,7 @@ public enum ProblemCode {
   SLOT_LOST_ON_FAILOVER,
   SLOT_NOT_SYNCHRONIZED,
   SLOT_LOST,
+  SLOT_DIVERGED,
   SLOT_ORPHANED,
 
   // Restores of the whole cluster.

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.protocol.values.Epoch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -39,6 +40,14 @@ public final class SlotRecord {
   /** The setting that lists the lost slots. Only an operator resets it. */
   private static final String LOST = "regent.lost_slots";
 
+  /** The setting for the generation of the epoch. Only a forced promotion begins a new one. */
+  private static final String GENERATION = "regent.slot_generation";
+
+  /**
+   * The setting that lists the slots from before a forced promotion. Only an operator resets it.
+   */
+  private static final String DIVERGED = "regent.diverged_slots";
+
   /**
    * Selects the names of the logical slots. It leaves out slots that are still being created, and
    * those that a subscription uses only for the initial copy of a table.
@@ -54,9 +63,16 @@ public final class SlotRecord {
   private static final String STATE =
       """
       select (%1$s and not %5$s), (%1$s and not %5$s and to_jsonb(slot)->>'failover' = 'true'),
-          (%1$s and %5$s), %2$s, %3$s, %4$s
+          (%1$s and %5$s), %2$s, %3$s, %4$s, %6$s, %7$s
         where not pg_is_in_recovery()"""
-          .formatted(PRESENT, value(ALL), value(FAILOVER), value(LOST), INVALID);
+          .formatted(
+              PRESENT,
+              value(ALL),
+              value(FAILOVER),
+              value(LOST),
+              INVALID,
+              value(GENERATION),
+              value(DIVERGED));
 
   private final Path data;
   private final Sessions sessions;
@@ -76,6 +92,8 @@ public final class SlotRecord {
    * the former primary's slots.
    */
   private volatile boolean promoting;
+
+  private volatile String generation = "";
 
   public SlotRecord(
       Path data, Sessions sessions, PersistentSession session, OwnTransactions ownTransactions) {
@@ -103,7 +121,8 @@ public final class SlotRecord {
    * before clients are admitted. Some consumers recreate a missing slot and then silently skip
    * changes, which would hide the loss. This method needs no login.
    */
-  public void promoted() {
+  public void promoted(Epoch epoch) {
+    generation = String.valueOf(epoch.generation());
     try {
       atPromotion.set(LogicalSlots.validIn(data));
     } catch (IOException e) {
@@ -121,7 +140,11 @@ public final class SlotRecord {
     try {
       for (List<String> row : session.poll(STATE, Session.Reader::texts)) {
         if (!promoting) {
-          update(row.get(0), row.get(1), row.get(2), new Names(row.get(3), row.get(4), row.get(5)));
+          update(
+              row.get(0),
+              row.get(1),
+              row.get(2),
+              new Recorded(row.get(3), row.get(4), row.get(5), row.get(6), row.get(7)));
         }
       }
     } finally {
@@ -129,10 +152,11 @@ public final class SlotRecord {
     }
   }
 
-  /** The values of the three settings. */
-  private record Names(String all, String failover, String lost) {}
+  /** The values of the settings. */
+  private record Recorded(
+      String all, String failover, String lost, String generation, String diverged) {}
 
-  private void update(String all, String failover, String invalid, Names recorded)
+  private void update(String all, String failover, String invalid, Recorded recorded)
       throws SQLException, IOException {
     List<String> survivors = atPromotion.get();
     Set<String> missing = survivors == null ? new TreeSet<>() : names(recorded.all());
@@ -151,6 +175,10 @@ public final class SlotRecord {
     if (!missing.isEmpty()) {
       change(statements, LOST, recorded.lost(), String.join(",", lost));
     }
+    if (survivors != null) {
+      markDiverged(statements, survivors, recorded);
+    }
+    change(statements, GENERATION, recorded.generation(), all.isEmpty() ? "" : generation);
     if (!statements.isEmpty()) {
       try (Session writer = sessions.open(TIMEOUT)) {
         ownTransactions.run(writer, statements);
@@ -163,6 +191,22 @@ public final class SlotRecord {
               + " have missed changes: {}. Run regent explain SLOT_LOST",
           String.join(", ", missing));
     }
+  }
+
+  /**
+   * After a forced promotion, a consumer may have received commits that this server lacks. It then
+   * asks for a later position, and PostgreSQL skips the new commits before it without an error.
+   */
+  private void markDiverged(List<String> statements, List<String> survivors, Recorded recorded) {
+    if (survivors.isEmpty() || List.of("", generation).contains(recorded.generation())) {
+      return;
+    }
+    String slots = String.join(",", names(recorded.diverged() + "," + String.join(",", survivors)));
+    change(statements, DIVERGED, recorded.diverged(), slots);
+    LOG.warn(
+        "the consumers of these logical replication slots may have received commits that the"
+            + " forced promotion has lost: {}. Run regent explain SLOT_DIVERGED",
+        slots);
   }
 
   private static void change(List<String> statements, String setting, String from, String to) {

@@ -82,6 +82,34 @@ class IdleFailoverSlotIT {
   }
 
   @Test
+  void slotsThatSurviveAForcedPromotionAreReportedUntilThatIsAcknowledged() throws Exception {
+    Map<String, String> settings = Map.of("wal_level", "logical", "max_connections", "20");
+    try (TestMember one = TestMember.ofVersion(17, "one", folder, settings).asFirstPrimary();
+        TestMember two = TestMember.ofVersion(17, "two", folder, settings).asStandbyOf(one)) {
+      insert(
+          one,
+          "create table public.t (n int)",
+          CREATE.formatted("a", true),
+          CREATE.formatted("b", true));
+      awaitCopies(one, two);
+
+      one.ask("kill", one.postgres.kill());
+      two.ask("promote", two.postgres.promote(new Epoch(1).nextGeneration(1), 50));
+      two.postgres.admitInside(true);
+      insert(two, CREATE.formatted("later", true));
+      two.ask("maintenance", two.postgres.runMaintenance());
+      assertThat(findings(two))
+          .singleElement()
+          .satisfies(it -> assertThat(it.code()).isEqualTo(ProblemCode.SLOT_DIVERGED))
+          .satisfies(it -> assertThat(it.problem()).endsWith(": a, b"));
+
+      insert(two, "alter role regent reset regent.diverged_slots");
+      two.ask("maintenance", two.postgres.runMaintenance());
+      assertThat(findings(two)).isEmpty();
+    }
+  }
+
+  @Test
   void anInvalidatedSlotIsReportedUntilItIsAcknowledged() throws Exception {
     Map<String, String> settings =
         Map.of(

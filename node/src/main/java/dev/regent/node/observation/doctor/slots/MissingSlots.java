@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds logical replication slots that were lost or invalidated, and failover slots that are not
- * synchronized to this standby. The queries read the slot names from {@code regent.lost_slots} and
- * {@code regent.failover_slots}, two settings that the primary stores for the role {@code regent}.
+ * Finds logical replication slots that were lost, were invalidated or may have diverged, and
+ * failover slots that are not synchronized to this standby. The queries read the slot names from
+ * settings that the primary stores for the role {@code regent}.
  */
 public record MissingSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
     implements Check {
@@ -24,6 +24,9 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
         order by name""";
 
   private static final String LOST = RECORDED.formatted("lost_slots", "not pg_is_in_recovery()");
+
+  private static final String DIVERGED =
+      RECORDED.formatted("diverged_slots", "not pg_is_in_recovery()");
 
   /**
    * Selects the failover slots that are not synchronized to this standby. Selects nothing on a
@@ -53,6 +56,17 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
                   + lost,
               "resynchronize the consumers, then acknowledge the loss on the primary: alter role"
                   + " regent reset regent.lost_slots"));
+    }
+    Names diverged = names(DIVERGED);
+    if (!diverged.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.SLOT_DIVERGED,
+              "the consumers of these logical replication slots may have commits that a forced"
+                  + " promotion has lost, and may have skipped later ones: "
+                  + diverged,
+              "resynchronize the consumers unless no commit was lost, then run on the primary:"
+                  + " alter role regent reset regent.diverged_slots"));
     }
     Names waiting = names(NOT_SYNCHRONIZED);
     if (!waiting.isEmpty()) {
