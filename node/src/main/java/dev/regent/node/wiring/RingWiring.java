@@ -122,7 +122,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
 
   @Override
   public CompletionStage<Answers> all() {
-    Set<MemberId> missed = lost;
+    Set<MemberId> missed = answers.presumedDown();
     Set<MemberId> all = membersIncludingSelf();
     Set<MemberId> others = new HashSet<>(all);
     others.removeAll(missed);
@@ -251,6 +251,7 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
   /** Passes a member's request to the ring's failure detectors as a sign of life. */
   void heard(MemberId from, Request request) {
     liveness.heard(from, request);
+    answers.heard(from);
   }
 
   @Override

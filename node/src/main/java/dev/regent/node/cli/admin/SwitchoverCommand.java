@@ -50,6 +50,8 @@ public final class SwitchoverCommand extends ResultCommand {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(5);
+
   /**
    * The delay before the first status request, about as long as a switchover takes. Earlier
    * requests would compete with the switchover for CPU.
@@ -117,6 +119,12 @@ public final class SwitchoverCommand extends ResultCommand {
     if (before.isEmpty()) {
       return nodeDoesNotAnswer(settings);
     }
+    if (isSuccessorSilent(status.get())) {
+      // One late answer must neither reject the command nor hide the successor's delay.
+      status =
+          Optional.of(
+              node.await(SUCCESSOR_TIMEOUT, now -> !isSuccessorSilent(now)).orElse(status.get()));
+    }
     if (site != null) {
       Site chosen = new Site(site);
       to = chosen.standby(status.get()).orElse(null);
@@ -144,6 +152,11 @@ public final class SwitchoverCommand extends ResultCommand {
         yield await(node, before.get(), cancellation);
       }
     };
+  }
+
+  private boolean isSuccessorSilent(ClusterStatus status) {
+    return status.members().stream()
+        .anyMatch(row -> !row.reachable() && (row.member().equals(to) || row.site().equals(site)));
   }
 
   private int fail(String reason, LocalNodeClient node) throws InterruptedException {

@@ -26,11 +26,15 @@ public final class LastAnswers {
    */
   private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(1);
 
+  /** Gossip takes about this long to admit a member that has returned. */
+  private static final Duration RETURN_TIME = Duration.ofSeconds(10);
+
   private record Heard(MemberStatus status, long at) {}
 
   private final LongSupplier clock;
   private final Map<MemberId, Heard> last = new HashMap<>();
   private final Map<MemberId, Long> silentSince = new HashMap<>();
+  private final Map<MemberId, Long> returnedAt = new HashMap<>();
   private Set<MemberId> lost = Set.of();
   private long outdatedUntil;
 
@@ -55,6 +59,23 @@ public final class LastAnswers {
     long at = clock.getAsLong();
     now.stream().filter(member -> !lost.contains(member)).forEach(it -> silentSince.put(it, at));
     lost = Set.copyOf(now);
+    returnedAt.keySet().retainAll(lost);
+  }
+
+  /** Records a message from a member. */
+  public synchronized void heard(MemberId member) {
+    if (lost.contains(member)) {
+      returnedAt.put(member, clock.getAsLong());
+    }
+  }
+
+  /** Returns the members that gossip reports as unreachable, unless they have just been heard. */
+  public synchronized Set<MemberId> presumedDown() {
+    long now = clock.getAsLong();
+    returnedAt.values().removeIf(at -> now - at > RETURN_TIME.toNanos());
+    Set<MemberId> down = new HashSet<>(lost);
+    down.removeAll(returnedAt.keySet());
+    return down;
   }
 
   /**
@@ -68,6 +89,7 @@ public final class LastAnswers {
       if (now - outdatedUntil >= 0) {
         last.put(status.member(), new Heard(status, now));
       }
+      heard(status.member());
       silentSince.remove(status.member());
       missing.remove(status.member());
     }

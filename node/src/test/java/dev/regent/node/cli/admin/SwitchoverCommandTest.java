@@ -27,14 +27,22 @@ class SwitchoverCommandTest {
   private static final String PAUSED = "the cluster is paused: run regent resume first";
 
   private final List<String> commands = new CopyOnWriteArrayList<>();
+  private final List<String> firstStatuses = new CopyOnWriteArrayList<>();
 
   @TempDir Path folder;
   private String status = STATUS;
 
-  /** The primary rejects the first request for this reason, and later ones because of a pause. */
   private TypedCommand rejected(String reason, String option, String value) throws Exception {
+    return rejectedCommand(reason, "switchover", option, value);
+  }
+
+  /** The primary rejects the first request for this reason, and later ones because of a pause. */
+  private TypedCommand rejectedCommand(String reason, String... words) throws Exception {
     try (FakeMember member = FakeMember.start()) {
-      member.answers("/regent/status", 200, question -> status);
+      member.answers(
+          "/regent/status",
+          200,
+          question -> firstStatuses.isEmpty() ? status : firstStatuses.removeFirst());
       member.answers(
           "/regent/orders",
           200,
@@ -44,7 +52,7 @@ class SwitchoverCommandTest {
             return "{\"accepted\": %s, \"reason\": \"%s\", \"passing\": %s}"
                 .formatted(command.contains("catch-up"), answer, !answer.equals(PAUSED));
           });
-      return member.types(folder, ConfigFactory.empty(), "switchover", option, value);
+      return member.types(folder, ConfigFactory.empty(), words);
     }
   }
 
@@ -79,26 +87,34 @@ class SwitchoverCommandTest {
     assertThat(commands).singleElement().asString().contains("\"t\"");
   }
 
+  @Test
+  void aSiteWhoseStandbysAnswerLateOnceIsNotRejected() throws Exception {
+    firstStatuses.add(STATUS.replace("true, \"role\": \"standby\"", "false"));
+    assertThat(rejected(PAUSED, "--site", "b").err()).contains(PAUSED);
+  }
+
   @ParameterizedTest
   @CsvSource({
-    "warming, 1, true",
-    "learning, 1, true",
-    "warming, 0, false",
-    "warm, 1, false",
-    "stalled, 1, false"
+    "warming, switchover --warm-up 1, true",
+    "learning, switchover --warm-up 1, true",
+    "warming, switchover --warm-up 0, false",
+    "warm, switchover --warm-up 1, false",
+    "stalled, switchover --warm-up 1, false",
+    "warming, restart p --warm-up 1, true",
+    "warming, restart p --warm-up 0, false"
   })
-  void aColdSuccessorGetsALimitedTimeToWarmUp(String state, String seconds, boolean waits)
+  void aColdSuccessorGetsALimitedTimeToWarmUp(String state, String command, boolean waits)
       throws Exception {
     status =
         """
         {"clusterState": {"primary": "p", "epoch": 2}, "members": [
           {"member": "p", "reachable": true, "ready": true, "role": "primary", "epoch": 2,
-           "cache": {"state": "publishing", "version": 1}},
+           "host": "127.0.0.1", "postgresPort": 5432, "cache": {"state": "publishing", "version": 1}},
           {"member": "s", "reachable": true, "ready": true, "role": "standby", "inSync": true,
            "cache": {"state": "%s", "hotBytes": 100, "targetBytes": 100, "cachedBytes": 40}}]}
         """
             .formatted(state);
-    TypedCommand run = rejected(PAUSED, "--warm-up", seconds);
+    TypedCommand run = rejectedCommand(PAUSED, command.split(" ", -1));
     assertThat((run.out() + run.err()).contains("the cache of s is only 40 % warm"))
         .isEqualTo(waits);
     assertThat(commands).as("the switchover is requested in any case").isNotEmpty();

@@ -50,6 +50,21 @@ class LastAnswersTest {
   }
 
   @Test
+  void aMemberThatHasReturnedIsNotPresumedDownWhileGossipStillLacksIt() {
+    answers.heard(S);
+    answers.lost(Set.of(S));
+    assertThat(answers.presumedDown()).containsExactly(S);
+
+    answers.heard(S);
+    assertThat(answers.presumedDown()).isEmpty();
+    after(9, PRIMARY, STANDBY);
+    after(9, PRIMARY);
+    assertThat(answers.presumedDown()).isEmpty();
+    after(2, PRIMARY);
+    assertThat(answers.presumedDown()).containsExactly(S);
+  }
+
+  @Test
   void whoeverGossipHasLostIsSilentSinceThen() {
     after(0, PRIMARY, STANDBY, Statuses.arbiter());
     now += Duration.ofHours(1).toNanos();
