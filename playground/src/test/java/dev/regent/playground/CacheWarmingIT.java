@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.MemberRow;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,14 @@ final class CacheWarmingIT {
                 .isPresent());
     Operator operator = new Operator(trial.cluster(), standby);
     assertThat(operator.types("status").out()).contains("cache of " + standby + ": warm");
+    URI metrics = URI.create("http://%s/metrics".formatted(trial.standby().managementAddress()));
+    try (InputStream in = metrics.toURL().openStream()) {
+      assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+          .contains(
+              "\nregent_cache_hot_bytes ",
+              "\nregent_cache_target_bytes ",
+              "\nregent_cache_cached_bytes ");
+    }
 
     assertThat(operator.types("config", "set", "cache.read-rate", "0").err())
         .contains("must be at least 1MB");

@@ -85,7 +85,8 @@ final class StandbyWork implements Work {
         plan.read(
             bytes -> {
               read[0] += bytes;
-              report(plan, before + read[0]);
+              // Only a scan can show that the blocks have stayed in the cache.
+              report(state(plan, before), plan, before + read[0]);
               return pace.after(bytes);
             });
     if (!isComplete || isWarm(plan, before)) {
@@ -105,8 +106,12 @@ final class StandbyWork implements Work {
     return cached >= plan.targetBytes() - plan.targetBytes() / 100;
   }
 
+  private static String state(WarmingPlan plan, long cached) {
+    return isWarm(plan, cached) ? CacheStatus.WARM : CacheStatus.WARMING;
+  }
+
   private void report(WarmingPlan plan, long cached) {
-    report(isWarm(plan, cached) ? CacheStatus.WARM : CacheStatus.WARMING, plan, cached);
+    report(state(plan, cached), plan, cached);
   }
 
   private void report(String state, WarmingPlan plan, long cached) {

@@ -108,6 +108,14 @@ class StandbyWorkTest implements StandbyWork.Source {
   }
 
   @Test
+  void aStandbyIsNotWarmBeforeAScanHasFoundTheBlocks() throws Exception {
+    List<String> states = new ArrayList<>();
+    onRead = () -> states.add(work.status().orElseThrow().state());
+    run();
+    assertThat(states).containsOnly(CacheStatus.WARMING);
+  }
+
+  @Test
   void aPromotionStopsTheReads() throws Exception {
     continues = false;
     run();
