@@ -1,5 +1,6 @@
 package dev.regent.protocol.values;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +25,16 @@ public record Copy(MemberId member, String id) implements Comparable<Copy> {
    */
   public String applicationName() {
     return member.name() + "_" + id;
+  }
+
+  /** Returns the member's copy that streams under this {@code application_name}, if any. */
+  public static Optional<Copy> named(String applicationName, MemberId member) {
+    String prefix = member.name() + "_";
+    return Optional.of(applicationName)
+        .filter(name -> name.startsWith(prefix))
+        .map(name -> name.substring(prefix.length()))
+        .filter(ALLOWED.asMatchPredicate())
+        .map(id -> new Copy(member, id));
   }
 
   @Override

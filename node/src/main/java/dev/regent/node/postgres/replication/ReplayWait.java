@@ -7,6 +7,7 @@ import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.protocol.values.Copy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,9 +76,8 @@ public final class ReplayWait {
   }
 
   private boolean isLocal(String applicationName) {
-    String member = applicationName.substring(0, Math.max(0, applicationName.lastIndexOf('_')));
     return configuration.peers().stream()
-        .anyMatch(peer -> !peer.remote() && peer.member().name().equals(member));
+        .anyMatch(peer -> !peer.remote() && Copy.named(applicationName, peer.member()).isPresent());
   }
 
   private void apply(String level) throws Exception {

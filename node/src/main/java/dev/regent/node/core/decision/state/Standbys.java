@@ -336,12 +336,9 @@ public record Standbys(
   }
 
   private static Optional<Copy> copyOf(String applicationName, Rules rules) {
-    int cut = applicationName.lastIndexOf('_');
     return rules.data().stream()
         .filter(member -> !member.equals(rules.me()))
-        .filter(member -> cut > 0 && member.name().equals(applicationName.substring(0, cut)))
-        .filter(member -> applicationName.substring(cut + 1).matches("[0-9a-f]{16}"))
-        .map(member -> new Copy(member, applicationName.substring(cut + 1)))
+        .flatMap(member -> Copy.named(applicationName, member).stream())
         .findFirst();
   }
 }
