@@ -291,13 +291,18 @@ final class Guardian {
    * the duration of its own lease (S10).
    */
   private void setTiming(
-      Timing next,
+      NodeSettings reloaded,
       ActorRef<Coordinator.Command> coordinator,
       ActorRef<Heartbeat.Command> heartbeat) {
+    Timing next = settings.timing().reloaded(reloaded.timing());
     node.timing().set(next);
     data.ifPresent(it -> it.fence().setTiming(next.lease(), next.hold()));
     heartbeat.tell(new Heartbeat.SetTiming(next.heartbeatInterval(), next.lease()));
-    coordinator.tell(new Coordinator.SetTiming(rules(settings.withTiming(next)).timing()));
+    coordinator.tell(
+        new Coordinator.SetTiming(
+            TimingBuilder.from(rules(settings.withTiming(next)).timing())
+                .dropAfter(reloaded.replication().dropAfter())
+                .build()));
   }
 
   private void setMembers(MemberList memberList) {

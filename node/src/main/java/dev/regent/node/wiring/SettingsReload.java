@@ -68,6 +68,7 @@ final class SettingsReload {
           LEVEL,
           "replication.confirmations",
           "replication.strict",
+          "replication.drop-after",
           "timing.lease",
           "timing.hold",
           "timing.heartbeat-interval",
@@ -111,7 +112,7 @@ final class SettingsReload {
   private final ActorRef<Event> coordinator;
   private final SettingsInForce inForce;
   private final Predicate<String> reloadedByAddOn;
-  private final Consumer<NodeSettings.Timing> setTiming;
+  private final Consumer<NodeSettings> setTiming;
   private final ConfigurationSources sources;
 
   /**
@@ -127,7 +128,7 @@ final class SettingsReload {
       ConfigurationSources sources,
       Optional<Postgres> postgres,
       Predicate<String> reloadedByAddOn,
-      Consumer<NodeSettings.Timing> setTiming,
+      Consumer<NodeSettings> setTiming,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
       Supplier<CompletionStage<MemberStatus>> status) {
@@ -150,7 +151,7 @@ final class SettingsReload {
       ConfigurationSources sources,
       Optional<Postgres> postgres,
       Predicate<String> reloadedByAddOn,
-      Consumer<NodeSettings.Timing> setTiming,
+      Consumer<NodeSettings> setTiming,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
       Supplier<CompletionStage<MemberStatus>> status,
@@ -271,7 +272,7 @@ final class SettingsReload {
             .forEach(each -> pending.put(POSTGRES_PREFIX + each.name(), each));
         applyCommitLevel(next.postgres().synchronousCommit());
       }
-      setTiming.accept(settings.timing().reloaded(next.timing()));
+      setTiming.accept(next);
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
       List<SettingChange> changes = compare(file, pending);
       for (String key : sources.overridden(files).keySet()) {
