@@ -54,10 +54,9 @@ public record SlotConsumers(Supplier<CompletionStage<WalUsage>> wal) implements 
       case FORMER ->
           found(
               ProblemCode.SLOT_ORPHANED,
-              "these replication slots remain from when this member was the primary, and the"
-                  + " current primary does not have them: "
-                  + names,
-              "drop them here if their consumers have been resynchronized; otherwise switch"
+              "these replication slots remain from when this member was the primary: " + names,
+              "wait until this member streams from a primary. If they remain then,"
+                  + " drop them here if their consumers have been resynchronized; otherwise switch"
                   + " over to this member to use them again");
       case FAILOVER, COPY -> Optional.empty();
     };
