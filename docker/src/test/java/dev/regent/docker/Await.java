@@ -41,6 +41,25 @@ public record Await(Duration period) {
     throw new AssertionError("not within " + deadline + ": " + what);
   }
 
+  /** Repeats assertions until they hold. After the deadline, throws their last failure. */
+  public void untilAsserted(Duration deadline, Runnable assertions) {
+    long end = System.nanoTime() + deadline.toNanos();
+    while (System.nanoTime() < end) {
+      try {
+        assertions.run();
+        return;
+      } catch (AssertionError e) {
+        pause();
+      }
+    }
+    assertions.run();
+  }
+
+  /** Lets a time pass that is part of the test's input, such as the duration of a fault. */
+  public static void elapse(Duration time) {
+    new Await(time).pause();
+  }
+
   /** Checks repeatedly for this long, and fails if the condition ever holds. */
   public void never(String what, Duration during, BooleanSupplier condition) {
     long end = System.nanoTime() + during.toNanos();

@@ -5,21 +5,26 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.function.Supplier;
 
 /** A client on this host that queries one member, whatever its role, as user {@code app}. */
 public final class Client implements AutoCloseable {
   private final String url;
-  private final Properties properties = new Properties();
+  private final Supplier<String> password;
   private Optional<Connection> session = Optional.empty();
 
   public Client(Member member, String password) {
-    url = "jdbc:postgresql://127.0.0.1:%d/app".formatted(member.postgresPort());
-    properties.setProperty("user", "app");
-    properties.setProperty("password", password);
-    properties.setProperty("connectTimeout", "2");
-    properties.setProperty("socketTimeout", "2");
+    this(member.postgresPort(), () -> password, Duration.ofSeconds(2));
+  }
+
+  /** Creates a client of a published port, which asks for the password at each login. */
+  public Client(int port, Supplier<String> password, Duration socketTimeout) {
+    this.url =
+        "jdbc:postgresql://127.0.0.1:%d/app?connectTimeout=2&socketTimeout=%d"
+            .formatted(port, socketTimeout.toSeconds());
+    this.password = password;
   }
 
   /** Whether the member answers: in the open session or, if that is lost, in a new one. */
@@ -32,7 +37,9 @@ public final class Client implements AutoCloseable {
   public Optional<String> answer(String question) {
     try {
       Connection open =
-          session.isPresent() ? session.get() : DriverManager.getConnection(url, properties);
+          session.isPresent()
+              ? session.get()
+              : DriverManager.getConnection(url, "app", password.get());
       session = Optional.of(open);
       try (Statement statement = open.createStatement();
           ResultSet rows = statement.executeQuery(question)) {

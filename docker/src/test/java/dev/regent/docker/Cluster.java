@@ -59,9 +59,23 @@ public final class Cluster {
 
   /** Starts a new cluster from another image. */
   Startup fresh(CommitLevel commits, String image) {
-    Cluster empty = empty(commits);
+    empty(commits).useImage(image);
+    return begin();
+  }
+
+  /** Sets the image of the containers that are created from now on. */
+  public void useImage(String image) {
     compose = compose.of(image);
-    return empty.begin();
+  }
+
+  /** Removes all members and data, and selects the services of the operations test. */
+  public void emptyForOperations() {
+    empty(Profile.OPERATIONS, CommitLevel.REMOTE_APPLY, NEVER);
+  }
+
+  /** Runs a Compose command that must succeed. */
+  public void compose(String... arguments) {
+    compose.run(arguments).orFail();
   }
 
   /** Removes all members and data, so that the test can prepare the volumes. */
@@ -242,7 +256,7 @@ public final class Cluster {
   }
 
   /** Sends a signal to a member's postmaster alone. */
-  void signalPostmaster(Member member, String signal) {
+  public void signalPostmaster(Member member, String signal) {
     exec(
         member,
         "sh",
@@ -341,7 +355,7 @@ public final class Cluster {
   }
 
   /** The status of the members that answer. Takes a second or two when some do not. */
-  Status status() {
+  public Status status() {
     return new Status(
         dev.regent.playground.cluster.Status.ask(
             client,
@@ -361,7 +375,7 @@ public final class Cluster {
   }
 
   /** The image that its members run. */
-  String image() {
+  public String image() {
     return Optional.ofNullable(System.getenv("REGENT_IMAGE")).orElse("regent:latest");
   }
 

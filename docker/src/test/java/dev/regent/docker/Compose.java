@@ -36,6 +36,8 @@ final class Compose {
     this(
         profile,
         Map.of(
+            "CHECKOUT",
+            ROOT.toString(),
             "REGENT_CONFIGURATION",
             ConfigurationFile.folder().toString(),
             "REGENT_WITNESS_GONE_AFTER",

@@ -49,6 +49,25 @@ public final class ConfigurationFile {
     }
   }
 
+  /** Writes the pooler's settings in place, because operations.yml mounts the file itself. */
+  public static void writePooler(String settings) {
+    try {
+      Files.writeString(folder().resolve("own-pgbouncer.ini"), settings);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Removes settings that {@link #add} has appended. */
+  public static void remove(String settings) {
+    try {
+      Path file = folder().resolve(NAME);
+      Files.writeString(file, Files.readString(file).replace(settings, ""));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Appends settings to the file that {@link #write} created. */
   public static void add(String settings) {
     try {

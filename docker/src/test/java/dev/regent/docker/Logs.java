@@ -45,6 +45,6 @@ record Logs(Compose compose) {
 
   /** Returns the complete logs of all containers. */
   String all() {
-    return compose.run("logs", "--no-color", "--timestamps").output();
+    return compose.run("--profile", "*", "logs", "--no-color", "--timestamps").output();
   }
 }

@@ -58,7 +58,7 @@ public enum Member {
     };
   }
 
-  static Member named(String service) {
+  public static Member named(String service) {
     for (Member member : values()) {
       if (member.service.equals(service)) {
         return member;

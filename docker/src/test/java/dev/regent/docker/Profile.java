@@ -6,6 +6,7 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static dev.regent.docker.Member.PG_SLAVE_NEW;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,11 +23,14 @@ enum Profile {
   TWO_SITES,
 
   /** Each member is in its own availability zone, behind a link whose quality a test sets. */
-  ZONES;
+  ZONES,
+
+  /** All volumes are small, and a subscriber runs next to the members. */
+  OPERATIONS;
 
   List<Member> members() {
     return switch (this) {
-      case NONE, SMALL_DISK, ZONES -> List.of(PG_MASTER, PG_SLAVE, ARBITER);
+      case NONE, SMALL_DISK, ZONES, OPERATIONS -> List.of(PG_MASTER, PG_SLAVE, ARBITER);
       case QUORUM -> List.of(PG_MASTER, PG_SLAVE, ARBITER, PG_SLAVE_NEW, ARBITER_NEW);
       case TWO_SITES -> List.of(PG_MASTER, PG_SLAVE, ARBITER, PG_SLAVE_NEW);
     };
@@ -55,6 +59,10 @@ enum Profile {
       case SMALL_DISK -> List.of(usual, beside(root, "small-disk.yml"));
       case TWO_SITES -> List.of(usual, beside(root, "two-sites.yml"));
       case ZONES -> List.of(usual, beside(root, "zones.yml"));
+      case OPERATIONS ->
+          Files.isDirectory(root.resolve("target/postgresql/18"))
+              ? List.of(usual, beside(root, "operations.yml"), beside(root, "two-versions.yml"))
+              : List.of(usual, beside(root, "operations.yml"));
     };
   }
 

@@ -72,7 +72,7 @@ public final class Program {
   }
 
   /** Runs a Docker command that must succeed within minutes, and returns its output. */
-  static String docker(String... arguments) {
+  public static String docker(String... arguments) {
     return docker(Duration.ofMinutes(5), "", arguments).orFail().output().strip();
   }
 

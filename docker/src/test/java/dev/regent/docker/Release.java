@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A released version, built from the commit that the changelog gives for it. */
-enum Release {
+public enum Release {
   /** Its members communicate without TLS, so current members reject them. */
   FIRST("0.1.0"),
   SECOND("0.2.0"),
@@ -25,7 +25,7 @@ enum Release {
     this.version = version;
   }
 
-  String image() {
+  public String image() {
     return "regent:" + version;
   }
 
@@ -43,7 +43,7 @@ enum Release {
   }
 
   /** Builds the image if it is not there, and returns the release's checkout. */
-  Path build() {
+  public Path build() {
     Path folder = checkout();
     if (!Program.docker(BUILD, "", "image", "inspect", image()).succeeded()) {
       compose(folder, "build");

@@ -23,18 +23,15 @@ import org.postgresql.PGConnection;
  * including one that should have been fenced.
  */
 final class ListSession implements AutoCloseable {
-  /** The table {@code appended} has no key, so that a subscriber's duplicate rows are noticed. */
   static final String TABLES =
       """
-      drop table if exists list, appended;
+      drop table if exists list;
       create table list (key int primary key, elements int[] not null);
-      create table appended (value int not null);
-      grant all on list, appended to app""";
+      grant all on list to app""";
 
   private static final String APPEND =
       """
-      with logged as (insert into appended values (?) returning value)
-      insert into list select ?, array[value] from logged
+      insert into list (elements, key) values (array[?], ?)
       on conflict (key) do update set elements = list.elements || excluded.elements""";
   private static final String READ = "select elements from list where key = ?";
   private static final String SERIALIZATION_FAILURE = "40001";

@@ -122,7 +122,7 @@ public final class Workload implements AutoCloseable {
   }
 
   /** Runs an action while the clients wait between two transactions. Their sessions stay open. */
-  public void whileSuspended(Runnable action) {
+  private void whileSuspended(Runnable action) {
     gate.writeLock().lock();
     try {
       action.run();

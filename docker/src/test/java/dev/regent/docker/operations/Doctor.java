@@ -1,0 +1,83 @@
+package dev.regent.docker.operations;
+
+import static dev.regent.docker.Member.ARBITER;
+import static dev.regent.docker.operations.Deployment.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.docker.Member;
+import dev.regent.docker.Program;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Compares the findings of {@code regent doctor} with what the test knows. */
+final class Doctor {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Operator operator;
+  private final Set<String> fixed = new HashSet<>();
+  private final Set<String> noted = new HashSet<>();
+
+  Doctor(Operator operator) {
+    this.operator = operator;
+  }
+
+  void awaitComplaint(Member asked) {
+    eventually(() -> assertThat(findings(asked)).as("the doctor notices the fault").isNotEmpty());
+  }
+
+  /** Waits until no member is missing, as an operator does before repeating a command. */
+  void awaitMembers() {
+    eventually(
+        () -> assertThat(findings(ARBITER)).noneMatch(each -> code(each).startsWith("MEMBER_")));
+  }
+
+  /** Fixes the problems that the step may leave. Any other finding must disappear without help. */
+  void awaitSilence() {
+    eventually(
+        () -> {
+          List<JsonNode> findings = findings(ARBITER);
+          findings.forEach(this::fix);
+          if (operator.deployment.rollback.isPresent()) {
+            findings.removeIf(each -> code(each).endsWith("_NOT_FINISHED"));
+          }
+          assertThat(findings).as("the doctor is silent").isEmpty();
+        });
+  }
+
+  private void fix(JsonNode finding) {
+    for (Remedy remedy : operator.allowedRemedies()) {
+      for (JsonNode member : finding.path("members")) {
+        if (code(finding).equals(remedy.name()) && fixed.add(remedy + member.asText())) {
+          remedy.apply(operator, Member.named(member.asText()));
+        }
+      }
+    }
+  }
+
+  private List<JsonNode> findings(Member asked) {
+    Program.Result result = operator.cluster.tryExec(asked, "regent", "doctor", "--json");
+    List<JsonNode> findings = new ArrayList<>();
+    try {
+      JSON.readTree(result.output()).path("findings").forEach(findings::add);
+    } catch (JsonProcessingException e) {
+      throw new AssertionError("the doctor prints no JSON: " + result, e);
+    }
+    assertThat(result.status()).as("%s", result).isEqualTo(findings.isEmpty() ? 0 : 1);
+    for (JsonNode each : findings) {
+      if (noted.add(code(each))) {
+        operator.note(
+            "doctor: %s %s %s".formatted(code(each), each.path("members"), each.path("problem")));
+      }
+    }
+    return findings;
+  }
+
+  private static String code(JsonNode finding) {
+    return finding.path("code").asText();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.regent.docker.operations;
+
+import static dev.regent.docker.Member.ARBITER;
+
+import dev.regent.docker.Member;
+
+/** The problem codes that need an operator, each with the fix from the manual. */
+enum Remedy {
+  SLOT_LOST,
+  SLOT_DIVERGED,
+  WAL_KEPT,
+  DATA_DIVERGED;
+
+  void apply(Operator operator, Member member) {
+    Deployment deployment = operator.deployment;
+    operator.note("fixing %s on %s".formatted(this, member));
+    switch (this) {
+      case SLOT_LOST, SLOT_DIVERGED -> {
+        deployment.subscriber.resynchronize();
+        deployment.sql(
+            deployment.primary(),
+            "alter role regent reset regent."
+                + (this == SLOT_LOST ? "lost_slots" : "diverged_slots"));
+      }
+      case WAL_KEPT -> deployment.onDisk(member, "rm -r data.kept/*");
+      case DATA_DIVERGED -> operator.regent(ARBITER, "reinit %s --yes".formatted(member));
+    }
+  }
+}
