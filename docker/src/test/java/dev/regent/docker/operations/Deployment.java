@@ -65,6 +65,7 @@ final class Deployment implements AutoCloseable {
   Optional<Rollback> rollback = Optional.empty();
   String formerPassword = "never valid";
   boolean runsFormerRelease;
+  boolean hasHadForcedPromotion;
   long system;
 
   Deployment(Cluster cluster) {

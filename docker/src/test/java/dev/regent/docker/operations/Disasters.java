@@ -86,6 +86,7 @@ final class Disasters {
         });
     BitSet endangered = deployment.ledger.acceptLossAfter(safe.id(), deployment.system);
     deployment.discardUnarchivedWal();
+    deployment.hasHadForcedPromotion = true;
     String announcement =
         operator.regent(
             survivor,

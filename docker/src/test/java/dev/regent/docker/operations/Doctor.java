@@ -30,10 +30,16 @@ final class Doctor {
     eventually(() -> assertThat(findings(asked)).as("the doctor notices the fault").isNotEmpty());
   }
 
-  /** Waits until no member is missing, as an operator does before repeating a command. */
+  /** Waits until all members answer and a standby is in sync, as before repeating a command. */
   void awaitMembers() {
     eventually(
-        () -> assertThat(findings(ARBITER)).noneMatch(each -> code(each).startsWith("MEMBER_")));
+        () -> {
+          List<JsonNode> findings = findings(ARBITER);
+          findings.stream().filter(each -> code(each).equals("DATA_DIVERGED")).forEach(this::fix);
+          assertThat(findings)
+              .map(Doctor::code)
+              .doesNotContain("MEMBER_UNREACHABLE", "NO_SYNC_STANDBY");
+        });
   }
 
   /** Fixes the problems that the step may leave. Any other finding must disappear without help. */

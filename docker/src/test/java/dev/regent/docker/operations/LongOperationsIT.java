@@ -38,7 +38,8 @@ final class LongOperationsIT {
   /** By default, these are sequences that have found a defect. */
   static Stream<String> sequences() {
     return Stream.of(
-        System.getProperty("operations.replay", "LOSE_SITE:75,LOSE_QUORUM:1").split(" "));
+        System.getProperty("operations.replay", "LOSE_SITE:75,LOSE_QUORUM:1,UPGRADE:1,ROLLBACK:1")
+            .split(" "));
   }
 
   @ParameterizedTest

@@ -124,9 +124,9 @@ final class Operator {
     Await.elapse(Duration.ofMillis(500 + random.nextLong(usualTime.toMillis())));
     fault.during(this, victim, () -> Await.elapse(Duration.ofMillis(random.nextLong(6000))));
     if (!command.join().succeeded()) {
+      new Doctor(this).awaitMembers();
       new Outcomes(this).awaitReplication();
       if (!isDone.getAsBoolean()) {
-        new Doctor(this).awaitMembers();
         regent(member, arguments);
       }
     }

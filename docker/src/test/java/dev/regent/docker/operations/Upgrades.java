@@ -67,6 +67,9 @@ final class Upgrades {
     }
     long former = deployment.rollback.get().system();
     deployment.discardUnarchivedWal();
+    if (deployment.hasHadForcedPromotion) {
+      operator.allow(Remedy.DATA_DIVERGED);
+    }
     operator.task(
         operator.anyDataMember(),
         isPending(deployment, "restore") ? undo : back,
