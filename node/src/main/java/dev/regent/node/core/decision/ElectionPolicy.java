@@ -37,6 +37,12 @@ final class ElectionPolicy {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(40);
 
+  /**
+   * How much longer an elected member waits for its own detachment than for that of others. A new
+   * election would only repeat the same reads and writes.
+   */
+  private static final Duration SLOW_DISK = Duration.ofSeconds(20);
+
   static Phase candidate(Candidate phase, Event event, DecisionContext context) {
     if (context.facts().stopping()) {
       return DemotionPolicy.stop(true, context);
@@ -204,7 +210,8 @@ final class ElectionPolicy {
   }
 
   private static Phase orGiveUp(Elected phase, DecisionContext context) {
-    if (context.now().isBefore(phase.until())) {
+    boolean hasDetached = phase.detachedStandbys().containsKey(context.me());
+    if (context.now().isBefore(hasDetached ? phase.until() : phase.until().plus(SLOW_DISK))) {
       return phase;
     }
     context.warn(

@@ -12,6 +12,7 @@ import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,7 +85,7 @@ public final class ServerWatch {
     Position end = Position.NONE;
     while (true) {
       Position before = end;
-      end = new WalTail(folder.data, ControlFile.of(folder.data)).end(known.lsn());
+      end = scan();
       ControlFile now = ControlFile.of(folder.data);
       Lsn needed = Lsn.max(now.checkpoint().lsn(), now.minimumRecoveryEnd().lsn());
       if (!needed.isAfter(end.lsn())) {
@@ -97,6 +98,20 @@ public final class ServerWatch {
             "WAL is missing: the local WAL ends at %s, but pg_control requires WAL up to %s"
                 .formatted(end, needed));
       }
+    }
+  }
+
+  /** Verifies the WAL that has not been replayed. After a timeout, the next call continues. */
+  private Position scan() throws IOException, InterruptedException {
+    WalTail tail = new WalTail(folder.data, ControlFile.of(folder.data));
+    try {
+      return tail.end(known.lsn());
+    } catch (ClosedByInterruptException e) {
+      Position reached = tail.progress();
+      if (reached.lsn().isAfter(known.lsn())) {
+        known = reached;
+      }
+      throw e;
     }
   }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and {@code xlog_internal.h}, REL_15_STABLE to REL_18_STABLE.
  */
 public final class WalTail {
+  private static final long NO_PAGE = -1;
   private static final int HEADER = 24;
   private static final int LONG_HEADER = 40;
 
@@ -60,6 +61,9 @@ public final class WalTail {
   private NavigableMap<Integer, Lsn> began = new TreeMap<>();
   private @Nullable WalSegment open;
   private @Nullable FileChannel channel;
+
+  /** The address of the valid page in {@code page}, which many small records may share. */
+  private long buffered = NO_PAGE;
 
   /**
    * The LSN at which the next record begins. The fields {@code last} and {@code end} are the LSNs
@@ -103,6 +107,11 @@ public final class WalTail {
     } finally {
       close();
     }
+    return progress();
+  }
+
+  /** The position up to which the last call has found valid WAL, even if it was interrupted. */
+  public Position progress() {
     return new Position(timelineOf(end), new Lsn(end));
   }
 
@@ -221,6 +230,10 @@ public final class WalTail {
 
   /** Reads a page. Returns whether it is valid for this address. */
   private boolean read(long address) throws IOException {
+    if (address == buffered) {
+      return true;
+    }
+    buffered = NO_PAGE;
     FileChannel file = fileOf(address);
     if (file == null) {
       return false;
@@ -232,7 +245,11 @@ public final class WalTail {
         return false;
       }
     }
-    return page.getLong(ADDRESS) == address;
+    if (page.getLong(ADDRESS) != address) {
+      return false;
+    }
+    buffered = address;
+    return true;
   }
 
   private @Nullable FileChannel fileOf(long address) throws IOException {
@@ -283,6 +300,7 @@ public final class WalTail {
     FileChannel current = channel;
     channel = null;
     open = null;
+    buffered = NO_PAGE;
     if (current != null) {
       current.close();
     }

@@ -466,6 +466,15 @@ class ElectionPolicyTest {
     assertThat(node.effects(Effect.Reply.class)).hasSize(refused ? 1 : 0);
   }
 
+  @ParameterizedTest
+  @CsvSource({"9, true", "20, true", "60, false"})
+  void aSlowDetachmentNeedsNoSecondElection(long seconds, boolean isPromoted) {
+    TestNode node = slave().knows(MASTER_LOST).electedIn(2, ARBITER, PAIR);
+    node.later(Duration.ofSeconds(seconds)).on(new Event.Ticked());
+    node.detachedIn(2, at(2, "0/7000000"));
+    assertThat(node.phase()).isInstanceOf(isPromoted ? Promoting.class : Standby.class);
+  }
+
   @Test
   void s5AFailedDetachingElectsNobody() {
     TestNode node = slave().knows(MASTER_LOST).electedIn(2, ARBITER, PAIR);

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.protocol.values.Lsn;
@@ -8,11 +9,14 @@ import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +52,55 @@ class WalTailTest {
     }
   }
 
+  @Test
+  void aPageIsReadOnceForAllOfItsRecords() throws IOException {
+    WalTail tail = writeSmallRecords();
+    tail.end(); // Loading classes reads files too.
+    long before = bytesRead();
+
+    assertThat(tail.end().lsn()).isEqualTo(new Lsn(wal.position()));
+    assertThat(bytesRead() - before).isBetween((long) SEGMENT, 2L * SEGMENT);
+  }
+
+  @Test
+  void s4ASecondCallSeesRecordsThatWereAddedToTheLastPage() throws IOException {
+    append(NOOP, 104);
+    WalTail tail = write();
+    Position first = tail.end();
+    append(NOOP, 104);
+    write();
+
+    assertThat(tail.end(first.lsn()).lsn()).isEqualTo(new Lsn(wal.position()));
+  }
+
+  @Test
+  void anInterruptedScanCanBeContinued() throws IOException {
+    WalTail tail = writeSmallRecords();
+    Predicate<WalRecord> interrupts =
+        record -> {
+          Thread.currentThread().interrupt();
+          return true;
+        };
+    Throwable failure = catchThrowable(() -> tail.read(new Lsn(FIRST_RECORD), interrupts));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(failure).isInstanceOf(ClosedByInterruptException.class);
+    assertThat(tail.progress()).isEqualTo(new Position(1, new Lsn(FIRST_RECORD + 127 * 64)));
+    assertThat(tail.end(tail.progress().lsn()).lsn()).isEqualTo(new Lsn(wal.position()));
+  }
+
+  private WalTail writeSmallRecords() throws IOException {
+    while (wal.position() < 2 * SEGMENT + PAGE) {
+      append(NOOP, 64);
+    }
+    return write();
+  }
+
+  private static long bytesRead() throws IOException {
+    return Long.parseLong(
+        Files.readAllLines(Path.of("/proc/thread-self/io")).getFirst().replace("rchar: ", ""));
+  }
+
   private void append(int operation, int length) {
     ByteBuffer record = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
     record.putInt(0, length).putLong(8, previous).put(16, (byte) operation);
@@ -74,7 +127,7 @@ class WalTailTest {
   }
 
   private WalTail write() throws IOException {
-    Path folder = Files.createDirectory(data.resolve("pg_wal"));
+    Path folder = Files.createDirectories(data.resolve("pg_wal"));
     for (int start = SEGMENT; start < wal.capacity(); start += SEGMENT) {
       Files.write(
           folder.resolve(WalSegment.at(1, new Lsn(start), SEGMENT).name()),
