@@ -50,6 +50,23 @@ class StandbysTest {
     assertThat(wantsBoth(node)).isTrue();
   }
 
+  @Test
+  void s7ASlowFlushDoesNotUseUpTheTimeForReplay() {
+    TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), clusterState(1, 4, MASTER, BOTH));
+    Event flushed =
+        primarySees(
+            "0/6000100",
+            streaming(SLAVES, "0/6000100"),
+            streaming(THIRDS, "0/6000000").withFlushed(Lsn.parse("0/6000100")));
+
+    node.passes(Duration.ofMillis(900), seen("0/6000000"));
+    node.passes(Duration.ofMillis(900), flushed);
+    assertThat(wantsBoth(node)).isTrue();
+
+    node.passes(Duration.ofMillis(400), flushed);
+    assertThat(wantsBoth(node)).as("the deadline restarts only once").isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "false, 1, 40, true",

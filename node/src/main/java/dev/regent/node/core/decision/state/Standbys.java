@@ -68,8 +68,9 @@ public record Standbys(
    * @param target the LSN that it must confirm next, within {@code Rules.Timing.dropAfter}
    * @param lateSince when a poll first showed that it had not confirmed the target; empty if it has
    * @param advancedAt the last poll at which it had confirmed more WAL, or was not late
-   * @param excusedAt the last poll at which it was late, but delayed no commit. Its deadline runs
-   *     from then, so that it stays electable during a long transaction
+   * @param excusedAt the last poll at which it was late, but delayed no commit or had just flushed
+   *     the target. Its deadline runs from then, so that it stays electable during a long
+   *     transaction, and until commits stop waiting for a slow replay
    * @param drops how often it was dropped from the in-sync set recently
    * @param outUntil the earliest time at which it may rejoin the in-sync set
    */
@@ -77,6 +78,7 @@ public record Standbys(
   public record StandbyProgress(
       boolean streaming,
       Lsn confirmed,
+      Lsn flushed,
       Lsn replayed,
       Moment seenAt,
       Lsn target,
@@ -91,6 +93,7 @@ public record Standbys(
           false,
           Lsn.ZERO,
           Lsn.ZERO,
+          Lsn.ZERO,
           seenAt,
           target,
           Optional.empty(),
@@ -103,10 +106,13 @@ public record Standbys(
     public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, Moment now) {
       boolean caughtUp = session.confirmed().compareTo(target) >= 0;
       Moment advanced = caughtUp || session.confirmed().isAfter(confirmed) ? now : advancedAt;
-      boolean isExcused = !session.isAwaited() && advanced.isNewerThan(STALL_LIMIT, now);
+      boolean hasJustFlushed = target.isAfter(flushed) && !target.isAfter(session.flushed());
+      boolean isExcused =
+          hasJustFlushed || (!session.isAwaited() && advanced.isNewerThan(STALL_LIMIT, now));
       return StandbyProgressBuilder.from(this)
           .streaming(session.isStreaming())
           .confirmed(session.confirmed())
+          .flushed(session.flushed())
           .replayed(session.replayed())
           .seenAt(session.isStreaming() ? now : seenAt)
           .target(caughtUp ? lsn : target)
@@ -277,7 +283,9 @@ public record Standbys(
       return Optional.of("its replication connection is gone");
     }
     if (isOverdue(it, timing)) {
-      return Optional.of("it has not confirmed " + it.target() + " in time");
+      return Optional.of(
+          "it has not confirmed %s in time, because it has not %s that WAL"
+              .formatted(it.target(), it.target().isAfter(it.flushed()) ? "flushed" : "replayed"));
     }
     if (rules.commits().asynchronous()
         && lsn.bytesAfter(it.confirmed()) > rules.commits().maximumLag()) {
