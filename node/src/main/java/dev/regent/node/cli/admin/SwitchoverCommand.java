@@ -121,9 +121,9 @@ public final class SwitchoverCommand extends ResultCommand {
     }
     if (isSuccessorSilent(status.get())) {
       // One late answer must neither reject the command nor hide the successor's delay.
-      status =
-          Optional.of(
-              node.await(SUCCESSOR_TIMEOUT, now -> !isSuccessorSilent(now)).orElse(status.get()));
+      Optional<ClusterStatus> answered =
+          node.await(SUCCESSOR_TIMEOUT, now -> !isSuccessorSilent(now));
+      status = answered.isPresent() ? answered : Optional.of(node.status().orElse(status.get()));
     }
     if (site != null) {
       Site chosen = new Site(site);
@@ -156,6 +156,7 @@ public final class SwitchoverCommand extends ResultCommand {
 
   private boolean isSuccessorSilent(ClusterStatus status) {
     return status.members().stream()
+        .filter(row -> !row.role().equals("arbiter"))
         .anyMatch(row -> !row.reachable() && (row.member().equals(to) || row.site().equals(site)));
   }
 
