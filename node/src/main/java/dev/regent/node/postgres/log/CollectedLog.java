@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads PostgreSQL's log from files, if the operator has enabled {@code logging_collector}. */
-public final class CollectedLog {
+final class CollectedLog {
   /** The file in which PostgreSQL lists its current log files. */
   private static final String CURRENT = "current_logfiles";
 
@@ -43,7 +43,7 @@ public final class CollectedLog {
    *
    * @param reader receives each line in the format of PostgreSQL's standard output
    */
-  public CollectedLog(Path data, Consumer<String> reader) throws IOException {
+  CollectedLog(Path data, Consumer<String> reader) throws IOException {
     this.data = data;
     this.reader = reader;
     this.records = new LogRecords("", reader);
@@ -60,7 +60,7 @@ public final class CollectedLog {
   }
 
   /** Reads new lines as long as the condition holds. */
-  public void follow(BooleanSupplier wanted) {
+  void follow(BooleanSupplier wanted) {
     try {
       while (wanted.getAsBoolean()) {
         readNewLines();
@@ -73,7 +73,7 @@ public final class CollectedLog {
   }
 
   /** Reads the lines that were added since the last call. */
-  public synchronized void readNewLines() {
+  synchronized void readNewLines() {
     try {
       readAll();
     } catch (IOException e) {

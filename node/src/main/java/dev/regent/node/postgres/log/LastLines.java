@@ -31,10 +31,6 @@ public final class LastLines {
     return all.reason();
   }
 
-  public synchronized void clear() {
-    lines.clear();
-  }
-
   public synchronized void add(String line) {
     if (lines.size() == MAX_LINES) {
       lines.removeFirst();

@@ -11,7 +11,7 @@ import java.util.Set;
  * distinct message is logged only once every five seconds, which is PostgreSQL's default retry
  * interval. Not thread-safe.
  */
-public final class RetryMessages {
+final class RetryMessages {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Set<String> seen = new HashSet<>();
@@ -19,7 +19,7 @@ public final class RetryMessages {
   private boolean repeated;
 
   /** Whether this line belongs to a message that was logged a moment ago. */
-  public boolean isRepeated(String line, long nowNanos) {
+  boolean isRepeated(String line, long nowNanos) {
     if (line.startsWith("\t")) {
       return repeated;
     }

@@ -3,12 +3,9 @@ package dev.regent.node.postgres.process;
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.postgres.log.CollectedLog;
-import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.log.LogLine;
-import dev.regent.node.postgres.log.RetryMessages;
+import dev.regent.node.postgres.log.ServerLog;
 import dev.regent.node.runtime.Failures;
-import dev.regent.protocol.text.BoundedLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,20 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class Postmaster {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
 
-  /** Receives the server's standard error line by line. Its appender must never block. */
-  private static final Logger SERVER_LOG = LoggerFactory.getLogger("postgresql.server");
-
-  /** Longer lines are truncated in the server's log. This leaves space for long statements. */
-  private static final int MAX_LINE_BYTES = 64 << 10;
-
   /** The prefix of every child's process title, once the child has set one. */
   private static final String TITLE = "postgres: ";
-
-  /** The exit status after SIGKILL, which this class sends. */
-  private static final int SIGKILL_EXIT_STATUS = 137;
-
-  /** The last line that PostgreSQL writes to stderr when {@code logging_collector} is on. */
-  private static final String COLLECTED = "redirecting log output to logging collector process";
 
   private static final String HOT = "standby";
   private static final String READY = "ready";
@@ -57,12 +42,11 @@ public final class Postmaster {
   private final List<Runnable> exitListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ProcessFailure>> complaintListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> replicationListeners = new CopyOnWriteArrayList<>();
-  private final LastLines lastLines = new LastLines();
   private final Set<Long> announced = new HashSet<>();
   private volatile Calls.Action beforeReload = () -> {};
   private volatile @Nullable Process process;
   private volatile @Nullable SignalShell signals;
-  private volatile @Nullable CollectedLog collected;
+  private volatile @Nullable ServerLog log;
 
   /**
    * The process id of the last server that was seen to accept connections. It is cached, because a
@@ -252,9 +236,11 @@ public final class Postmaster {
     if (stale > 0) {
       builder.environment().put("PG_GRANDPARENT_PID", Long.toString(stale));
     }
-    lastLines.clear();
-    CollectedLog log = new CollectedLog(data, this::onLogLine);
-    collected = log;
+    ServerLog previous = log;
+    if (previous != null) {
+      previous.detach();
+    }
+    ServerLog next = new ServerLog(data, this::react);
     LockFile.deleteEmpty(data);
     former = LockFile.read(data);
     hot = 0;
@@ -263,10 +249,10 @@ public final class Postmaster {
     synchronized (announced) {
       announced.remove(started.pid());
     }
+    log = next;
     process = started;
     prepareSignals();
-    // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
-    Thread.ofPlatform().daemon().name("postgresql's log").start(() -> pump(started, log));
+    next.follow(started);
     Thread.ofVirtual().name("postgresql's exit").start(() -> awaitExit(started));
   }
 
@@ -359,49 +345,13 @@ public final class Postmaster {
     }
   }
 
-  /** Why the server did not start, according to its log. */
-  public String lastLog() {
-    CollectedLog log = collected;
-    if (log != null) {
-      log.readNewLines();
-    }
-    return lastLines.reason();
-  }
-
-  private void pump(Process started, CollectedLog collected) {
-    RetryMessages retries = new RetryMessages();
-    try (BoundedLines lines = new BoundedLines(started.getInputStream(), MAX_LINE_BYTES)) {
-      for (String line = lines.next(); line != null; line = lines.next()) {
-        if (!retries.isRepeated(line, System.nanoTime())) {
-          SERVER_LOG.info("{}", line);
-        }
-        onLogLine(lines.last(BoundedLines.MAX_LINE_LENGTH));
-        if (line.contains(COLLECTED)) {
-          Thread.ofVirtual()
-              .name("postgresql's log files")
-              .start(() -> collected.follow(started::isAlive));
-        }
-      }
-      int status = started.waitFor();
-      if (status != 0 && status != SIGKILL_EXIT_STATUS) {
-        LOG.warn("PostgreSQL exited with status {}: {}", status, lastLog());
-      }
-    } catch (IOException e) {
-      LOG.debug("cannot read PostgreSQL's log any more", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void onLogLine(String line) {
-    lastLines.add(line);
-    LogLine.parse(line).ifPresent(this::react);
+  /** Why the server has exited, according to its log. */
+  public String lastLog() throws InterruptedException {
+    ServerLog current = log;
+    return current == null ? "" : current.reasonForExit();
   }
 
   private void react(LogLine line) {
-    if (line.saysThatCertificateIsOld()) {
-      LOG.warn("PostgreSQL keeps its previous certificate: {}", lastLines.beforeLast());
-    }
     if (line.isOfReplication()) {
       replicationListeners.forEach(Postmaster::tell);
     }

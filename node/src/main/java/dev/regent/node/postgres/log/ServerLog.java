@@ -1,0 +1,114 @@
+package dev.regent.node.postgres.log;
+
+import dev.regent.protocol.text.BoundedLines;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the log of one run of PostgreSQL, from its standard error and from the files of its logging
+ * collector.
+ */
+public final class ServerLog {
+  private static final Logger LOG = LoggerFactory.getLogger("postgresql");
+
+  /** Receives the server's standard error line by line. Its appender must never block. */
+  private static final Logger SERVER_LOG = LoggerFactory.getLogger("postgresql.server");
+
+  /** Longer lines are truncated in the server's log. This leaves space for long statements. */
+  private static final int MAX_LINE_BYTES = 64 << 10;
+
+  /** The exit status after SIGKILL, which the node sends itself. */
+  private static final int SIGKILL_EXIT_STATUS = 137;
+
+  /** The last line that PostgreSQL writes to stderr when {@code logging_collector} is on. */
+  private static final String COLLECTED = "redirecting log output to logging collector process";
+
+  /** The wait is limited because a child of a killed server can keep the pipe open. */
+  private static final Duration LAST_LINE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final LastLines lastLines = new LastLines();
+  private final CountDownLatch outputEnded = new CountDownLatch(1);
+  private final CollectedLog collected;
+  private final Consumer<LogLine> listener;
+  private boolean isDetached;
+
+  /** Prepares to read the log of a server that is about to start. */
+  public ServerLog(Path data, Consumer<LogLine> listener) throws IOException {
+    this.listener = listener;
+    this.collected = new CollectedLog(data, this::add);
+  }
+
+  /** Reads the server's log in the background until the server has exited. */
+  public void follow(Process server) {
+    // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
+    Thread.ofPlatform().daemon().name("postgresql's log").start(() -> pump(server));
+  }
+
+  /**
+   * Stops calling the listener. Call this before the next server starts, or a late line would be
+   * mistaken for a failure of that server.
+   */
+  public synchronized void detach() {
+    isDetached = true;
+  }
+
+  /** Waits for the last lines of a server that has exited, and returns the errors among them. */
+  public String reasonForExit() throws InterruptedException {
+    var unused = outputEnded.await(LAST_LINE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    collected.readNewLines();
+    return lastLines.reason();
+  }
+
+  private void pump(Process server) {
+    readOutput(server);
+    try {
+      int status = server.waitFor();
+      if (status != 0 && status != SIGKILL_EXIT_STATUS) {
+        LOG.warn("PostgreSQL exited with status {}: {}", status, reasonForExit());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void readOutput(Process server) {
+    RetryMessages retries = new RetryMessages();
+    try (BoundedLines lines = new BoundedLines(server.getInputStream(), MAX_LINE_BYTES)) {
+      for (String line = lines.next(); line != null; line = lines.next()) {
+        if (!retries.isRepeated(line, System.nanoTime())) {
+          SERVER_LOG.info("{}", line);
+        }
+        add(lines.last(BoundedLines.MAX_LINE_LENGTH));
+        if (line.contains(COLLECTED)) {
+          Thread.ofVirtual()
+              .name("postgresql's log files")
+              .start(() -> collected.follow(server::isAlive));
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot read PostgreSQL's log any more", e);
+    } finally {
+      outputEnded.countDown();
+    }
+  }
+
+  private synchronized void add(String line) {
+    lastLines.add(line);
+    if (!isDetached) {
+      LogLine.parse(line).ifPresent(this::report);
+    }
+  }
+
+  private void report(LogLine line) {
+    if (line.saysThatCertificateIsOld()) {
+      LOG.warn("PostgreSQL keeps its previous certificate: {}", lastLines.beforeLast());
+    }
+    listener.accept(line);
+  }
+}
