@@ -71,7 +71,7 @@ final class DirectoryOperations {
         "rewinding to " + primary.member(),
         REWIND_TIMEOUT,
         () -> {
-          components.startupCleanup.runWithoutServer();
+          prepareReplacement();
           components.finalArchiving.run();
           return components.slotCopies.reportingLostSlots(
               components.folder.data, primary, () -> components.rewinding.to(primary, isCurrent));
@@ -84,11 +84,16 @@ final class DirectoryOperations {
         "cloning " + source.member(),
         CLONE_TIMEOUT,
         () -> {
-          components.startupCleanup.runWithoutServer();
+          prepareReplacement();
           components.finalArchiving.run();
           return components.slotCopies.reportingLostSlots(
               components.folder.data, source, () -> components.newStandby.from(source, isCurrent));
         });
+  }
+
+  private void prepareReplacement() throws Exception {
+    components.starts.awaitEnd();
+    components.startupCleanup.runWithoutServer();
   }
 
   CompletionStage<Void> prepareUpgrade(int version) {
@@ -139,7 +144,7 @@ final class DirectoryOperations {
         "switching to the data from before the upgrade",
         INITIALIZE_TIMEOUT,
         () -> {
-          components.startupCleanup.runWithoutServer();
+          prepareReplacement();
           replacements.prepareFormer();
           components.folder.side.adoptFormer();
           return components.inspection.present();

@@ -107,6 +107,7 @@ final class PostgresComponents {
   final InternalWriters internalWriters;
   final OwnCertificate certificate;
   final StartupCleanup startupCleanup;
+  final Starts starts = new Starts();
   final Sessions sessions;
 
   /** The session for queries from operators and dashboards. */

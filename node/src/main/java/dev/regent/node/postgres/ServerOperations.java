@@ -70,19 +70,21 @@ final class ServerOperations {
     return Calls.call(
         "starting PostgreSQL",
         Timeouts.LONG,
-        () -> {
-          components.startupCleanup.run();
-          components.forgetServer();
-          if (!components.postmaster.runs()) {
-            components.archivedWal.fetch(lacked, isCurrent);
-            requireWal();
-          }
-          Position position = components.startup.run(isCurrent);
-          components.replication.reached(position);
-          confirmed = components.confirmedWal.read();
-          running = new Running(components.folder.binariesVersion(), running.starts() + 1);
-          return position;
-        });
+        () -> components.starts.run(isCurrent, () -> start(lacked, isCurrent)));
+  }
+
+  private Position start(Optional<Upstream> lacked, BooleanSupplier isCurrent) throws Exception {
+    components.startupCleanup.run();
+    components.forgetServer();
+    if (!components.postmaster.runs()) {
+      components.archivedWal.fetch(lacked, isCurrent);
+      requireWal();
+    }
+    Position position = components.startup.run(isCurrent);
+    components.replication.reached(position);
+    confirmed = components.confirmedWal.read();
+    running = new Running(components.folder.binariesVersion(), running.starts() + 1);
+    return position;
   }
 
   /** Fails if the WAL that recovery needs is missing, in which case the member must be cloned. */
