@@ -68,11 +68,16 @@ public final class Passwords {
 
   /** Like {@link #apply()}, but can also put a withdrawn password back. */
   public Outcome apply(boolean allowsWithdrawn) throws IOException {
-    for (String role : ROLES) {
+    return apply(ROLES, allowsWithdrawn);
+  }
+
+  /** Like {@link #apply(boolean)}, for some of {@link #ROLES}. */
+  public Outcome apply(List<String> roles, boolean allowsWithdrawn) throws IOException {
+    for (String role : roles) {
       secrets.requireExact(RolesAndDatabases.secretOf(role));
     }
     try {
-      return change(allowsWithdrawn);
+      return change(roles, allowsWithdrawn);
     } catch (SQLException e) {
       throw new PostgresException("this member's PostgreSQL: " + e.getMessage(), e);
     }
@@ -93,17 +98,18 @@ public final class Passwords {
     return matching;
   }
 
-  private Outcome change(boolean allowsWithdrawn) throws IOException, SQLException {
+  private Outcome change(List<String> roles, boolean allowsWithdrawn)
+      throws IOException, SQLException {
     try (Session session = sessions.open(TIMEOUT)) {
       if (session.inRecovery()) {
         throw new PostgresException("this member is a standby: run this command on the primary");
       }
       if (!allowsWithdrawn) {
-        rejectWithdrawn(session);
+        rejectWithdrawn(session, roles);
       }
       List<String> changed = new ArrayList<>();
       List<String> missing = new ArrayList<>();
-      for (String role : ROLES) {
+      for (String role : roles) {
         Optional<String> stored = stored(session, role);
         if (stored.isEmpty()) {
           missing.add(role);
@@ -119,9 +125,10 @@ public final class Passwords {
     }
   }
 
-  private void rejectWithdrawn(Session session) throws IOException, SQLException {
+  private void rejectWithdrawn(Session session, List<String> roles)
+      throws IOException, SQLException {
     List<String> files = new ArrayList<>();
-    for (String role : ROLES) {
+    for (String role : roles) {
       String file = RolesAndDatabases.secretOf(role);
       Optional<String> stored = stored(session, role);
       if (stored.isPresent()

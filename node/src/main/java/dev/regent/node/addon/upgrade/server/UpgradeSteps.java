@@ -4,9 +4,11 @@ import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
+import dev.regent.node.addon.upgrade.after.CurrentPasswords;
 import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
+import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -25,6 +27,7 @@ public final class UpgradeSteps implements ServerExtension {
   private final FormerCopy formerCopy;
   private final RollbackMark rollbackMark;
   private final RolledBackReplication replication;
+  private final CurrentPasswords passwords;
   private final Supplier<Optional<ClusterState>> beforeForcedPromotion;
 
   /**
@@ -46,12 +49,15 @@ public final class UpgradeSteps implements ServerExtension {
     formerCopy = new FormerCopy(settings);
     rollbackMark = new RollbackMark(me, server);
     replication = new RolledBackReplication(me, server);
+    passwords = new CurrentPasswords(server.folder(), new Passwords(settings));
     server.ownTransactions().onBegin(firstWrite::except);
   }
 
   @Override
   public List<Job> maintenanceJobs() {
-    return List.of(new Job("completing the major upgrade", afterUpgrade::keep));
+    return List.of(
+        new Job("completing the major upgrade", afterUpgrade::keep),
+        new Job("recording which passwords a rollback keeps", passwords::recordRoles));
   }
 
   @Override
@@ -69,6 +75,7 @@ public final class UpgradeSteps implements ServerExtension {
   @Override
   public void prepareFormer() throws IOException {
     formerCopy.dropLogicalSlots();
+    passwords.prepareRollback();
     rollbackMark.setIn(server.folder().side.former);
   }
 
@@ -79,6 +86,7 @@ public final class UpgradeSteps implements ServerExtension {
     if (before.isPresent()) {
       rollbackMark.setIfReplaced(before.get());
     }
+    passwords.apply(rollbackMark.isSet());
     replication.stopIfMarked();
   }
 

@@ -6,6 +6,7 @@ import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -72,6 +73,31 @@ class RollbackIT {
       one.ask("stop", one.postgres.stop());
       assertThat(files.startupObstacle().orElseThrow())
           .contains("no longer installed for PostgreSQL 17: purged;");
+    }
+  }
+
+  @Test
+  void aRollbackKeepsRotatedPasswordsAndThoseSetByHand() throws Exception {
+    try (TestMember one = TestMember.ofVersion(17, "one", folder, Map.of()).asFirstPrimary()) {
+      Path data = one.settings.dataDirectory();
+      Passwords passwords = new Passwords(one.settings);
+      try (Session session = one.superuser()) {
+        session.run("alter role postgres password 'set by hand'");
+      }
+      one.ask("stop", one.postgres.stop());
+      Process copy = new ProcessBuilder("cp", "-a", data.toString(), data + ".former").start();
+      assertThat(copy.waitFor()).isZero();
+      one.ask("start", one.postgres.start());
+      one.ask("maintenance", one.postgres.runMaintenance());
+      one.ask("stop", one.postgres.stop());
+      Files.writeString(one.settings.secrets().resolve("app"), "rotated");
+
+      one.ask("roll back", one.postgres.useFormer());
+      one.ask("start", one.postgres.start());
+      assertThat(passwords.matching()).containsExactly("replicator", "rewind");
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+
+      assertThat(passwords.matching()).containsExactly("replicator", "rewind", "app");
     }
   }
 
