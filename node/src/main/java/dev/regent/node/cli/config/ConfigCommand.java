@@ -1,7 +1,6 @@
 package dev.regent.node.cli.config;
 
 import com.typesafe.config.Config;
-import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,7 +23,7 @@ public final class ConfigCommand extends ConfigRequest {
 
   @Override
   public Integer call() {
-    return send(Map.of("action", "show"));
+    return send(Body.show("", false));
   }
 
   /** Returns the command with its subcommands. */

@@ -1,5 +1,7 @@
 package dev.regent.node.cli.config;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.admin.CommandClient;
@@ -11,11 +13,35 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A subcommand of {@code regent config}: sends one request to the node and prints the result. */
 abstract class ConfigRequest extends ResultCommand {
   /** This is longer than all steps of a change together. */
   private static final Duration DEADLINE = Duration.ofSeconds(55);
+
+  /**
+   * The body of {@code POST /regent/config}.
+   *
+   * @param value a string or a list of strings
+   */
+  record Body(
+      String action,
+      String key,
+      @JsonInclude(Include.NON_NULL) @Nullable Object value,
+      boolean all) {
+    static Body show(String key, boolean all) {
+      return new Body("show", key, null, all);
+    }
+
+    static Body set(String key, Object value) {
+      return new Body("set", key, value, false);
+    }
+
+    static Body unset(String key) {
+      return new Body("unset", key, null, false);
+    }
+  }
 
   ConfigRequest(Supplier<Config> configuration) {
     super(configuration);
@@ -25,7 +51,7 @@ abstract class ConfigRequest extends ResultCommand {
    * Sends the request, and returns the exit status. An invalid configuration does not stop it,
    * because the request may be the repair.
    */
-  int send(Map<String, Object> request) {
+  int send(Body request) {
     return switch (new CommandClient(settingsIgnoringErrors())
         .post("config", Json.line(request), DEADLINE)) {
       case CommandClient.Outcome.Declined declined ->

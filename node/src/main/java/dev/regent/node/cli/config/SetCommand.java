@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import dev.regent.node.settings.cluster.SettingKeys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
@@ -53,8 +52,6 @@ final class SetCommand extends ConfigRequest {
           spec.commandLine(), key + " takes one value: put a value with spaces in quotes");
     }
     boolean isJson = values.size() == 1 && values.getFirst().strip().startsWith("[");
-    return send(
-        Map.of(
-            "action", "set", "key", key, "value", isList && !isJson ? values : values.getFirst()));
+    return send(Body.set(key, isList && !isJson ? values : values.getFirst()));
   }
 }

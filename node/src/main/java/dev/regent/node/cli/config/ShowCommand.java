@@ -1,7 +1,6 @@
 package dev.regent.node.cli.config;
 
 import com.typesafe.config.Config;
-import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +33,6 @@ final class ShowCommand extends ConfigRequest {
 
   @Override
   public Integer call() {
-    return send(Map.of("action", "show", "key", key, "all", all));
+    return send(Body.show(key, all));
   }
 }

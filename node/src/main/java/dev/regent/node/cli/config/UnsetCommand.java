@@ -15,7 +15,6 @@ import dev.regent.protocol.messages.ClusterSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -52,9 +51,7 @@ final class UnsetCommand extends ConfigRequest {
 
   @Override
   public Integer call() throws IOException {
-    return offline
-        ? removeFromFile(SettingKeys.of(key))
-        : send(Map.of("action", "unset", "key", key));
+    return offline ? removeFromFile(SettingKeys.of(key)) : send(Body.unset(key));
   }
 
   private int removeFromFile(String name) throws IOException {

@@ -11,7 +11,6 @@ import dev.regent.protocol.text.PlainJson;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +27,8 @@ import picocli.CommandLine.Option;
 public class DoctorCommand extends ConfiguredCommand {
   @Option(names = "--json", description = "Print the findings as JSON.")
   private boolean json;
+
+  record Output(List<Finding> findings, List<Finding> hints) {}
 
   public DoctorCommand(Supplier<Config> configuration) {
     super(configuration);
@@ -52,10 +53,7 @@ public class DoctorCommand extends ConfiguredCommand {
   private int print(List<Finding> findings, List<Finding> hints, String examined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(
-          PlainJson.mapper()
-              .valueToTree(new TreeMap<>(Map.of("findings", findings, "hints", hints)))
-              .toPrettyString());
+      out.println(PlainJson.mapper().valueToTree(new Output(findings, hints)).toPrettyString());
     } else {
       findings.forEach(finding -> out.println(FindingText.of(finding)));
       out.println(

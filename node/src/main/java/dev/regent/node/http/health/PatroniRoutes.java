@@ -17,13 +17,13 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Patroni's read-only {@code /patroni} and {@code /cluster}, for existing monitoring tools.
@@ -83,7 +83,7 @@ public final class PatroniRoutes {
       @JsonUnwrapped MemberDocument member,
       @JsonInclude(Include.NON_DEFAULT) boolean pause,
       @JsonInclude(Include.NON_DEFAULT) @JsonProperty("pending_restart") boolean pendingRestart,
-      @JsonInclude(Include.NON_EMPTY) Map<String, Object> xlog,
+      @JsonInclude(Include.NON_NULL) ServerDetails.@Nullable Xlog xlog,
       Patroni patroni) {}
 
   record Cluster(
@@ -114,7 +114,7 @@ public final class PatroniRoutes {
         MemberDocument.of(member),
         member.status().clusterState().filter(state -> state.paused()).isPresent(),
         details.filter(ServerDetails.Values::pendingRestart).isPresent(),
-        details.map(ServerDetails.Values::xlog).orElse(Map.of()),
+        details.map(ServerDetails.Values::xlog).orElse(null),
         new Patroni(API_VERSION, cluster, member.status().member().name()));
   }
 

@@ -1,8 +1,8 @@
 package dev.regent.node.http.health;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +38,18 @@ final class ServerDetails {
   private long lastStart = System.nanoTime() - INTERVAL.toNanos();
 
   /** The values of Patroni's keys {@code pending_restart} and {@code xlog}. */
-  record Values(boolean pendingRestart, Map<String, Object> xlog) {}
+  record Values(boolean pendingRestart, Xlog xlog) {}
+
+  /** A server's WAL positions, in bytes. */
+  sealed interface Xlog {}
+
+  record PrimaryXlog(long location) implements Xlog {}
+
+  record StandbyXlog(
+      @JsonProperty("received_location") long receivedLocation,
+      @JsonProperty("replayed_location") long replayedLocation,
+      boolean paused)
+      implements Xlog {}
 
   ServerDetails(Function<String, CompletionStage<List<List<String>>>> postgres) {
     this.postgres = postgres;
@@ -64,13 +75,7 @@ final class ServerDetails {
     return new Values(
         row.get(0).equals("t"),
         row.get(1).equals("t")
-            ? Map.of(
-                "received_location",
-                location,
-                "replayed_location",
-                Long.parseLong(row.get(3)),
-                "paused",
-                row.get(4).equals("t"))
-            : Map.of("location", location));
+            ? new StandbyXlog(location, Long.parseLong(row.get(3)), row.get(4).equals("t"))
+            : new PrimaryXlog(location));
   }
 }

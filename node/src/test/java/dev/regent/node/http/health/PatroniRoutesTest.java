@@ -38,19 +38,33 @@ class PatroniRoutesTest {
 
   @Test
   void aMemberNamesItselfAndItsCluster() throws Exception {
-    JsonNode member =
-        get(
-            PatroniRoutes.member(
-                "orders",
-                () -> Observations.primary(true),
-                sql -> completedStage(List.of(List.of("t", "f", "4096", "0", "f")))),
-            "/patroni");
+    JsonNode member = member(List.of(List.of("t", "f", "4096", "0", "f")));
 
     assertThat(member.path("role").asText()).isEqualTo("primary");
     assertThat(member.at("/patroni/scope").asText()).isEqualTo("orders");
     assertThat(member.at("/patroni/name").asText()).isEqualTo("p");
     assertThat(member.path("pending_restart").asBoolean()).isTrue();
     assertThat(member.at("/xlog/location").asLong()).isEqualTo(4096);
+  }
+
+  @Test
+  void aStandbyReportsBothOfItsWalPositions() throws Exception {
+    JsonNode member = member(List.of(List.of("f", "t", "4096", "2048", "f")));
+
+    assertThat(member.path("xlog"))
+        .hasToString("{\"received_location\":4096,\"replayed_location\":2048,\"paused\":false}");
+  }
+
+  @Test
+  void walPositionsAreOmittedIfPostgresDoesNotAnswer() throws Exception {
+    assertThat(member(List.of()).has("xlog")).isFalse();
+  }
+
+  private static JsonNode member(List<List<String>> rows) throws Exception {
+    return get(
+        PatroniRoutes.member(
+            "orders", () -> Observations.primary(true), sql -> completedStage(rows)),
+        "/patroni");
   }
 
   private static JsonNode cluster(MemberStatus... answers) throws Exception {

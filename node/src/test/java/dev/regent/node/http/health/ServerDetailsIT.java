@@ -19,7 +19,7 @@ class ServerDetailsIT {
   @Test
   void aRestartIsPendingUntilTheServerHasRestarted() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      assertThat(details(one).xlog()).containsOnlyKeys("location");
+      assertThat(details(one).xlog()).isInstanceOf(ServerDetails.PrimaryXlog.class);
       assertThat(details(one).pendingRestart()).isFalse();
 
       Map<String, String> own = new HashMap<>(one.settings.own());
@@ -32,8 +32,7 @@ class ServerDetailsIT {
       one.ask("stop", one.postgres.stop());
       one.ask("start", one.postgres.start());
       assertThat(details(one).pendingRestart()).isFalse();
-      assertThat(details(one).xlog())
-          .containsOnlyKeys("received_location", "replayed_location", "paused");
+      assertThat(details(one).xlog()).isInstanceOf(ServerDetails.StandbyXlog.class);
     }
   }
 

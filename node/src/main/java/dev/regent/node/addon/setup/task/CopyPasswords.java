@@ -38,6 +38,8 @@ public record CopyPasswords(Host host) {
 
   private static final List<String> FILES = List.of("superuser", "replicator", "rewind", "app");
 
+  record Request(String cluster, String member, Map<String, byte[]> files) {}
+
   /** Runs on the primary. A repeated call completes a change that has missed a member. */
   public void send() throws IOException {
     NodeSettings settings = dataMember();
@@ -59,9 +61,7 @@ public record CopyPasswords(Host host) {
     for (JsonNode row : others) {
       String member = row.path("member").asText();
       Programs.Result copy =
-          ssh(
-              row.path("host").asText(),
-              Map.of("cluster", settings.cluster(), "member", member, "files", files));
+          ssh(row.path("host").asText(), new Request(settings.cluster(), member, files));
       host.say("%s: %s", member, copy.succeeded() ? copy.text() : reason(copy));
       if (!copy.succeeded()) {
         missed.add(member);
@@ -96,7 +96,7 @@ public record CopyPasswords(Host host) {
   }
 
   /** The request goes to standard input, which keeps the passwords out of the process list. */
-  private Programs.Result ssh(String address, Map<String, Object> request) throws IOException {
+  private Programs.Result ssh(String address, Request request) throws IOException {
     String machine = address.replaceAll("^\\[|]$", "");
     return host.programs()
         .run(
