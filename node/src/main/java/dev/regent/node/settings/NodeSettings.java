@@ -46,6 +46,7 @@ public record NodeSettings(
    * @param maximumLag how many bytes a standby may lag
    * @param strict whether clients are blocked while no standby can confirm their commits
    */
+  @RecordBuilder
   public record Replication(
       int confirmations,
       Duration dropAfter,
@@ -63,6 +64,7 @@ public record NodeSettings(
    * @param downAfter how long a member may be unreachable before it is removed from the gossip ring
    * @param unresponsive how long PostgreSQL may fail to answer before it is killed
    */
+  @RecordBuilder
   public record Timing(
       Duration heartbeatInterval,
       Duration lease,
@@ -73,20 +75,6 @@ public record NodeSettings(
       Duration downAfter,
       Duration witnessGone,
       Duration unresponsive) {
-
-    /** Takes the values that {@code regent reload} can change from {@code next}. */
-    public Timing reloaded(Timing next) {
-      return new Timing(
-          next.heartbeatInterval,
-          next.lease,
-          next.hold,
-          handover,
-          resignHold,
-          probeInterval,
-          downAfter,
-          witnessGone,
-          unresponsive);
-    }
 
     /** Returns the network timeouts that follow from the lease and the hold time. */
     public ConnectionTimeouts connections() {
@@ -147,6 +135,18 @@ public record NodeSettings(
       /** Reading needs the operator's token or certificate. */
       TOKEN
     }
+  }
+
+  /** Takes the timeouts that {@code regent reload} can change from {@code next}. */
+  public NodeSettings withReloadedTimeouts(NodeSettings next) {
+    return withTiming(
+            TimingBuilder.from(timing)
+                .heartbeatInterval(next.timing.heartbeatInterval())
+                .lease(next.timing.lease())
+                .hold(next.timing.hold())
+                .build())
+        .withReplication(
+            ReplicationBuilder.from(replication).dropAfter(next.replication.dropAfter()).build());
   }
 
   /** Returns the hash that marks messages as belonging to this cluster. */

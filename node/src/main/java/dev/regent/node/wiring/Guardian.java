@@ -294,15 +294,12 @@ final class Guardian {
       NodeSettings reloaded,
       ActorRef<Coordinator.Command> coordinator,
       ActorRef<Heartbeat.Command> heartbeat) {
-    Timing next = settings.timing().reloaded(reloaded.timing());
+    NodeSettings inForce = settings.withReloadedTimeouts(reloaded);
+    Timing next = inForce.timing();
     node.timing().set(next);
     data.ifPresent(it -> it.fence().setTiming(next.lease(), next.hold()));
     heartbeat.tell(new Heartbeat.SetTiming(next.heartbeatInterval(), next.lease()));
-    coordinator.tell(
-        new Coordinator.SetTiming(
-            TimingBuilder.from(rules(settings.withTiming(next)).timing())
-                .dropAfter(reloaded.replication().dropAfter())
-                .build()));
+    coordinator.tell(new Coordinator.SetTiming(rules(inForce).timing()));
   }
 
   private void setMembers(MemberList memberList) {

@@ -42,6 +42,21 @@ class SettingsReaderTest {
       """;
 
   @Test
+  void aReloadChangesOnlyTheTimeoutsThatNeedNoRestart() {
+    String reloadable =
+        THREE
+            + "regent.timing {lease = 3s, hold = 5s, heartbeat-interval = 300ms}\n"
+            + "regent.replication.drop-after = 1h\n";
+    NodeSettings next =
+        read(reloadable + "regent {timing.handover = 25s, replication.gone-after = 300ms}");
+
+    NodeSettings inForce = read(THREE).withReloadedTimeouts(next);
+
+    assertThat(inForce.timing()).isEqualTo(read(reloadable).timing());
+    assertThat(inForce.replication()).isEqualTo(read(reloadable).replication());
+  }
+
+  @Test
   void theDefaults() {
     NodeSettings settings = read(THREE);
 
