@@ -73,7 +73,6 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
   private final Liveness liveness;
   private final LastAnswers answers = new LastAnswers(System::nanoTime);
   private long ring;
-  private volatile Set<MemberId> lost = Set.of();
 
   RingWiring(
       CurrentMembers currentMembers,
@@ -232,12 +231,11 @@ final class RingWiring implements Witnesses, RingListener, StatusSource, Command
       LOG.info(
           "unreachable (gossip): {}",
           now.stream().sorted().map(MemberId::name).collect(Collectors.joining(", ")));
-    } else if (!lost.isEmpty() && ring != 0) {
+    } else if (answers.isAnyLost() && ring != 0) {
       // The set is also empty when this node has left the gossip ring (ring == 0). In that case
       // nothing is known about the other members, so nothing is logged.
       LOG.info("all members are reachable again (gossip)");
     }
-    lost = now;
     answers.lost(now);
     coordinator.tell(new Event.GossipObserved(now));
   }

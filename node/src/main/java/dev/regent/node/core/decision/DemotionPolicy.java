@@ -116,7 +116,7 @@ final class DemotionPolicy {
       return context
           .warn(
               "PostgreSQL exited %d times in a row; restarting in %d s",
-              crashes.inARow(), crashes.delaySeconds())
+              crashes.inARow(), crashes.delay().toSeconds())
           .to(Standby.begin(ServerState.FAILED, context.now(), candidateAt));
     }
     return context

@@ -56,7 +56,7 @@ public final class StandbyPolicy {
                 isLeftDown(before, context)
                     ? "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL"
                     : "PostgreSQL exited; restarting in %d s, attempt %d"
-                        .formatted(Math.max(1, crashes.delaySeconds()), crashes.inARow()));
+                        .formatted(Math.max(1, crashes.delay().toSeconds()), crashes.inARow()));
             yield before.server(
                 isLeftDown(before, context) ? ServerState.LEFT_STOPPED : ServerState.FAILED, now);
           }

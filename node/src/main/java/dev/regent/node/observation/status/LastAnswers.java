@@ -54,6 +54,11 @@ public final class LastAnswers {
     outdatedUntil = clock.getAsLong() + MAX_REQUEST_TIME.toNanos();
   }
 
+  /** Whether gossip currently reports a member as unreachable. */
+  public synchronized boolean isAnyLost() {
+    return !lost.isEmpty();
+  }
+
   /** Sets the members that gossip currently reports as unreachable. */
   public synchronized void lost(Set<MemberId> now) {
     long at = clock.getAsLong();

@@ -1,6 +1,8 @@
 package dev.regent.node.core.decision.state;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,7 +21,7 @@ public record Crashes(int inARow, Optional<Moment> at) {
   private static final Duration RESET_AFTER = Duration.ofMinutes(10);
 
   private static final int CRASHES_PER_SECOND_OF_DELAY = 100;
-  private static final long LONGEST_DELAY_SECONDS = 30;
+  private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
   public Crashes another(Moment now) {
     boolean again = isRecent(RESET_AFTER, now);
@@ -27,12 +29,13 @@ public record Crashes(int inARow, Optional<Moment> at) {
   }
 
   /** The delay before the next restart: 1 s for every hundred crashes, at most 30 s. */
-  public long delaySeconds() {
-    return Math.min(LONGEST_DELAY_SECONDS, inARow / CRASHES_PER_SECOND_OF_DELAY);
+  public Duration delay() {
+    return Collections.min(
+        List.of(LONGEST_DELAY, Duration.ofSeconds(inARow / CRASHES_PER_SECOND_OF_DELAY)));
   }
 
   public boolean isRestartDelayed(Moment now) {
-    return isRecent(Duration.ofSeconds(delaySeconds()), now);
+    return isRecent(delay(), now);
   }
 
   private boolean isRecent(Duration age, Moment now) {
