@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(names = {"REMOTE_APPLY", "OFF"})
 record PlannedStopIT(CommitLevel commits) {
   @Test
-  void test1StandbyStoppedNothingLost(Cluster cluster) {
+  void standbyStoppedNothingLost(Cluster cluster) {
     cluster.redundant(commits);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -31,7 +31,7 @@ record PlannedStopIT(CommitLevel commits) {
   }
 
   @Test
-  void test2PrimaryStoppedNothingLost(Cluster cluster) {
+  void primaryStoppedNothingLost(Cluster cluster) {
     cluster.redundant(commits);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();

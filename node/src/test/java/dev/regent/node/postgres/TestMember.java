@@ -24,10 +24,12 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -339,6 +341,37 @@ public final class TestMember implements AutoCloseable {
     try (Connection connection = app();
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
+    }
+  }
+
+  /** Returns the first value of a query that the application's role runs. */
+  public String appText(String query) throws SQLException {
+    try (Connection connection = app();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      rows.next();
+      return rows.getString(1);
+    }
+  }
+
+  /** Returns the first value of a query that a superuser runs. */
+  public String superuserText(String query) throws SQLException, IOException {
+    try (Session session = superuser()) {
+      return session.text(query);
+    }
+  }
+
+  /** Creates the table {@code damaged} with 200 bytes per row, and overwrites a part of a page. */
+  public void createDamagedTable(int rows, long offset) throws SQLException, IOException {
+    // Autovacuum would dirty the page in shared buffers, and a checkpoint would then repair it.
+    app(
+        "create table damaged with (autovacuum_enabled = off)"
+            + " as select repeat('x', 200) from generate_series(1, %d)".formatted(rows));
+    checkpoint();
+    Path path = settings.dataDirectory().resolve(appText("select pg_relation_filepath('damaged')"));
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.seek(offset);
+      file.writeInt(7);
     }
   }
 

@@ -14,12 +14,10 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.NeedsPostgres;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -88,19 +86,8 @@ class CloneIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       assumeTrue(Files.exists(one.settings.binaries().resolve(ProgramBaseBackup.PROGRAM)));
-      // Autovacuum would dirty the page in shared buffers, and a checkpoint would then repair it.
-      one.app(
-          "create table damaged with (autovacuum_enabled = off)"
-              + " as select repeat('x', 200) from generate_series(1, 1000)");
       one.app("create table whole as select 1 as n");
-      one.checkpoint();
-      try (Connection app = one.app();
-          Statement statement = app.createStatement();
-          ResultSet rows = statement.executeQuery("select pg_relation_filepath('damaged')");
-          RandomAccessFile file = file(one, rows)) {
-        file.seek(12_000);
-        file.writeInt(7);
-      }
+      one.createDamagedTable(1000, 12_000);
       two.asStandbyOf(one);
       assertThat(two.ask("caveats", two.postgres.caveats()))
           .extracting(Finding::problem)
@@ -113,12 +100,6 @@ class CloneIT {
                   TIMEOUT, LOOK, () -> two.ask("caveats", two.postgres.caveats()).isEmpty()))
           .isTrue();
     }
-  }
-
-  private static RandomAccessFile file(TestMember member, ResultSet path) throws Exception {
-    path.next();
-    return new RandomAccessFile(
-        member.settings.dataDirectory().resolve(path.getString(1)).toFile(), "rw");
   }
 
   /** The server replays all WAL from the time of the clone before it starts to stream. */

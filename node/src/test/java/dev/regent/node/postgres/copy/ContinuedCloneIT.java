@@ -17,15 +17,10 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +44,7 @@ class ContinuedCloneIT {
   void whatIsHereIsNotSentAgain() throws Exception {
     try (TestMember one = filled();
         TestMember two = TestMember.member("two", folder)) {
-      String table = text(one, "select pg_relation_filepath('t')");
+      String table = one.appText("select pg_relation_filepath('t')");
       Object file = Files.getAttribute(breakOff(one, two).resolve(table), "unix:ino");
       two.asStandbyOf(one);
       assertThat(Files.getAttribute(two.settings.dataDirectory().resolve(table), "unix:ino"))
@@ -59,7 +54,7 @@ class ContinuedCloneIT {
 
       two.ask("stop", two.postgres.stop());
       change(one);
-      damage(one);
+      one.createDamagedTable(10_000, 1_500_000);
       assertThat(megabytesSentBy(() -> two.asStandbyOf(one)))
           .as("what has changed, and some WAL segments of 16 MB, but not the table of 300 MB")
           .isLessThan(100);
@@ -157,34 +152,12 @@ class ContinuedCloneIT {
     one.checkpoint();
   }
 
-  private static void damage(TestMember one) throws Exception {
-    // Autovacuum would dirty the page in shared buffers, and a checkpoint would then repair it.
-    one.app(
-        "create table damaged with (autovacuum_enabled = off)"
-            + " as select repeat('x', 200) from generate_series(1, 10000)");
-    one.checkpoint();
-    Path file =
-        one.settings.dataDirectory().resolve(text(one, "select pg_relation_filepath('damaged')"));
-    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      open.seek(1_500_000);
-      open.writeInt(7);
-    }
-  }
-
   private static void assertSame(TestMember one, TestMember two) throws Exception {
     String sum = "select count(*) || ' ' || sum(hashtext(t::text)::bigint) from t";
-    String expected = text(one, sum);
-    assertThat(Polling.until(TIMEOUT, Duration.ofMillis(50), () -> text(two, sum).equals(expected)))
+    String expected = one.appText(sum);
+    assertThat(
+            Polling.until(TIMEOUT, Duration.ofMillis(50), () -> two.appText(sum).equals(expected)))
         .as("%s has what %s has", two.me, one.me)
         .isTrue();
-  }
-
-  private static String text(TestMember member, String sql) throws SQLException {
-    try (Connection connection = member.app();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      rows.next();
-      return rows.getString(1);
-    }
   }
 }

@@ -19,10 +19,7 @@ import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +47,8 @@ class RewindIT {
     one.app("create table t (n bigint primary key, filler text)");
     one.app("insert into t select n, repeat('x', 100) from generate_series(1, 20000) n");
     String there = "select to_regclass('t') is not null"; // Asking for its rows would fail.
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> text(two, there).equals("t"))).isTrue();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> text(two, SUMS).equals(text(one, SUMS))))
+    assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(there).equals("t"))).isTrue();
+    assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(SUMS).equals(one.appText(SUMS))))
         .isTrue();
     two.ask("detach", two.postgres.detach());
     one.app("insert into t select -n, repeat('y', 100) from generate_series(1, 5000) n");
@@ -79,9 +76,9 @@ class RewindIT {
     one.ask("follow", one.postgres.follow(two.upstream()));
     two.awaitStreaming(one);
     two.app("insert into t values (1000000, 'last')");
-    String expected = text(two, SUMS);
+    String expected = two.appText(SUMS);
     assertThat(expected).startsWith("30001 ");
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, SUMS).equals(expected)))
+    assertThat(Polling.until(TIMEOUT, LOOK, () -> one.appText(SUMS).equals(expected)))
         .as("%s, as %s has", expected, two.me)
         .isTrue();
   }
@@ -192,7 +189,7 @@ class RewindIT {
       assertSame(one, two);
       String slots =
           "select string_agg(slot_name, ',') from pg_replication_slots where plugin is not null";
-      assertThat(text(one, slots)).isEqualTo("kept");
+      assertThat(one.appText(slots)).isEqualTo("kept");
 
       two.ask("kill", two.postgres.kill());
       one.ask("detach", one.postgres.detach());
@@ -342,15 +339,6 @@ class RewindIT {
     try (Session session = member.superuser()) {
       return Long.parseLong(
           session.text("select pid from pg_stat_activity where backend_type = '" + type + "'"));
-    }
-  }
-
-  private static String text(TestMember trial, String sql) throws SQLException {
-    try (Connection connection = trial.app();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      rows.next();
-      return rows.getString(1);
     }
   }
 }

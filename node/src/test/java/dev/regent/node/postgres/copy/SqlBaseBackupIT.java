@@ -22,7 +22,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,11 +53,11 @@ class SqlBaseBackupIT {
       assertThat(writer.join()).isPositive();
 
       String sums = "select count(*) || ' ' || sum(n) || ' ' || sum(length(filler)) from t";
-      String expected = text(one, sums);
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> text(two, sums).equals(expected)))
+      String expected = one.appText(sums);
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(sums).equals(expected)))
           .as("%s, as %s has", expected, one.me)
           .isTrue();
-      assertThat(text(two, "select count(*) from t where n > 0"))
+      assertThat(two.appText("select count(*) from t where n > 0"))
           .isEqualTo(Long.toString(writer.join()));
       assertThat(two.settings.dataDirectory().resolve("backup_label")).doesNotExist();
       assertThat(Files.getPosixFilePermissions(two.settings.dataDirectory())).hasSize(3);
@@ -88,7 +87,7 @@ class SqlBaseBackupIT {
       CompletableFuture<DataDirectory.Present> clone =
           two.postgres.cloneFrom(one.upstream()).toCompletableFuture();
       assertThat(Polling.until(TIMEOUT, Duration.ofMillis(2), () -> Files.exists(grown))).isTrue();
-      assertThat(text(one, "select slot_name || ' ' || wal_status from pg_replication_slots"))
+      assertThat(one.appText("select slot_name || ' ' || wal_status from pg_replication_slots"))
           .as("this member's own slot, which stays")
           .isEqualTo("regent_two reserved");
       long start = System.nanoTime();
@@ -123,7 +122,7 @@ class SqlBaseBackupIT {
       superuser.run("select pg_reload_conf()");
       // Replication connections accept this command only in upper case.
       String shown = "SHOW idle_session_timeout";
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, shown).equals("1min"))).isTrue();
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> one.appText(shown).equals("1min"))).isTrue();
       try (Session reservation = one.sessions().replicator(one.upstream(), TIMEOUT)) {
         assertThat(reservation.text(shown)).isEqualTo("0");
       }
@@ -209,15 +208,6 @@ class SqlBaseBackupIT {
   private static Lsn replayed(TestMember standby) throws Exception {
     try (Session session = standby.superuser()) {
       return Lsn.parse(session.text("select pg_last_wal_replay_lsn()"));
-    }
-  }
-
-  private static String text(TestMember trial, String sql) throws SQLException {
-    try (Connection connection = trial.app();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      rows.next();
-      return rows.getString(1);
     }
   }
 }

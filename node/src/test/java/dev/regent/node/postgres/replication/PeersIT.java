@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
@@ -82,7 +81,7 @@ class PeersIT {
   private static void removes(TestMember one) throws Exception {
     serve(one, THREE);
     String streams = "select count(*) from pg_stat_replication";
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, streams).equals("0"))).isTrue();
+    assertThat(Polling.until(TIMEOUT, LOOK, () -> one.superuserText(streams).equals("0"))).isTrue();
     one.ask("slots", one.postgres.runMaintenance());
     assertThat(slots(one)).isEqualTo("regent_three");
     assertThat(addresses(one)).contains("192.0.2.3").doesNotContain("127.0.0.1");
@@ -97,20 +96,13 @@ class PeersIT {
   }
 
   private static String addresses(TestMember member) throws Exception {
-    return text(
-        member,
+    return member.superuserText(
         "select string_agg(address, ',') from pg_hba_file_rules where user_name = '{replicator}'"
             + " and auth_method <> 'reject'");
   }
 
   private static String slots(TestMember member) throws Exception {
-    return text(
-        member, "select string_agg(slot_name, ',' order by slot_name) from pg_replication_slots");
-  }
-
-  private static String text(TestMember member, String sql) throws Exception {
-    try (Session session = member.superuser()) {
-      return session.text(sql);
-    }
+    return member.superuserText(
+        "select string_agg(slot_name, ',' order by slot_name) from pg_replication_slots");
   }
 }

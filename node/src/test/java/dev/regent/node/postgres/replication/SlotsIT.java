@@ -40,8 +40,8 @@ class SlotsIT {
       one.app("create table t (n int)");
       runMaintenance(one);
       runMaintenance(two);
-      assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("2");
-      assertThat(text(two, "select count(*) from pg_replication_slots")).isEqualTo("2");
+      assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
+      assertThat(two.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
       three.ask("stop", three.postgres.stop());
       writeSegments(one, 3);
       awaitReplayed(one, two);
@@ -85,7 +85,7 @@ class SlotsIT {
       awaitReplayed(one, two);
       two.checkpoint();
       runMaintenance(two);
-      Lsn redo = Lsn.parse(text(two, "select redo_lsn from pg_control_checkpoint()"));
+      Lsn redo = Lsn.parse(two.superuserText("select redo_lsn from pg_control_checkpoint()"));
       assertThat(kept(two, "regent_one")).isEqualTo(redo).isGreaterThan(before);
     }
   }
@@ -100,10 +100,10 @@ class SlotsIT {
       }
       writeSegments(one, 13);
       String status = "select wal_status from pg_replication_slots where slot_name = 'regent_two'";
-      assertThat(text(one, status)).isEqualTo("lost");
+      assertThat(one.superuserText(status)).isEqualTo("lost");
       runMaintenance(one);
-      assertThat(text(one, status)).isEqualTo("reserved");
-      assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("2");
+      assertThat(one.superuserText(status)).isEqualTo("reserved");
+      assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
     }
   }
 
@@ -174,13 +174,14 @@ class SlotsIT {
   }
 
   private static void awaitReplayed(TestMember primary, TestMember standby) throws Exception {
-    Lsn end = Lsn.parse(text(primary, "select pg_current_wal_flush_lsn()"));
+    Lsn end = Lsn.parse(primary.superuserText("select pg_current_wal_flush_lsn()"));
     assertThat(
             Polling.until(
                 TIMEOUT,
                 LOOK,
                 () ->
-                    Lsn.parse(text(standby, "select pg_last_wal_replay_lsn()")).compareTo(end)
+                    Lsn.parse(standby.superuserText("select pg_last_wal_replay_lsn()"))
+                            .compareTo(end)
                         >= 0))
         .isTrue();
   }
@@ -191,9 +192,10 @@ class SlotsIT {
     String holders = "select count(*) from pg_replication_slots where xmin is not null";
     try (TestMember one = TestMember.member("one", folder, feedback).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, feedback).asStandbyOf(one)) {
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> text(one, holders).equals("1"))).isTrue();
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> one.superuserText(holders).equals("1")))
+          .isTrue();
       // The copy has the same xmin, like the slot of a standby outside the cluster.
-      text(one, "select pg_copy_physical_replication_slot('regent_two', 'outside')");
+      one.superuserText("select pg_copy_physical_replication_slot('regent_two', 'outside')");
       Lsn needed = kept(one, "outside");
       one.ask("stop", one.postgres.stop());
       two.ask("detach", two.postgres.detach());
@@ -201,32 +203,26 @@ class SlotsIT {
       one.ask("start", one.postgres.start());
       one.ask("follow", one.postgres.follow(two.upstream()));
       two.awaitStreaming(one);
-      assertThat(text(one, holders)).as("PostgreSQL itself keeps the xmin").isEqualTo("2");
-      text(one, "select pg_copy_physical_replication_slot('outside', 'cascading')");
+      assertThat(one.superuserText(holders)).as("PostgreSQL itself keeps the xmin").isEqualTo("2");
+      one.superuserText("select pg_copy_physical_replication_slot('outside', 'cascading')");
       two.app("create table t (n int)");
       awaitReplayed(two, one);
-      text(one, "select pg_replication_slot_advance('cascading', pg_last_wal_replay_lsn())");
+      one.superuserText(
+          "select pg_replication_slot_advance('cascading', pg_last_wal_replay_lsn())");
 
       one.ask("maintenance", one.postgres.runMaintenance());
 
-      assertThat(text(one, holders.replace("count(*)", "string_agg(slot_name, ',')")))
+      assertThat(one.superuserText(holders.replace("count(*)", "string_agg(slot_name, ',')")))
           .as("only a slot that was used on the new timeline keeps its xmin")
           .isEqualTo("cascading");
       assertThat(kept(one, "outside")).isEqualTo(needed);
-      assertThat(text(one, "select count(*) from pg_replication_slots")).isEqualTo("4");
+      assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("4");
     }
   }
 
   private static Lsn kept(TestMember member, String slot) throws Exception {
     return Lsn.parse(
-        text(
-            member,
+        member.superuserText(
             "select restart_lsn from pg_replication_slots where slot_name = '%s'".formatted(slot)));
-  }
-
-  private static String text(TestMember trial, String sql) throws Exception {
-    try (Session session = trial.superuser()) {
-      return session.text(sql);
-    }
   }
 }

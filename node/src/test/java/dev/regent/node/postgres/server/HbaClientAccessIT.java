@@ -227,12 +227,15 @@ class HbaClientAccessIT {
       String senders =
           "select pid from pg_stat_replication where application_name = '%s'"
               .formatted(two.copy().applicationName());
-      String sender = text(one, senders);
+      String sender = one.superuserText(senders);
       one.ask("block", one.postgres.admit(false));
-      assertThat(text(one, senders)).isNotEmpty().isEqualTo(sender);
+      assertThat(one.superuserText(senders)).isNotEmpty().isEqualTo(sender);
       two.ask("detach", two.postgres.detach());
       two.ask("follow again", two.postgres.follow(one.upstream()));
-      await(() -> !text(one, senders + " and state = 'streaming' and pid <> " + sender).isEmpty());
+      await(
+          () ->
+              !one.superuserText(senders + " and state = 'streaming' and pid <> " + sender)
+                  .isEmpty());
     }
   }
 
@@ -281,13 +284,8 @@ class HbaClientAccessIT {
   }
 
   private static long count(TestMember of, String condition) throws Exception {
-    return Long.parseLong(text(of, "select count(*) from pg_stat_activity where " + condition));
-  }
-
-  private static String text(TestMember of, String sql) throws Exception {
-    try (Session session = of.superuser()) {
-      return session.text(sql);
-    }
+    return Long.parseLong(
+        of.superuserText("select count(*) from pg_stat_activity where " + condition));
   }
 
   private static void await(Polling.Condition condition) throws Exception {

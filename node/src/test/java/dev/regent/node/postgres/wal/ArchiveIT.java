@@ -186,7 +186,7 @@ class ArchiveIT {
     String end =
         "select pg_terminate_backend(pid, 10000) from pg_stat_activity"
             + " where application_name = 'regent_archive'";
-    assertThat(text(primary, end)).isEqualTo("t");
+    assertThat(primary.superuserText(end)).isEqualTo("t");
   }
 
   /** Stops the standby once it reports that the primary has removed WAL that it needs. */
@@ -208,12 +208,12 @@ class ArchiveIT {
   void archiveThatHasAnotherFileOfThatNameKeepsIt() throws Exception {
     try (TestMember one = member("one").asFirstPrimary()) {
       one.app("create table t (n int)");
-      String segment = text(one, "select pg_walfile_name(pg_current_wal_lsn())");
+      String segment = one.superuserText("select pg_walfile_name(pg_current_wal_lsn())");
       Files.writeString(folder.resolve(segment), "another cluster's");
       archiveIs(true);
       assertThat(segments(one, 1)).isEqualTo(segment);
       String failed = "select coalesce(max(last_failed_wal), '') from pg_stat_archiver";
-      await("it is refused", () -> text(one, failed).equals(segment));
+      await("it is refused", () -> one.superuserText(failed).equals(segment));
       assertThat(folder.resolve(segment)).hasContent("another cluster's");
     }
   }
@@ -260,9 +260,9 @@ class ArchiveIT {
   }
 
   private static void awaitReplayed(TestMember primary, TestMember standby) throws Exception {
-    String end = text(primary, "select pg_current_wal_flush_lsn()");
+    String end = primary.superuserText("select pg_current_wal_flush_lsn()");
     String replayed = "select pg_last_wal_replay_lsn() >= '%s'".formatted(end);
-    await("the standby has it all", () -> text(standby, replayed).equals("t"));
+    await("the standby has it all", () -> standby.superuserText(replayed).equals("t"));
   }
 
   /** Writes WAL segments, and returns the name of the last one. */
@@ -287,12 +287,6 @@ class ArchiveIT {
         ResultSet count = statement.executeQuery("select count(*) from t")) {
       count.next();
       return count.getInt(1);
-    }
-  }
-
-  private static String text(TestMember member, String sql) throws Exception {
-    try (Session session = member.superuser()) {
-      return session.text(sql);
     }
   }
 }

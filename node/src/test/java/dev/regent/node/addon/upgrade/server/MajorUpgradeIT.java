@@ -16,9 +16,6 @@ import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +52,7 @@ class MajorUpgradeIT {
       assertThat(one.copy()).isEqualTo(before);
       one.ask("start", one.postgres.start());
       one.ask("promote", one.postgres.promote(new Epoch(2)));
-      assertThat(text(one, "select n from t")).isEqualTo("1");
+      assertThat(one.appText("select n from t")).isEqualTo("1");
       assertThat(one.postgres.running().version()).startsWith(OLD + ".");
     }
   }
@@ -76,12 +73,12 @@ class MajorUpgradeIT {
         assertThat(one.ask("promote", one.postgres.promote(new Epoch(2))).timeline()).isEqualTo(3);
 
         assertThat(one.postgres.running().version()).startsWith(NEXT + ".");
-        assertThat(text(one, "select count(*) from t")).isEqualTo("1001");
+        assertThat(one.appText("select count(*) from t")).isEqualTo("1001");
         one.app("insert into t values (1002, 'written since')");
 
         two.ask("kill", two.postgres.kill());
         two.asStandbyOf(one);
-        assertThat(text(two, "select count(*) from t")).isEqualTo("1002");
+        assertThat(two.appText("select count(*) from t")).isEqualTo("1002");
         assertThat(two.copy()).isNotEqualTo(former);
         one.ask("keep", one.postgres.runMaintenance());
         assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
@@ -93,7 +90,7 @@ class MajorUpgradeIT {
         assertThat(two.copy()).isEqualTo(former);
         two.ask("start", two.postgres.start());
         two.ask("promote", two.postgres.promote(new Epoch(3)));
-        assertThat(text(two, "select count(*) from t")).isEqualTo("1001");
+        assertThat(two.appText("select count(*) from t")).isEqualTo("1001");
         assertThatThrownBy(() -> two.ask("go back", two.postgres.useFormer()))
             .hasMessageContaining("still running");
       }
@@ -172,7 +169,7 @@ class MajorUpgradeIT {
       one.ask("promote", one.postgres.promote(new Epoch(3)));
       one.ask("keep, which deletes the old copy", one.postgres.runMaintenance());
 
-      assertThat(text(one, "select n from t")).isEqualTo("7");
+      assertThat(one.appText("select n from t")).isEqualTo("7");
       assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> files(disk).size() == 1))
           .isTrue();
       assertThat(Files.readSymbolicLink(data)).isEqualTo(folder.resolve("linked"));
@@ -193,14 +190,5 @@ class MajorUpgradeIT {
 
   private static Path mark(TestMember member) {
     return member.settings.dataDirectory().resolve(AfterUpgrade.MARK);
-  }
-
-  private static String text(TestMember member, String query) throws Exception {
-    try (Connection connection = member.app();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(query)) {
-      rows.next();
-      return rows.getString(1);
-    }
   }
 }
