@@ -42,7 +42,12 @@ final class CacheWarmingIT {
     }
 
     assertThat(operator.types("config", "set", "cache.read-rate", "0").err())
+        .containsOnlyOnce("at least")
         .contains("must be at least 1MB");
+    trial.configure("regent.cache.read-rate = 60MB");
+    assertThat(operator.types("reload").out())
+        .contains("cache.read-rate = 60MB is in force")
+        .doesNotContain("restart");
     assertThat(operator.types("config", "set", "cache.warming", "false").status()).isZero();
     trial.await(
         "warming is off",

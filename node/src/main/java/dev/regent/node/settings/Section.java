@@ -119,9 +119,12 @@ public final class Section {
   }
 
   public long bytes(String key) {
-    String expected = "a size of at least 1B is expected, such as 500kB or 1MB";
-    Long bytes = read(key, 1L, expected, it -> Units.bytes(config, it));
-    if (bytes < 1) {
+    return bytes(key, 1, "a size of at least 1B is expected, such as 500kB or 1MB");
+  }
+
+  public long bytes(String key, long min, String expected) {
+    Long bytes = read(key, min, expected, it -> Units.bytes(config, it));
+    if (bytes < min) {
       reportError(key, expected);
     }
     return bytes;

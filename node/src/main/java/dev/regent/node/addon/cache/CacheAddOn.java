@@ -17,6 +17,14 @@ public final class CacheAddOn implements AddOn {
   public MemberExtension extend(MemberContext member) {
     return member.server().isPresent()
         ? new CacheExtension(member, member.server().get())
-        : MemberExtension.NONE;
+        : new OnArbiter();
+  }
+
+  /** An arbiter does not use the settings, so a change does not require its restart. */
+  private static final class OnArbiter implements MemberExtension {
+    @Override
+    public boolean isReloadable(String key) {
+      return CacheSettings.contains(key);
+    }
   }
 }

@@ -61,7 +61,7 @@ final class CacheExtension implements MemberExtension {
 
   @Override
   public boolean isReloadable(String key) {
-    return key.startsWith("cache.");
+    return CacheSettings.contains(key);
   }
 
   @Override

@@ -18,13 +18,14 @@ record CacheSettings(boolean isWarming, long readRate) {
     return AddOnSettings.read(
         configuration,
         "cache",
-        section -> {
-          long rate = section.bytes("read-rate");
-          if (rate < MIN_READ_RATE) {
-            section.reportError("read-rate", "must be at least 1MB");
-          }
-          return new CacheSettings(section.flag("warming"), rate);
-        });
+        section ->
+            new CacheSettings(
+                section.flag("warming"),
+                section.bytes("read-rate", MIN_READ_RATE, "must be at least 1MB, such as 50MB")));
+  }
+
+  static boolean contains(String key) {
+    return key.startsWith("cache.");
   }
 
   static CacheSettings of(WrittenSettings written) {
