@@ -119,14 +119,18 @@ public final class MemberRoles {
     }
     if (fits || isFileUnchanged) {
       session.run(rolesAndDatabases.role(name, exists));
+      LOG.warn(
+          "the role {} had been changed so that members could not log in. Regent "
+              + "restored its attributes and the password from the secrets folder",
+          name);
     } else {
       withdrawn.replace(name, role.stored(), rolesAndDatabases.role(name, exists));
+      LOG.warn(
+          "the secrets folder has a different password for the role {} than the database had."
+              + " Regent has set the password from the folder",
+          name);
     }
     lastMatching.put(name, password.hashCode());
-    LOG.warn(
-        "the role {} had been changed so that members could not log in. Regent "
-            + "restored its attributes and the password from the secrets folder",
-        name);
   }
 
   private boolean isWithdrawn(String name, String stored, String password) throws SQLException {
