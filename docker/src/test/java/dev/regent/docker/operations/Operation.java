@@ -14,6 +14,7 @@ enum Operation {
   RESTART(Routine::restart, "restart"),
   PAUSE(Routine::pause, "pause", "resume"),
   BULK_WRITE(Routine::writeInBulk),
+  LARGE_TABLE(Routine::createOrDropLargeTable),
   MISTAKES(Routine::makeMistakes),
   PARAMETER(Routine::setParameter, "config"),
   SETTING(Routine::changeSetting, "config"),

@@ -60,6 +60,25 @@ final class Routine {
             List.of("vacuum stock", "vacuum full stock", "reindex table concurrently stock")));
   }
 
+  /** Caches are warmed only while the databases are larger than 64 MB. */
+  static void createOrDropLargeTable(Operator operator) {
+    Deployment deployment = operator.deployment;
+    Member primary = deployment.primary();
+    if (!deployment.sql(primary, "select to_regnamespace('large')").isEmpty()) {
+      deployment.sql(primary, "drop schema large cascade");
+      return;
+    }
+    operator.regent(ARBITER, "config set cache.warming true");
+    deployment.sql(
+        primary,
+        "create schema large",
+        "create table large.padded with (fillfactor = 10) as select repeat('x', 500) from generate_series(1, 8000)");
+    String warm = "cache of %s: warm,".formatted(operator.anyStandby());
+    Deployment.eventually(
+        () ->
+            assertThat(operator.cluster.exec(ARBITER, "regent", "status").output()).contains(warm));
+  }
+
   static void makeMistakes(Operator operator) {
     Member primary = operator.deployment.primary();
     List<String> mistakes =
