@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Maps the cached parts of the files in some directories into memory, until it is killed. Some
- * virtual machines evict unmapped page cache after a minute even if memory is free. This program
- * reads nothing from disk, so it warms no cache.
+ * Maps the cached parts of the files in some directories into memory, until it is killed or its
+ * parent exits. Some virtual machines evict unmapped page cache after a minute even if memory is
+ * free. This program reads nothing from disk, so it warms no cache.
  */
 public final class KeepCache {
   private static final int CHUNK = 256 << 10;
@@ -29,7 +29,8 @@ public final class KeepCache {
       }
     }
     List<MappedByteBuffer> mapped = new ArrayList<>();
-    while (true) {
+    ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
+    while (parent.isAlive()) {
       uncached.removeIf(chunk -> chunk.isLoaded() && mapped.add(chunk.load()));
       Thread.sleep(INTERVAL);
     }

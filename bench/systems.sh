@@ -3,6 +3,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 peers=(--file bench/peers.yml --project-name regent-peers)
+declare -A directories=([regent]=/var/lib/regent/data [patroni]=/var/lib/postgresql/data)
 export COMPOSE_FILE=docker-compose.yml:bench/plain.yml
 
 patroni() { # patroni SERVICE PAGE: prints a response of Patroni's REST API
@@ -75,6 +76,16 @@ limit_disks() { # limit_disks FOLDER BLKIO_CONFIG SERVICE…: applies to contain
   echo "services: {${patroni[*]}}" >"$1/patroni.yml"
   COMPOSE_FILE+=:$1/regent.yml
   peers+=(--file "$1/patroni.yml")
+}
+
+tables_of() { # tables_of SYSTEM SERVICE: prints the directory of its tables, as this machine sees it
+  echo "/proc/$(docker inspect --format '{{.State.Pid}}' "$(compose "$1" ps --quiet "$2")")/root${directories[$1]}/base"
+}
+
+keep_cache() { # keep_cache SYSTEM: keeps the cached tables of $primary and $standby in memory, until $keeper is killed
+  "$JAVA_HOME/bin/java" bench/KeepCache.java "$(tables_of "$1" "$primary")" "$(tables_of "$1" "$standby")" &
+  # shellcheck disable=SC2034
+  keeper=$!
 }
 
 scale_of() { echo $(($1 * 68)); } # scale_of GIGABYTES: prints pgbench's scale factor for a database of this size
