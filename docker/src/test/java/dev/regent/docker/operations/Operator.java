@@ -123,6 +123,7 @@ final class Operator {
         CompletableFuture.supplyAsync(() -> attempt(member, arguments));
     Await.elapse(Duration.ofMillis(500 + random.nextLong(usualTime.toMillis())));
     fault.during(this, victim, () -> Await.elapse(Duration.ofMillis(random.nextLong(6000))));
+    new Await().until("regent %s ends".formatted(arguments), Deployment.PATIENCE, command::isDone);
     if (!command.join().succeeded()) {
       new Doctor(this).awaitMembers();
       new Outcomes(this).awaitReplication();

@@ -68,6 +68,12 @@ class MembershipCommandsTest {
   }
 
   @Test
+  void theWaitEndsIfTheNewMemberHasTakenOver() throws Exception {
+    member.after = List.of(row("10.0.0.9:7355", ", \"role\": \"primary\", \"ready\": true"));
+    assertThat(run("add", "d", "--host", "10.0.0.9", "--wait", "--timeout", "5").status()).isZero();
+  }
+
+  @Test
   void whatIsWrongIsSaidBeforeAnythingIsOrdered() {
     assertThat(run("add", "d").err()).contains("--host");
     assertThat(run("add", "D!", "--host", "h").err()).contains("name", "a-z, 0-9");

@@ -200,7 +200,8 @@ public final class AddCommand extends ResultCommand {
   private boolean isComplete(ClusterStatus told, Member added) {
     Optional<MemberRow> row = told.member(name);
     boolean complete =
-        row.filter(it -> it.ready() && (it.inSync() || !mayBeInSync(told, added))).isPresent();
+        row.filter(it -> it.ready() && (it.inSync() || it.isPrimary() || !mayBeInSync(told, added)))
+            .isPresent();
     String phase = row.map(MemberRow::phase).orElse("");
     if (!complete && !phase.isEmpty() && !phase.equals(shown)) {
       say("%s: %s".formatted(name, phase));

@@ -120,18 +120,25 @@ public final class ReinitCommand extends ResultCommand {
       return notDone(
           "%s has kept its old copy: see the log of its node for the reason".formatted(name));
     }
-    say("%s has a new copy, and follows the primary".formatted(name));
+    say(
+        "%s has a new copy, and %s the primary"
+            .formatted(name, done.get().isPrimary() ? "is" : "follows"));
     if (json) {
       print(Json.line(new Output(name, done.get().copy().orElse(""))));
     }
     return ExitStatus.OK;
   }
 
-  /** Whether the standby is streaming again. Until then, this also prints each new phase. */
+  /**
+   * Whether the standby is streaming again, or has taken over. Until then, this also prints each
+   * new phase.
+   */
   private boolean isOver(ClusterStatus told) {
     Optional<MemberRow> row = told.member(name);
     boolean over =
-        row.filter(it -> it.isStandby() && it.phaseCode() == PhaseCode.FOLLOWING).isPresent();
+        row.filter(
+                it -> it.isPrimary() || (it.isStandby() && it.phaseCode() == PhaseCode.FOLLOWING))
+            .isPresent();
     String phase = row.map(MemberRow::phase).orElse("");
     if (!over && !phase.isEmpty() && !phase.equals(shown)) {
       show(phase);

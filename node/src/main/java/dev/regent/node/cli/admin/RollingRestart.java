@@ -125,7 +125,7 @@ final class RollingRestart {
     }
   }
 
-  private static boolean isLoweringLimits(MemberRow row) {
+  static boolean isLoweringLimits(MemberRow row) {
     return row.findings().stream().anyMatch(it -> it.code() == ProblemCode.LIMITS_BEING_LOWERED);
   }
 
@@ -155,32 +155,25 @@ final class RollingRestart {
         instanceof CommandClient.Outcome.Declined declined) {
       throw new Failure(declined.reason());
     }
+    RestartWatch watch = new RestartWatch(row, System::nanoTime);
     ClusterStatus after =
-        node.await(
-                timeout,
-                status -> status.member(member).filter(now -> isBack(row, now)).isPresent())
+        node.await(timeout, watch::isOver)
             .orElseThrow(
                 () ->
                     new Failure(
                         "%s is not back after %d s: run regent status to see why"
                             .formatted(member, timeout.toSeconds())));
+    if (!watch.isBack(after)) {
+      throw new Failure(
+          ("the restart of %s was cancelled or interrupted: see its log for the reason, and run"
+                  + " the command again")
+              .formatted(member));
+    }
     progress.accept(
         row.isPrimary()
             ? "%s: PostgreSQL restarted; %s is now primary"
                 .formatted(member, after.recordedPrimary())
             : "%s: PostgreSQL restarted".formatted(member));
     return after.member(member).orElseThrow();
-  }
-
-  private static boolean isBack(MemberRow before, MemberRow now) {
-    if (now.starts().equals(before.starts())) {
-      return false;
-    }
-    if (!before.isPrimary() && !before.inSync()) {
-      return now.isStandby();
-    }
-    // A standby that is lowering limits runs without hot standby and accepts no connections. It
-    // counts as back once it is in sync, even if it is not ready.
-    return now.ready() || (now.isStandby() && now.inSync() && isLoweringLimits(now));
   }
 }

@@ -79,6 +79,17 @@ class ReinitCommandTest {
   }
 
   @Test
+  void endsWhenTheMemberHasTakenOver() {
+    member.after = List.of(row("primary", "accepts clients", "s_2"));
+    assertThat(member.types(folder, "reinit", "s", "--yes", "--timeout", "5").out())
+        .endsWith("s has a new copy, and is the primary\n");
+    member.after = List.of(row("primary", "accepts clients", "s_1"));
+    member.orders.clear();
+    assertThat(member.types(folder, "reinit", "s", "--yes", "--timeout", "5").err())
+        .contains("s has kept its old copy");
+  }
+
+  @Test
   void whatIsDeclinedAndWhoIsNoMember() {
     member.answer = "{\"accepted\": false, \"reason\": \"nobody but s could take over from p\"}";
     assertThat(member.types(folder, "reinit", "s", "--yes"))
