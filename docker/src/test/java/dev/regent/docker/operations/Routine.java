@@ -68,11 +68,12 @@ final class Routine {
       deployment.sql(primary, "drop schema large cascade");
       return;
     }
-    operator.regent(ARBITER, "config set cache.warming true");
+    operator.regent(ARBITER, "config set cache.warming false");
     deployment.sql(
         primary,
         "create schema large",
         "create table large.padded with (fillfactor = 10) as select repeat('x', 500) from generate_series(1, 8000)");
+    operator.regent(ARBITER, "config set cache.warming true");
     String warm = "cache of %s: warm,".formatted(operator.anyStandby());
     Deployment.eventually(
         () ->

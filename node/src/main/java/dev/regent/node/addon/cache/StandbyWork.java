@@ -4,6 +4,8 @@ import dev.regent.protocol.status.CacheStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -11,9 +13,10 @@ import java.util.function.Supplier;
 final class StandbyWork implements Work {
   static final CacheStatus LEARNING = new CacheStatus(CacheStatus.LEARNING, 0, 0, 0, 0);
 
-  /** How many rounds skip the comparison while the hot set is unchanged and the cache is warm. */
-  private static final int QUIET_ROUNDS = 3;
+  /** After this many rounds with the same hot set, the rounds are {@link #QUIET_PAUSE} apart. */
+  private static final int STABLE_ROUNDS = 3;
 
+  private static final Duration QUIET_PAUSE = Duration.ofMinutes(1);
   private static final Duration STALL_PAUSE = Duration.ofMinutes(10);
 
   private final Path data;
@@ -21,8 +24,8 @@ final class StandbyWork implements Work {
   private final Supplier<WarmingPlan.Pace> paces;
   private final ScanPause pauses = new ScanPause();
   private Optional<HotSet> hotSet = Optional.empty();
-  private long version;
-  private int quietRounds;
+  private long version = -1;
+  private long unchangedRounds;
   private volatile Optional<CacheStatus> status = Optional.of(LEARNING);
 
   /** What a standby needs to know about the primary and about its own machine. */
@@ -44,20 +47,26 @@ final class StandbyWork implements Work {
   @Override
   public Duration run(PageCache pageCache) throws Exception {
     long published = source.version();
-    if (published == 0) {
-      status = Optional.empty();
-      hotSet = Optional.empty();
-      return INTERVAL;
+    if (published == version) {
+      unchangedRounds++;
+    } else {
+      unchangedRounds = 0;
+      version = published;
+      hotSet = Optional.empty(); // The heap need not hold two hot sets.
     }
-    if (hotSet.isPresent() && published == version && quietRounds > 0) {
-      quietRounds--;
+    Duration pause = round(pageCache);
+    boolean isQuiet = unchangedRounds >= STABLE_ROUNDS && !pause.isZero();
+    return isQuiet ? Collections.max(List.of(pause, QUIET_PAUSE)) : pause;
+  }
+
+  private Duration round(PageCache pageCache) throws Exception {
+    if (version == 0) {
+      status = Optional.empty();
       return INTERVAL;
     }
     try {
-      if (hotSet.isEmpty() || published != version) {
-        hotSet = Optional.empty(); // The heap need not hold two hot sets.
+      if (hotSet.isEmpty()) {
         hotSet = Optional.of(source.fetch());
-        version = published;
       }
       return warm(hotSet.get(), pageCache);
     } catch (Exception e) {
@@ -74,9 +83,7 @@ final class StandbyWork implements Work {
     long before = plan.cachedBytes();
     Duration pause = pauses.after(System.nanoTime() - start);
     report(plan, before);
-    quietRounds = 0;
     if (plan.targetBytes() - before <= plan.targetBytes() / 1000) {
-      quietRounds = QUIET_ROUNDS;
       return pause;
     }
     WarmingPlan.Pace pace = paces.get();

@@ -19,6 +19,8 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standby with one table of 1,000 blocks, and a page cache that the test controls. */
 class StandbyWorkTest implements StandbyWork.Source {
@@ -99,6 +101,22 @@ class StandbyWorkTest implements StandbyWork.Source {
     version++;
     run();
     assertThat(fetches).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void theRoundsSlowDownUntilTheHotSetChanges(long stable) throws Exception {
+    cached.set(0, 1000);
+    version = stable;
+    Duration minute = Duration.ofMinutes(1);
+    assertThat(run()).isEqualTo(Work.INTERVAL);
+    run();
+    run();
+    assertThat(run()).isGreaterThanOrEqualTo(minute);
+    version = 1 - stable;
+    run();
+    version = 0;
+    assertThat(run()).isEqualTo(Work.INTERVAL);
   }
 
   @Test
