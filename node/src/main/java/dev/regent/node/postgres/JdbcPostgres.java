@@ -61,7 +61,7 @@ public final class JdbcPostgres implements Postgres {
     replication = new ReplicationOperations(settings, components);
     server = new ServerOperations(settings, components, replication, runs);
     diagnostics = new Diagnostics(settings, components);
-    maintenance = MaintenanceJobs.create(components, replication::upstream);
+    maintenance = MaintenanceJobs.create(components, replication);
   }
 
   /** Returns the parts of this server that add-ons may use. */
@@ -82,7 +82,7 @@ public final class JdbcPostgres implements Postgres {
   /** Registers an add-on's extension of this server. Call this before the server is started. */
   public void extend(ServerExtension extension) {
     components.extensions.add(extension);
-    maintenance = MaintenanceJobs.create(components, replication::upstream);
+    maintenance = MaintenanceJobs.create(components, replication);
   }
 
   @Override

@@ -1,15 +1,12 @@
 package dev.regent.node.postgres;
 
 import dev.regent.node.postgres.Maintenance.Job;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +17,7 @@ final class MaintenanceJobs {
 
   private MaintenanceJobs() {}
 
-  static Maintenance create(PostgresComponents components, Supplier<Optional<Upstream>> upstream) {
+  static Maintenance create(PostgresComponents components, ReplicationOperations replication) {
     // Most jobs depend on this connection test. If the server hangs or is still starting, they are
     // skipped instead of each waiting for its own timeout.
     Job session =
@@ -36,11 +33,12 @@ final class MaintenanceJobs {
                 Job.of("checking the replication roles", components.memberRoles::keep, session),
                 Job.of(
                     "updating replication slots",
-                    () -> components.slots.keep(upstream.get()),
+                    () -> components.slots.keep(replication.upstream()),
                     session),
+                Job.of("creating this standby's replication slot", replication::useSlot),
                 Job.of(
                     "dropping logical slots that block slot synchronization",
-                    () -> upstream.get().ifPresent(components.slotCopies::dropObstructing),
+                    () -> replication.upstream().ifPresent(components.slotCopies::dropObstructing),
                     session),
                 Job.of("recording the logical slots", components.slotRecord::update, session),
                 Job.of(

@@ -213,13 +213,22 @@ final class ReplicationOperations {
     BooleanSupplier isCurrent = upstreamRequests.current();
     if (from.filter(components.walReceiver::hasWrongUpstream).isPresent()) {
       var unused =
-          Calls.run(
-              "changing the upstream",
-              Timeouts.SHORT,
-              () ->
-                  components.walReceiver.follow(
-                      from.get(), () -> isCurrent.getAsBoolean() && upstream.equals(from)));
+          Calls.run("changing the upstream", Timeouts.SHORT, () -> followAgain(from, isCurrent));
     }
+  }
+
+  /** Reconnects with a slot if this standby has none, and one can now be created. Blocks. */
+  void useSlot() throws Exception {
+    Optional<Upstream> from = upstream;
+    BooleanSupplier isCurrent = upstreamRequests.current();
+    if (from.isPresent() && components.walReceiver.reserveMissingSlot()) {
+      followAgain(from, isCurrent);
+    }
+  }
+
+  private void followAgain(Optional<Upstream> from, BooleanSupplier isCurrent) throws Exception {
+    components.walReceiver.follow(
+        from.orElseThrow(), () -> isCurrent.getAsBoolean() && upstream.equals(from));
   }
 
   /**

@@ -94,6 +94,9 @@ public final class Slots {
 
   private volatile List<MemberId> peers;
 
+  /** Why {@link #reserveOn} has last failed. A failure that repeats is logged only once. */
+  private volatile String lastFailure = "";
+
   public Slots(MemberId me, List<MemberId> peers, Sessions sessions) {
     this.me = me;
     this.peers = List.copyOf(peers);
@@ -285,10 +288,14 @@ public final class Slots {
           session.run(create);
         }
       }
+      lastFailure = "";
       return new Terms(true, true, fromMemory);
     } catch (SQLException | IOException e) {
-      LOG.info(
-          "cannot create a replication slot on {}: {}", primary.member(), Failures.describe(e));
+      String failure = "%s: %s".formatted(primary.member(), Failures.describe(e));
+      if (!failure.equals(lastFailure)) {
+        LOG.info("cannot create a replication slot on {}", failure);
+      }
+      lastFailure = failure;
       return new Terms(reached, false, fromMemory);
     }
   }

@@ -63,6 +63,9 @@ public final class WalReceiver {
    */
   private volatile String upstream = "";
 
+  /** The server that this standby follows without a slot, because it could not create one. */
+  private volatile Optional<Upstream> sourceWithoutSlot = Optional.empty();
+
   /** Whether failover slots exist, here or on the primary. */
   private volatile boolean slotsExist;
 
@@ -150,9 +153,22 @@ public final class WalReceiver {
           file.follows(copy, fromMemory, CopyFile.boot());
           confirmsFromMemory = fromMemory;
           upstream = source.member().equals(primary.member()) ? "" : source.member().name();
+          sourceWithoutSlot = terms.slot() ? Optional.empty() : Optional.of(source);
           return old.streaming(server, slot).delayed(millis(delay(primary)));
         });
     reload.until("primary_conninfo", server);
+  }
+
+  /**
+   * Tries again to create the slot if this standby streams without one, and returns whether it
+   * should now reconnect to use it. Without its slot, a standby synchronizes no failover slots, and
+   * the primary sends their consumers nothing while the standby is in sync.
+   */
+  public boolean reserveMissingSlot() throws InterruptedException {
+    Optional<Upstream> source = sourceWithoutSlot;
+    return source.isPresent()
+        && watch.receives()
+        && slots.reserveOn(source.get(), new Timelines(folder.data)).slot();
   }
 
   /**
@@ -168,6 +184,7 @@ public final class WalReceiver {
         old -> {
           new AdoptionMark(folder.data).remove();
           upstream = PostgresSettings.Remote.ARCHIVE;
+          sourceWithoutSlot = Optional.empty();
           return old.restoring(command).delayed(millis(delay(primary)));
         });
     reload.until("restore_command", command);

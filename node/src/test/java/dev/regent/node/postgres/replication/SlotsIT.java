@@ -58,6 +58,40 @@ class SlotsIT {
     }
   }
 
+  @Test
+  void aStandbyThatCouldNotCreateItsSlotUsesOneLater() throws Exception {
+    String isUsed = "select active from pg_replication_slots where slot_name = 'regent_two'";
+    try (TestMember one = member("one").asFirstPrimary();
+        TestMember two = member("two").asStandbyOf(one);
+        Session admin = one.superuser()) {
+      two.ask("stop", two.postgres.stop());
+      admin.run("alter role replicator nologin");
+      two.ask("start", two.postgres.start());
+      two.ask("follow", two.postgres.follow(one.upstream()));
+      admin.run("alter role replicator login");
+      one.awaitStreaming(two);
+      assertThat(admin.isTrue(isUsed)).isFalse();
+
+      runMaintenance(two);
+      assertThat(Polling.until(TIMEOUT, LOOK, () -> admin.isTrue(isUsed))).isTrue();
+    }
+  }
+
+  @Test
+  void aMissingSlotDoesNotReconnectADetachedStandby() throws Exception {
+    try (TestMember one = member("one").asFirstPrimary();
+        TestMember two = member("two").asStandbyOf(one);
+        Session admin = one.superuser()) {
+      admin.run("alter role replicator nologin");
+      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("detach", two.postgres.detach());
+      admin.run("alter role replicator login");
+
+      runMaintenance(two);
+      assertThat(two.superuserText("show primary_conninfo")).isEmpty();
+    }
+  }
+
   /** A forced promotion skips many timelines, and the network link may be slow. */
   @Test
   void standbyHasNotToAskForTimelinesThatWereLeftOut() throws Exception {
