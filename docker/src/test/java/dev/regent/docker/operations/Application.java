@@ -144,6 +144,13 @@ final class Application implements AutoCloseable {
             () -> last.filter(write -> write.id() >= wanted));
   }
 
+  /** Fails if a write that begins after this call is acknowledged within this time. */
+  void assertNoWrite(Duration time) {
+    int begun = ledger.lastId();
+    PACE.never(
+        "a write is acknowledged", time, () -> last.filter(it -> it.id() > begun).isPresent());
+  }
+
   /** Waits until a report has completed after this write began. Fails if a client has failed. */
   void awaitReport(int id) {
     for (Future<?> client : clients) {

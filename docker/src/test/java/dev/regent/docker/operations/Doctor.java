@@ -26,8 +26,18 @@ final class Doctor {
     this.operator = operator;
   }
 
-  void awaitComplaint(Member asked) {
-    eventually(() -> assertThat(findings(asked)).as("the doctor notices the fault").isNotEmpty());
+  /**
+   * Waits for a finding about this member, other than the reminder to finish a restore or upgrade.
+   */
+  void awaitComplaint(Member asked, Member victim) {
+    eventually(
+        () ->
+            assertThat(findings(asked))
+                .as("the doctor notices the fault of %s", victim)
+                .anyMatch(
+                    each ->
+                        !code(each).endsWith("_NOT_FINISHED")
+                            && each.toString().contains(victim.toString())));
   }
 
   /** Waits until all members answer and a standby is in sync, as before repeating a command. */

@@ -49,7 +49,7 @@ enum Fault {
         victim,
         () -> {
           operator.deployment.application.awaitWrites(10);
-          new Doctor(operator).awaitComplaint(victim == ARBITER ? PG_MASTER : ARBITER);
+          new Doctor(operator).awaitComplaint(victim == ARBITER ? PG_MASTER : ARBITER, victim);
           if (this == FULL_DISK) {
             operator.allow(Remedy.SLOT_LOST, Remedy.WAL_KEPT);
             // The statement may fail, because it needs more space than the preallocated WAL

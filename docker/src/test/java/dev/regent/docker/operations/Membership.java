@@ -16,13 +16,14 @@ final class Membership {
   private Membership() {}
 
   static void addStandby(Operator operator) {
-    removeThird(operator);
+    operator.withoutFault(() -> removeThird(operator));
     add(operator, Deployment.Third.LOCAL);
   }
 
   static void remove(Operator operator) {
     if (operator.deployment.third == Deployment.Third.ABSENT) {
       operator.rejected(ARBITER, "remove " + operator.anyStandby());
+      operator.withoutFault(() -> add(operator, Deployment.Third.LOCAL));
     }
     removeThird(operator);
   }
@@ -37,13 +38,16 @@ final class Membership {
 
   private static void add(Operator operator, Deployment.Third role) {
     operator.cluster.compose("up", "--detach", "--no-deps", PG_SLAVE_NEW.toString());
-    operator.regent(
-        ARBITER,
+    String command =
         "add %s --host %s --wait%s"
             .formatted(
                 PG_SLAVE_NEW,
                 PG_SLAVE_NEW.address(),
-                role == Deployment.Third.REMOTE ? " --site b" : ""));
+                role == Deployment.Third.REMOTE ? " --site b" : "");
+    if (operator.isInterrupted(ARBITER, command, Duration.ofSeconds(8))) {
+      new Doctor(operator).awaitMembers();
+      operator.regent(ARBITER, command);
+    }
     operator.deployment.third = role;
   }
 
@@ -56,13 +60,24 @@ final class Membership {
       operator.regent(ARBITER, "switchover");
       new Outcomes(operator).awaitReplication();
     }
-    if (operator.random.nextBoolean()) {
+    if (!operator.isFaultDue() && operator.random.nextBoolean()) {
       operator.cluster.kill(PG_SLAVE_NEW);
     }
-    operator.regent(ARBITER, "remove " + PG_SLAVE_NEW);
+    if (operator.isInterrupted(ARBITER, "remove " + PG_SLAVE_NEW, Duration.ofSeconds(2))) {
+      eventually(() -> finishRemoval(operator));
+    }
     operator.cluster.stop(PG_SLAVE_NEW);
     deployment.onDisk(PG_SLAVE_NEW, ERASE);
     deployment.third = Deployment.Third.ABSENT;
+  }
+
+  private static void finishRemoval(Operator operator) {
+    if (operator.deployment.primary() == PG_SLAVE_NEW) {
+      operator.regent(ARBITER, "switchover");
+    }
+    if (operator.regent(ARBITER, "status --json").contains('"' + PG_SLAVE_NEW.toString() + '"')) {
+      operator.regent(ARBITER, "remove " + PG_SLAVE_NEW);
+    }
   }
 
   static void rebuildStandby(Operator operator) {
@@ -103,11 +118,28 @@ final class Membership {
   }
 
   static void switchSites(Operator operator) {
-    ensureRemoteSite(operator);
+    operator.withoutFault(() -> ensureRemoteSite(operator));
     Member back = operator.anyDataMember();
-    operator.regent(ARBITER, "switchover --site b");
+    boolean isFaultDue = operator.isFaultDue();
+    if (operator.isInterrupted(ARBITER, "switchover --site b", Duration.ofSeconds(8))) {
+      switchUntilPrimary(operator, "--site b", PG_SLAVE_NEW);
+    }
     assertThat(operator.deployment.application.awaitWrites(40).member()).isEqualTo(PG_SLAVE_NEW);
-    operator.regent(ARBITER, "switchover --to " + back);
+    if (isFaultDue) {
+      switchUntilPrimary(operator, "--to " + back, back);
+    } else {
+      operator.regent(ARBITER, "switchover --to " + back);
+    }
+  }
+
+  /** Repeats a switchover, which is rejected while a member recovers from a fault. */
+  private static void switchUntilPrimary(Operator operator, String target, Member next) {
+    eventually(
+        () -> {
+          if (operator.deployment.primary() != next) {
+            operator.regent(ARBITER, "switchover " + target);
+          }
+        });
   }
 
   /** A delayed standby must keep its delay through a rejected switchover. */

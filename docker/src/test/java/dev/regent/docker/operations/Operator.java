@@ -110,9 +110,24 @@ final class Operator {
 
   /** Runs a long command that must not be repeated if it has taken effect. */
   void task(Member member, String arguments, Duration usualTime, BooleanSupplier isDone) {
+    if (!isInterrupted(member, arguments, usualTime)) {
+      return;
+    }
+    new Doctor(this).awaitMembers();
+    new Outcomes(this).awaitReplication();
+    if (!isDone.getAsBoolean()) {
+      regent(member, arguments);
+    }
+  }
+
+  /**
+   * Runs a command, with the step's fault if that is still due, and returns whether the fault has
+   * made the command fail. The command must end soon after the repair.
+   */
+  boolean isInterrupted(Member member, String arguments, Duration usualTime) {
     if (!isFaultDue) {
       regent(member, arguments);
-      return;
+      return false;
     }
     isFaultDue = false;
     allow(Remedy.SLOT_LOST, Remedy.WAL_KEPT);
@@ -124,13 +139,19 @@ final class Operator {
     Await.elapse(Duration.ofMillis(500 + random.nextLong(usualTime.toMillis())));
     fault.during(this, victim, () -> Await.elapse(Duration.ofMillis(random.nextLong(6000))));
     new Await().until("regent %s ends".formatted(arguments), Deployment.PATIENCE, command::isDone);
-    if (!command.join().succeeded()) {
-      new Doctor(this).awaitMembers();
-      new Outcomes(this).awaitReplication();
-      if (!isDone.getAsBoolean()) {
-        regent(member, arguments);
-      }
-    }
+    return !command.join().succeeded();
+  }
+
+  boolean isFaultDue() {
+    return isFaultDue;
+  }
+
+  /** Runs a preparation, and keeps the step's fault for a later command. */
+  void withoutFault(Runnable preparation) {
+    boolean wasDue = isFaultDue;
+    isFaultDue = false;
+    preparation.run();
+    isFaultDue = wasDue;
   }
 
   /** Runs a command that must be rejected with a reason, and must change nothing. */

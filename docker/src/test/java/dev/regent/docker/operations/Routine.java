@@ -127,6 +127,21 @@ final class Routine {
         .doesNotContain("restart");
   }
 
+  /** In strict mode, a primary without a standby acknowledges nothing. */
+  static void loseStandbysInStrictMode(Operator operator) {
+    Deployment deployment = operator.deployment;
+    operator.regent(operator.anyMember(), "config set replication.strict true");
+    Member primary = deployment.primary();
+    Member[] standbys =
+        deployment.localMembers().stream().filter(each -> each != primary).toArray(Member[]::new);
+    operator.cluster.kill(standbys);
+    deployment.application.assertNoWrite(Duration.ofSeconds(8));
+    operator.cluster.start(standbys);
+    deployment.application.awaitWrite();
+    new Doctor(operator).awaitMembers();
+    operator.regent(operator.anyMember(), "config unset replication.strict");
+  }
+
   /** A limit cannot be lowered while a logical slot exists, so only the memory goes both ways. */
   static void editFileAndRestart(Operator operator) {
     Deployment deployment = operator.deployment;
@@ -152,11 +167,13 @@ final class Routine {
         () -> {
           Member primary = deployment.primary();
           operator.cluster.oneOff().run("secrets", "renew").orFail();
-          operator.regent(primary, "passwords");
+          if (operator.isInterrupted(primary, "passwords", Duration.ofSeconds(1))) {
+            Deployment.eventually(() -> operator.regent(operator.cluster.primary(), "passwords"));
+          }
           deployment.formerPassword = deployment.application.password();
           deployment.application.setPassword(deployment.passwordOn(primary));
         };
-    if (operator.random.nextBoolean()) {
+    if (operator.isFaultDue() || operator.random.nextBoolean()) {
       rotation.run();
     } else {
       Fault.STOP.during(operator, operator.anyStandby(), rotation);
