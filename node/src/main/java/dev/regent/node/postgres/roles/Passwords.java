@@ -18,6 +18,9 @@ import java.util.Optional;
 
 /** Sets the passwords of the roles in a running database to those in the secrets folder. */
 public final class Passwords {
+  /** The SQLSTATE classes of a connection that fails, and of a server that shuts down. */
+  private static final String CONNECTION_LOST = "08...|57P..";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** The roles whose passwords are in the secrets folder. */
@@ -79,7 +82,11 @@ public final class Passwords {
     try {
       return change(roles, allowsWithdrawn);
     } catch (SQLException e) {
-      throw new PostgresException("this member's PostgreSQL: " + e.getMessage(), e);
+      String advice =
+          String.valueOf(e.getSQLState()).matches(CONNECTION_LOST)
+              ? " (some passwords may be unchanged: run this command again on the current primary)"
+              : "";
+      throw new PostgresException("this member's PostgreSQL: " + e.getMessage() + advice, e);
     }
   }
 

@@ -249,6 +249,15 @@ class RolesIT {
   }
 
   @Test
+  void aPasswordChangeThatCannotReachTheServerSaysToRepeatIt() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.ask("stop", one.postgres.stop());
+      assertThatThrownBy(new Passwords(one.settings)::apply)
+          .hasMessageContaining("run this command again on the current primary");
+    }
+  }
+
+  @Test
   void aFileThatClientsReadAsAnotherPasswordIsRefusedBeforeAnythingChanges() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Passwords passwords = new Passwords(one.settings);
