@@ -165,10 +165,9 @@ final class ReplicationOperations {
         settings.probeDeadline().multipliedBy(2),
         () -> {
           Optional<Upstream> from = upstream;
-          ReplicationView found = readReplication();
-          boolean fed =
-              found.inRecovery() && from.filter(components.walReceiver::readsArchive).isPresent();
-          ReplicationView seen = fed ? found.asReceiving() : found;
+          boolean readsArchive = from.filter(components.walReceiver::readsArchive).isPresent();
+          ReplicationView found = readReplication(readsArchive);
+          ReplicationView seen = found.inRecovery() && readsArchive ? found.asReceiving() : found;
           ReplicationView.Remote remote = components.walReceiver.state(seen, from);
           components.streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
           components.failoverSlots.poll(seen, from, this::correctUpstream);
@@ -236,8 +235,8 @@ final class ReplicationOperations {
    * synchronous_commit} is checked at once. The subscription must not confirm changes to its
    * publisher before a standby has those changes.
    */
-  private ReplicationView readReplication() throws Exception {
-    ReplicationView view = components.replication.poll();
+  private ReplicationView readReplication(boolean readsArchive) throws Exception {
+    ReplicationView view = components.replication.poll(readsArchive);
     if (components.replication.takeNewSubscriptions()) {
       var unused =
           Calls.run("checking subscriptions", Timeouts.SHORT, components.subscriptions::keep);

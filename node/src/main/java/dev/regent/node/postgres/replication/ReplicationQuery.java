@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
@@ -98,6 +99,7 @@ public final class ReplicationQuery {
         and not starts_with(standby.application_name, 'regent_clone_')
       """;
 
+  private final Sessions sessions;
   private final PersistentSession session;
   private final Duration timeout;
   private final ServerWatch watch;
@@ -112,6 +114,9 @@ public final class ReplicationQuery {
 
   /** The newest timeline that this server has replayed. It never decreases. */
   private volatile int timelineFloor;
+
+  /** The replayed position at which {@link #noteReplayedTimeline} has last asked. */
+  private volatile Lsn identifiedAt = Lsn.ZERO;
 
   /** The end of the WAL that was last read from disk. */
   private volatile Position known = Position.NONE;
@@ -135,6 +140,7 @@ public final class ReplicationQuery {
       Supplier<String> synchronousCommit,
       Impostors impostors) {
     this.impostors = impostors;
+    this.sessions = sessions;
     this.session = new PersistentSession(sessions, timeout);
     this.timeout = timeout;
     this.watch = watch;
@@ -155,15 +161,18 @@ public final class ReplicationQuery {
   /**
    * Reads the replication state. Blocks for at most slightly longer than the timeout. Must not be
    * called concurrently.
+   *
+   * @param readsArchive whether this standby gets its WAL from the archive
    */
-  public ReplicationView poll() throws IOException, InterruptedException {
+  public ReplicationView poll(boolean readsArchive) throws IOException, InterruptedException {
     if (!watch.acceptsConnections()) {
       return watch.view();
     }
     CompletableFuture<ReplicationView> question = unanswered;
     boolean isNew = question == null || question.isDone();
     if (question == null || isNew) {
-      question = Calls.call("asking for the state of replication", timeout, this::ask);
+      question =
+          Calls.call("asking for the state of replication", timeout, () -> ask(readsArchive));
       unanswered = question;
     }
     try {
@@ -178,14 +187,15 @@ public final class ReplicationQuery {
     }
   }
 
-  private ReplicationView ask() throws SQLException, IOException, InterruptedException {
+  private ReplicationView ask(boolean readsArchive)
+      throws SQLException, IOException, InterruptedException {
     String level = synchronousCommit.get();
     return session.poll(
         SQL.replace("CONFIRMED", confirmation(level))
             .replace("DELAY", delay(level))
             .replace("WAITING", WAITING)
             .replace("IMPOSTORS", impostors.query()),
-        this::read);
+        rows -> read(rows, readsArchive));
   }
 
   public void drop() {
@@ -237,7 +247,23 @@ public final class ReplicationQuery {
     };
   }
 
-  private ReplicationView read(ResultSet rows) throws SQLException {
+  /**
+   * Raises the timeline to the one that is being replayed. Without a WAL receiver, SQL shows a new
+   * timeline only after a page was written, and until then the WAL would seem to have diverged.
+   */
+  private void noteReplayedTimeline(Lsn replayed) throws SQLException {
+    if (replayed.equals(identifiedAt)) {
+      return;
+    }
+    try (Session local = sessions.openReplicating(timeout)) {
+      int timeline =
+          local.ask("IDENTIFY_SYSTEM", rows -> rows.next() ? rows.getInt("timeline") : 0);
+      timelineFloor = Math.max(timelineFloor, timeline);
+      identifiedAt = replayed;
+    }
+  }
+
+  private ReplicationView read(ResultSet rows, boolean readsArchive) throws SQLException {
     List<ReplicationView.Standby> standbys = new ArrayList<>();
     Map<String, Duration> confirmedAfter = new HashMap<>();
     Map<String, Long> streaming = new HashMap<>();
@@ -245,6 +271,10 @@ public final class ReplicationQuery {
     boolean hasOldWaiters = false;
     rows.next();
     boolean inRecovery = rows.getBoolean("in_recovery");
+    Lsn replayed = lsn(rows.getString("replayed"));
+    if (inRecovery && readsArchive) {
+      noteReplayedTimeline(replayed);
+    }
     int timeline = Math.max(rows.getInt("timeline"), timelineFloor);
     timelineFloor = timeline;
     Lsn lsn = lsn(rows.getString("lsn"));
@@ -252,7 +282,6 @@ public final class ReplicationQuery {
       lsn = Lsn.max(lsn, known.lsn());
     }
     Lsn sourceEnd = lsn(rows.getString("source_end"));
-    Lsn replayed = lsn(rows.getString("replayed"));
     String running = Objects.requireNonNullElse(rows.getString("subscriptions"), "");
     if (!running.isEmpty() && !running.equals(subscriptions)) {
       newSubscriptions.set(true);

@@ -9,6 +9,8 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -53,18 +55,44 @@ class RemoteUpstreamIT {
     }
   }
 
+  private Map<String, String> archiving() {
+    return Map.of(
+        "max_standby_archive_delay",
+        "1h",
+        "archive_mode",
+        "on",
+        "archive_command",
+        "cp %%p %s/%%f".formatted(folder),
+        "restore_command",
+        "cp %s/%%f %%p".formatted(folder));
+  }
+
+  /** With the former timeline, the standby would seem to have diverged, and would be rewound. */
+  @Test
+  void reportsTheTimelineThatItReplaysFromTheArchive() throws Exception {
+    try (TestMember one = TestMember.member("one", folder, archiving()).asFirstPrimary();
+        TestMember two = TestMember.member("two", folder, archiving()).asStandbyOf(one);
+        TestMember three = TestMember.member("three", folder, archiving()).asStandbyOf(one)) {
+      one.app("create table t (n int)");
+      await(() -> look(two).lsn().equals(look(one).lsn()));
+      three.ask("follow", three.postgres.follow(there(one)));
+      configure(three, PostgresSettings.Remote.ARCHIVE);
+      await(() -> !isSentBy(one, three));
+      one.ask("stop", one.postgres.stop());
+      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      three.ask("follow", three.postgres.follow(there(two)));
+
+      two.app("insert into t values (1)");
+      Lsn inserted = look(two).lsn();
+      two.superuserText("select pg_switch_wal()");
+      await(() -> look(three).lsn().isAfter(inserted));
+      assertThat(look(three).timeline()).isEqualTo(look(two).timeline());
+    }
+  }
+
   @Test
   void readsTheArchiveAlone() throws Exception {
-    Map<String, String> own =
-        Map.of(
-            "max_standby_archive_delay",
-            "1h",
-            "archive_mode",
-            "on",
-            "archive_command",
-            "cp %%p %s/%%f".formatted(folder),
-            "restore_command",
-            "cp %s/%%f %%p".formatted(folder));
+    Map<String, String> own = archiving();
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
       one.app("create table t (n int)");
