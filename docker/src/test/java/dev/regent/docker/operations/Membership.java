@@ -142,6 +142,28 @@ final class Membership {
         });
   }
 
+  /** A remote standby that cascades or reads the archive must follow a switchover. */
+  static void changeUpstream(Operator operator) {
+    ensureRemoteSite(operator);
+    Deployment deployment = operator.deployment;
+    String setting = "replication.upstream." + PG_SLAVE_NEW;
+    String source = operator.random.nextBoolean() ? "archive" : operator.anyDataMember().toString();
+    String started = deployment.sql(PG_SLAVE_NEW, "select pg_postmaster_start_time()");
+    operator.regent(ARBITER, "config set %s %s".formatted(setting, source));
+    operator.regent(ARBITER, "switchover --to " + operator.anyStandby());
+    int id = deployment.application.awaitWrite().id();
+    deployment.sql(deployment.primary(), "select pg_switch_wal()");
+    eventually(
+        () ->
+            assertThat(deployment.sql(PG_SLAVE_NEW, "select id from ledger where id = " + id))
+                .as("a row of the new primary, by way of %s", source)
+                .isNotEmpty());
+    operator.regent(ARBITER, "config unset " + setting);
+    assertThat(deployment.sql(PG_SLAVE_NEW, "select pg_postmaster_start_time()"))
+        .as("the standby follows without a rewind")
+        .isEqualTo(started);
+  }
+
   /** A delayed standby must keep its delay through a rejected switchover. */
   static void delayStandby(Operator operator) {
     ensureRemoteSite(operator);

@@ -31,6 +31,7 @@ enum Operation {
   MOVE_DATA(Membership::moveData, "move-data"),
   SWITCH_SITES(Membership::switchSites, "switchover"),
   DELAY(Membership::delayStandby),
+  UPSTREAM(Membership::changeUpstream, "config", "switchover"),
   BACKUP(Backups::backUp, "backup"),
   VERIFY(Backups::verify, "backup"),
   RESTORE_TABLE(Backups::restoreTable, "restore"),
