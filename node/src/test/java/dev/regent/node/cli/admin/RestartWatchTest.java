@@ -73,8 +73,8 @@ class RestartWatchTest {
     String json =
         """
         {"members": [{"member": "m", "role": "%s", "phaseCode": "%s", "ready": %s, "starts": %d}]}
-        """;
-    return PlainJson.mapper()
-        .readValue(json.formatted(role, phase, isReady, starts), ClusterStatus.class);
+        """
+            .formatted(role, phase, isReady, starts);
+    return PlainJson.mapper().readValue(json, ClusterStatus.class);
   }
 }
