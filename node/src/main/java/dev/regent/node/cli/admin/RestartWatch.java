@@ -3,6 +3,7 @@ package dev.regent.node.cli.admin;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -51,6 +52,10 @@ final class RestartWatch {
         .isPresent();
   }
 
+  static boolean isLoweringLimits(MemberRow row) {
+    return row.findings().stream().anyMatch(it -> it.code() == ProblemCode.LIMITS_BEING_LOWERED);
+  }
+
   /** A node that was restarted counts from zero again, so this may be true for it too. */
   private boolean isStillRunning(MemberRow now) {
     return now.starts().equals(before.starts()) && RUNNING.contains(now.phaseCode());
@@ -63,7 +68,6 @@ final class RestartWatch {
     // A standby that is lowering limits runs without hot standby and accepts no connections. It
     // counts as back once it is in sync, even if it is not ready.
     boolean wasNeeded = before.isPrimary() || before.inSync();
-    return now.isStandby()
-        && (!wasNeeded || (now.inSync() && RollingRestart.isLoweringLimits(now)));
+    return now.isStandby() && (!wasNeeded || (now.inSync() && isLoweringLimits(now)));
   }
 }

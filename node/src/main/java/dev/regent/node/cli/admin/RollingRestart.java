@@ -4,7 +4,6 @@ import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -82,7 +81,7 @@ final class RollingRestart {
     Optional<String> successor = Optional.empty();
     if (candidate.isPresent()) {
       successor =
-          isLoweringLimits(restart(candidate.get(), true, Optional.empty()))
+          RestartWatch.isLoweringLimits(restart(candidate.get(), true, Optional.empty()))
               ? candidate
               : successor;
       restarted.add(candidate.get());
@@ -103,7 +102,7 @@ final class RollingRestart {
     } catch (Failure e) {
       if (node.status()
           .flatMap(status -> status.member(successor))
-          .filter(RollingRestart::isLoweringLimits)
+          .filter(RestartWatch::isLoweringLimits)
           .isPresent()) {
         // The switchover failed. Restart the standby with hot standby on, so that it serves queries
         // again.
@@ -123,10 +122,6 @@ final class RollingRestart {
         restart(member, false, Optional.empty());
       }
     }
-  }
-
-  static boolean isLoweringLimits(MemberRow row) {
-    return row.findings().stream().anyMatch(it -> it.code() == ProblemCode.LIMITS_BEING_LOWERED);
   }
 
   /**
