@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -37,11 +38,13 @@ import java.util.stream.Stream;
 public final class StatusDocument {
   private static final ObjectMapper JSON = PlainJson.mapper();
 
+  private final Set<MemberId> members;
   private final List<MemberStatus> answers;
   private final Map<MemberId, Duration> silence;
   private final Optional<ClusterState> clusterState;
 
-  private StatusDocument(Answers all) {
+  private StatusDocument(Answers all, Set<MemberId> members) {
+    this.members = members;
     this.answers = all.members();
     this.silence = all.silence();
     this.clusterState =
@@ -53,7 +56,7 @@ public final class StatusDocument {
   /** The status as this member sees it. */
   public static ClusterStatus of(
       NodeSettings settings, CurrentMembers currentMembers, Answers answers) {
-    StatusDocument document = new StatusDocument(answers);
+    StatusDocument document = new StatusDocument(answers, currentMembers.members());
     ClusterStatus status =
         new ClusterStatus(
             settings.cluster(),
@@ -180,8 +183,7 @@ public final class StatusDocument {
                     answer.fence().movedMillisAgo(),
                     answer.fence().note(),
                     answer.fence().holdsSessions())))
-        .unreachable(
-            Optional.of(answer.unreachable().stream().sorted().map(MemberId::name).toList()))
+        .unreachable(Optional.of(unreachableFrom(answer)))
         .postgres(Optional.of(answer.postgres()))
         .synchronousCommit(Optional.of(answer.synchronousCommit()))
         .starts(Optional.of(answer.starts()))
@@ -194,6 +196,15 @@ public final class StatusDocument {
         .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))
         .upstream(nonEmpty(answer.upstream()));
+  }
+
+  /** Gossip also reports a removed member, until it has been removed from the ring too. */
+  private List<String> unreachableFrom(MemberStatus answer) {
+    return answer.unreachable().stream()
+        .filter(members::contains)
+        .sorted()
+        .map(MemberId::name)
+        .toList();
   }
 
   private MemberRow.Slot slot(MemberStatus.Slot slot) {

@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StatusDocumentTest {
@@ -279,6 +282,16 @@ class StatusDocumentTest {
 
     assertThat(status.members()).extracting(MemberRow::member).containsExactly("p", "a");
     assertThat(status.members()).extracting(MemberRow::leaving).containsExactly(false, true);
+  }
+
+  @Test
+  void aRemovedMemberIsNotReportedAsUnreachable() {
+    MemberStatus primary =
+        MemberStatusBuilder.from(Statuses.primary(true))
+            .unreachable(Set.of(Statuses.A, new MemberId("removed")))
+            .build();
+
+    assertThat(Statuses.status(primary).members().getFirst().unreachable()).contains(List.of("a"));
   }
 
   @Test
