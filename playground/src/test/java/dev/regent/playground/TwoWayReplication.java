@@ -70,6 +70,8 @@ final class TwoWayReplication implements AutoCloseable {
       remote.run(
           "create subscription from_cluster connection '%s' publication p with (failover = %b)"
               .formatted(conninfo, failoverSlot));
+      String level = "select subsynccommit from pg_subscription";
+      await("Regent has raised the subscription's commit level", local, level, "remote_apply");
     }
   }
 
