@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Compares the findings of {@code regent doctor} with what the test knows. */
 final class Doctor {
@@ -30,14 +31,12 @@ final class Doctor {
    * Waits for a finding about this member, other than the reminder to finish a restore or upgrade.
    */
   void awaitComplaint(Member asked, Member victim) {
+    Pattern name = Pattern.compile(victim + "(?![\\w-])");
     eventually(
         () ->
             assertThat(findings(asked))
                 .as("the doctor notices the fault of %s", victim)
-                .anyMatch(
-                    each ->
-                        !code(each).endsWith("_NOT_FINISHED")
-                            && each.toString().contains(victim.toString())));
+                .anyMatch(each -> !isReminder(each) && name.matcher(each.toString()).find()));
   }
 
   /** Waits until all members answer and a standby is in sync, as before repeating a command. */
@@ -59,7 +58,7 @@ final class Doctor {
           List<JsonNode> findings = findings(ARBITER);
           findings.forEach(this::fix);
           if (operator.deployment.rollback.isPresent()) {
-            findings.removeIf(each -> code(each).endsWith("_NOT_FINISHED"));
+            findings.removeIf(Doctor::isReminder);
           }
           assertThat(findings).as("the doctor is silent").isEmpty();
         });
@@ -91,6 +90,10 @@ final class Doctor {
       }
     }
     return findings;
+  }
+
+  private static boolean isReminder(JsonNode finding) {
+    return code(finding).endsWith("_NOT_FINISHED");
   }
 
   private static String code(JsonNode finding) {

@@ -44,7 +44,7 @@ final class Membership {
                 PG_SLAVE_NEW,
                 PG_SLAVE_NEW.address(),
                 role == Deployment.Third.REMOTE ? " --site b" : "");
-    if (operator.isInterrupted(ARBITER, command, Duration.ofSeconds(8))) {
+    if (!operator.runWithFault(ARBITER, command, Duration.ofSeconds(8))) {
       new Doctor(operator).awaitMembers();
       operator.regent(ARBITER, command);
     }
@@ -63,7 +63,7 @@ final class Membership {
     if (!operator.isFaultDue() && operator.random.nextBoolean()) {
       operator.cluster.kill(PG_SLAVE_NEW);
     }
-    if (operator.isInterrupted(ARBITER, "remove " + PG_SLAVE_NEW, Duration.ofSeconds(2))) {
+    if (!operator.runWithFault(ARBITER, "remove " + PG_SLAVE_NEW, Duration.ofSeconds(2))) {
       eventually(() -> finishRemoval(operator));
     }
     operator.cluster.stop(PG_SLAVE_NEW);
@@ -121,7 +121,7 @@ final class Membership {
     operator.withoutFault(() -> ensureRemoteSite(operator));
     Member back = operator.anyDataMember();
     boolean isFaultDue = operator.isFaultDue();
-    if (operator.isInterrupted(ARBITER, "switchover --site b", Duration.ofSeconds(8))) {
+    if (!operator.runWithFault(ARBITER, "switchover --site b", Duration.ofSeconds(8))) {
       switchUntilPrimary(operator, "--site b", PG_SLAVE_NEW);
     }
     assertThat(operator.deployment.application.awaitWrites(40).member()).isEqualTo(PG_SLAVE_NEW);

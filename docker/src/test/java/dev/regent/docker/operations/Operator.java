@@ -110,7 +110,7 @@ final class Operator {
 
   /** Runs a long command that must not be repeated if it has taken effect. */
   void task(Member member, String arguments, Duration usualTime, BooleanSupplier isDone) {
-    if (!isInterrupted(member, arguments, usualTime)) {
+    if (runWithFault(member, arguments, usualTime)) {
       return;
     }
     new Doctor(this).awaitMembers();
@@ -121,13 +121,13 @@ final class Operator {
   }
 
   /**
-   * Runs a command, with the step's fault if that is still due, and returns whether the fault has
-   * made the command fail. The command must end soon after the repair.
+   * Runs a command, with the step's fault if that is still due, and returns whether it has
+   * succeeded. Only the fault may make it fail. The command must end soon after the repair.
    */
-  boolean isInterrupted(Member member, String arguments, Duration usualTime) {
+  boolean runWithFault(Member member, String arguments, Duration usualTime) {
     if (!isFaultDue) {
       regent(member, arguments);
-      return false;
+      return true;
     }
     isFaultDue = false;
     allow(Remedy.SLOT_LOST, Remedy.WAL_KEPT);
@@ -139,7 +139,7 @@ final class Operator {
     Await.elapse(Duration.ofMillis(500 + random.nextLong(usualTime.toMillis())));
     fault.during(this, victim, () -> Await.elapse(Duration.ofMillis(random.nextLong(6000))));
     new Await().until("regent %s ends".formatted(arguments), Deployment.PATIENCE, command::isDone);
-    return !command.join().succeeded();
+    return command.join().succeeded();
   }
 
   boolean isFaultDue() {

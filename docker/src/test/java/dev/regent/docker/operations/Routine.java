@@ -167,7 +167,7 @@ final class Routine {
         () -> {
           Member primary = deployment.primary();
           operator.cluster.oneOff().run("secrets", "renew").orFail();
-          if (operator.isInterrupted(primary, "passwords", Duration.ofSeconds(1))) {
+          if (!operator.runWithFault(primary, "passwords", Duration.ofSeconds(1))) {
             Deployment.eventually(() -> operator.regent(operator.cluster.primary(), "passwords"));
           }
           deployment.formerPassword = deployment.application.password();
