@@ -30,7 +30,7 @@ final class RejectedSenders {
           envelope.request());
     } else {
       log.warn(
-          "rejected messages from {}: not a member; to add it, run regent add {}",
+          "rejected messages from {}: not a member according to this node; if regent status does not list it, run regent add {}",
           envelope.from(),
           envelope.from());
     }

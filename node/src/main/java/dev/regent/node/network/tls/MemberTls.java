@@ -91,7 +91,9 @@ public final class MemberTls implements SSLEngineProvider {
     }
     return members.get().names().stream().anyMatch(member -> member.name().equals(name))
         ? Optional.empty()
-        : Optional.of("not a member; to add it, run regent add " + name);
+        : Optional.of(
+            "not a member according to this node; if regent status does not list it, run regent add "
+                + name);
   }
 
   private Optional<String> objectionToServer(String name, String host, int port) {

@@ -95,7 +95,7 @@ class MemberTlsTest {
   @Test
   void whoIsNoMemberIsRefusedUntilItIsAdded() throws Exception {
     MemberTls stranger = certificates.member(STRANGER, WITH_STRANGER);
-    refuses(calling(stranger, MASTER), called(master), "not a member; to add it");
+    refuses(calling(stranger, MASTER), called(master), "not a member according to this node");
     Handshake.between(
         calling(stranger, MASTER), called(certificates.open(MASTER.name(), WITH_STRANGER)));
   }
