@@ -5,7 +5,6 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
@@ -252,13 +251,8 @@ public final class ReplicationQuery {
    * timeline only after a page was written, and until then the WAL would seem to have diverged.
    */
   private void noteReplayedTimeline(Lsn replayed) throws SQLException {
-    if (replayed.equals(identifiedAt)) {
-      return;
-    }
-    try (Session local = sessions.openReplicating(timeout)) {
-      int timeline =
-          local.ask("IDENTIFY_SYSTEM", rows -> rows.next() ? rows.getInt("timeline") : 0);
-      timelineFloor = Math.max(timelineFloor, timeline);
+    if (!replayed.equals(identifiedAt)) {
+      timelineFloor = Math.max(timelineFloor, sessions.ownPosition(timeout).timeline());
       identifiedAt = replayed;
     }
   }

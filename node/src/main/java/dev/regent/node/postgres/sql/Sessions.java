@@ -375,13 +375,24 @@ public final class Sessions {
    */
   public Position position(Upstream upstream, Duration timeout) throws SQLException, IOException {
     try (Session session = replicator(upstream, timeout)) {
-      return session.ask(
-          "IDENTIFY_SYSTEM",
-          rows -> {
-            rows.next();
-            return new Position(rows.getInt("timeline"), Lsn.parse(rows.getString("xlogpos")));
-          });
+      return identify(session);
     }
+  }
+
+  /** The end of this server's WAL, like {@link #position(Upstream, Duration)}. */
+  public Position ownPosition(Duration timeout) throws SQLException {
+    try (Session session = openReplicating(timeout)) {
+      return identify(session);
+    }
+  }
+
+  private static Position identify(Session replication) throws SQLException {
+    return replication.ask(
+        "IDENTIFY_SYSTEM",
+        rows -> {
+          rows.next();
+          return new Position(rows.getInt("timeline"), Lsn.parse(rows.getString("xlogpos")));
+        });
   }
 
   /** A replication session with another member's server. */
