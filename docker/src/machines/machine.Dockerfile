@@ -23,3 +23,5 @@ CMD ["/start"]
 # The same machine with Debian's PostgreSQL, which saves each test the time to install it. Ansible needs Python.
 FROM plain AS database
 RUN apt-get install -qq --no-install-recommends curl nftables pgbackrest postgresql python3-apt >/dev/null
+# The build uses the host's network, and Debian chooses another port if 5432 is in use there.
+RUN sed -i 's/^port = [0-9]*/port = 5432/' /etc/postgresql/*/main/postgresql.conf
