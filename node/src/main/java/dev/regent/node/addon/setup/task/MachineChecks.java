@@ -46,7 +46,20 @@ record MachineChecks(Host host, Ports ports) {
     } else if (existing.get().hasData()) {
       ofExistingData(existing.get(), mayAdopt);
     }
+    warnOfOtherClusters();
     return existing;
+  }
+
+  /** Debian's psql connects to the only cluster that Debian knows, whatever its port. */
+  private void warnOfOtherClusters() throws IOException {
+    for (DebianCluster other : DebianCluster.all(host)) {
+      if (other.port() != ports.postgres()) {
+        host.say(
+            "Regent does not replicate PostgreSQL's cluster %s on port %d, and psql may connect to it"
+                + " by default. To reach Regent's database, use psql -p %d.",
+            other.title(), other.port(), ports.postgres());
+      }
+    }
   }
 
   /** An enabled unit of the PGDG RPM packages would take the port at the next boot. */

@@ -93,6 +93,18 @@ class SetupTest {
   }
 
   @Test
+  void aDebianClusterOnAnotherPortIsNamed() throws IOException {
+    first.listCluster(Path.of("/var/lib/postgresql/17/main"), "/var/log/main.log");
+    create(Ports.parse("8355,8356,8626,5433"), "");
+    join(first, "pg-1");
+
+    assertThat(first.said)
+        .filteredOn(line -> line.contains("cluster 17/main on port 5432"))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("use psql -p 5433."));
+  }
+
+  @Test
   void anInvalidRequestLeavesNothingBehind() {
     assertThatThrownBy(() -> create(Ports.DEFAULT, "pg-2:/srv")).hasMessageContaining("arbiter");
     assertThatThrownBy(() -> create(Ports.DEFAULT, "s3://b/p")).hasMessageContaining("AWS_");
