@@ -47,7 +47,10 @@ final class BackupReport {
     List<Finding> findings = new ArrayList<>(problems.all());
     boolean isPrimary = status.role().equals("primary");
     if (isPrimary) {
-      watch.view().filter(View::isOwn).ifPresent(view -> findings.addAll(findings(view.catalog())));
+      watch
+          .view()
+          .filter(View::isOwn)
+          .ifPresent(view -> findings.addAll(findings(view.catalog(), status)));
     }
     return MemberStatusBuilder.from(status.withFindings(findings))
         .backups(watch.view().map(view -> status(view.catalog())))
@@ -98,13 +101,13 @@ final class BackupReport {
     return status.clusterState().flatMap(ClusterState::systemId);
   }
 
-  private static List<Finding> findings(Catalog catalog) {
+  private static List<Finding> findings(Catalog catalog, MemberStatus status) {
     if (catalog.backups().isEmpty()) {
       return List.of(); // The finding BACKUP_OVERDUE reports that there is no backup.
     }
     List<Finding> findings = new ArrayList<>();
     Backup newest = catalog.backups().getLast();
-    if (!catalog.newestBackupReachesEnd()
+    if (!catalog.newestBackupReachesPresent(status.clusterState())
         || !catalog.stanza().current().equals(Optional.of(newest.system()))) {
       findings.add(
           Finding.warning(

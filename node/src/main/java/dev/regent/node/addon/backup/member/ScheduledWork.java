@@ -202,7 +202,7 @@ final class ScheduledWork {
   }
 
   private boolean needsNewBase(Repository repository, Catalog catalog) throws InterruptedException {
-    return !catalog.newestBackupReachesEnd()
+    return !catalog.newestBackupReachesPresent(status().clusterState())
         || lacksTablespace(repository, catalog.backups().getLast());
   }
 

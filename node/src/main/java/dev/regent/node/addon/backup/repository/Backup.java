@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,16 @@ public record Backup(
 
   public boolean isFull() {
     return type.equals("full");
+  }
+
+  /**
+   * Whether a later timeline of the cluster began before this backup ended. That happens if a
+   * primary that is cut off from the other members completes a backup.
+   */
+  boolean endsOnAbandonedBranch(ClusterState cluster) {
+    return cluster.systemId().equals(Optional.of(system.id()))
+        && cluster.history().stream()
+            .anyMatch(later -> later.timeline() > timeline && stopLsn.isAfter(later.switchLsn()));
   }
 
   /**

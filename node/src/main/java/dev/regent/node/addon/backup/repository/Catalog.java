@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.repository.SystemWal.Period;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
@@ -118,14 +119,17 @@ public final class Catalog {
   }
 
   /**
-   * Whether the newest backup can be replayed to the end of the archive. That is impossible if a
-   * WAL segment after the backup is missing, or if the cluster has been upgraded or restored since
-   * the backup.
+   * Whether the newest backup can be replayed to the present. That is impossible if a WAL segment
+   * after the backup is missing, if the cluster has been upgraded or restored since the backup, or
+   * if the backup ends on an abandoned branch.
+   *
+   * @param cluster supplies the latest promotions, which this catalog may not show for minutes
    */
-  public boolean newestBackupReachesEnd() {
+  public boolean newestBackupReachesPresent(Optional<ClusterState> cluster) {
     return !windows.isEmpty()
         && windows.getLast().backup().equals(backups().getLast())
-        && reachesEnd(windows.getLast());
+        && reachesEnd(windows.getLast())
+        && cluster.filter(backups().getLast()::endsOnAbandonedBranch).isEmpty();
   }
 
   private boolean reachesEnd(Window window) {

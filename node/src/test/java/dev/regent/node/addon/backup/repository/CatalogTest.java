@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.repository.Catalog.Range;
 import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Voters;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +56,25 @@ class CatalogTest {
   }
 
   @Test
+  void aBackupThatEndsAfterAFailoverBeganIsNoBaseEvenBeforeTheArchiveShowsTheFailover()
+      throws Exception {
+    new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 109))).isFalse();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 110))).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 2, 1))).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(NEW, 3, 109))).isTrue();
+  }
+
+  private static Optional<ClusterState> promoted(DatabaseSystem system, int timeline, long lsn) {
+    MemberId primary = new MemberId("p");
+    return Optional.of(
+        ClusterState.founding(primary, Voters.of(List.of(primary)))
+            .withSystemId(system.id())
+            .withPromotion(new PromotionRecord(new Epoch(1), primary, timeline, new Lsn(lsn)), 1));
+  }
+
+  @Test
   void aForcedPromotionKeepsTheLostCommitsRestorableAndLeavesAGap() throws Exception {
     Timeline lost = new Timeline(OLD, 2, 0).backup(110, 10).commit(210, 20);
     lost.commit(310, 30).backup(320, 32).commit(330, 35).archive(0, 3);
@@ -59,7 +83,7 @@ class CatalogTest {
     assertThat(catalog().ranges()).containsExactly(range(11, 35), range(60, 70));
     assertThat(plan(31).history().timeline()).isEqualTo(2);
     assertThat(plan(65).backup()).isEqualTo(backups.getFirst());
-    assertThat(catalog().newestBackupReachesEnd()).isFalse();
+    assertThat(catalog().newestBackupReachesPresent(Optional.empty())).isFalse();
     assertThatThrownBy(() -> plan(50)).hasMessageContainingAll("gap", "00:00:35+00", "00:01:00+00");
   }
 
@@ -79,12 +103,12 @@ class CatalogTest {
     Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).commit(250, 30);
     only.commit(350, 40).archive(0, 1).archive(3, 3);
     assertThat(catalog().ranges()).containsExactly(range(11, 20));
-    assertThat(catalog().newestBackupReachesEnd()).isFalse();
+    assertThat(catalog().newestBackupReachesPresent(Optional.empty())).isFalse();
     assertThatThrownBy(() -> catalog().planLatest()).hasMessageContaining("WAL is missing");
 
     only.backup(410, 50).commit(450, 60).archive(4, 4);
     assertThat(catalog().ranges()).containsExactly(range(11, 20), range(51, 60));
-    assertThat(catalog().newestBackupReachesEnd()).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(Optional.empty())).isTrue();
   }
 
   @Test
