@@ -95,7 +95,10 @@ class MemberTlsTest {
   @Test
   void whoIsNoMemberIsRefusedUntilItIsAdded() throws Exception {
     MemberTls stranger = certificates.member(STRANGER, WITH_STRANGER);
-    refuses(calling(stranger, MASTER), called(master), "not a member according to this node");
+    refuses(
+        calling(stranger, MASTER),
+        called(master),
+        "not a member according to this node; if regent status does not list it, run regent add");
     Handshake.between(
         calling(stranger, MASTER), called(certificates.open(MASTER.name(), WITH_STRANGER)));
   }
