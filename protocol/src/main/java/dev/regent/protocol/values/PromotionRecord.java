@@ -27,6 +27,11 @@ public record PromotionRecord(
     return withUnverified(true);
   }
 
+  /** Whether this promotion left the position behind: its timeline branched off before it. */
+  public boolean abandons(Position position) {
+    return timeline > position.timeline() && position.lsn().isAfter(switchLsn);
+  }
+
   @Override
   public String toString() {
     return "epoch %s: %s began timeline %d at %s".formatted(epoch, primary, timeline, switchLsn);

@@ -59,6 +59,13 @@ class ValuesTest {
 
   // Position
 
+  @ParameterizedTest(name = "timeline 3 from 0/50 abandons {0}:{1}: {2}")
+  @CsvSource({"2, 0/51, true", "1, 0/51, true", "2, 0/50, false", "3, 0/51, false"})
+  void aPromotionAbandonsLaterWalOfEarlierTimelines(int timeline, String lsn, boolean abandoned) {
+    PromotionRecord promotion = new PromotionRecord(new Epoch(2), A, 3, Lsn.parse("0/50"));
+    assertThat(promotion.abandons(new Position(timeline, Lsn.parse(lsn)))).isEqualTo(abandoned);
+  }
+
   @ParameterizedTest(name = "{0}:{1} after {2}:{3}: {4}")
   @CsvSource({
     "2, 0/1, 2, 0/0,               true",

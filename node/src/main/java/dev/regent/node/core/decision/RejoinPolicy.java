@@ -146,7 +146,7 @@ final class RejoinPolicy {
       Position end, Position confirmed, List<PromotionRecord> history) {
     for (int index = 0; index < history.size(); index++) {
       PromotionRecord promotion = history.get(index);
-      if (promotion.timeline() > end.timeline() && end.lsn().isAfter(promotion.switchLsn())) {
+      if (promotion.abandons(end)) {
         long excess = end.lsn().bytesAfter(promotion.switchLsn());
         String reason =
             "the WAL here ends at %s, %d bytes after timeline %d began"

@@ -72,8 +72,7 @@ final class SavedWalPolicy {
                         && !located
                         && KeptDataPolicy.isReelection(history, index)))
         .mapToObj(history::get)
-        .filter(
-            it -> !located || (it.timeline() > end.timeline() && end.lsn().isAfter(it.switchLsn())))
+        .filter(it -> !located || it.abandons(end))
         .findFirst()
         .map(
             it ->

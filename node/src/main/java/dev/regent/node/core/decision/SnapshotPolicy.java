@@ -335,10 +335,7 @@ public final class SnapshotPolicy {
    */
   private static boolean isRecorded(Position position, ClusterState state) {
     return state.history().stream().anyMatch(it -> it.timeline() == position.timeline())
-        && state.history().stream()
-            .noneMatch(
-                it ->
-                    it.timeline() > position.timeline() && position.lsn().isAfter(it.switchLsn()));
+        && state.history().stream().noneMatch(it -> it.abandons(position));
   }
 
   /**

@@ -302,11 +302,10 @@ public final class Slots {
 
   private static void reserveSkippedTimelines(Session primary, Timelines timelines) {
     try {
-      int timeline =
-          Integer.parseInt(primary.ask("IDENTIFY_SYSTEM", rows -> column(rows, "timeline")));
+      int timeline = Sessions.identify(primary).timeline();
       if (timelines.lacksBefore(timeline)) {
         timelines.reserveUnused(
-            timeline, primary.ask("TIMELINE_HISTORY " + timeline, rows -> column(rows, "content")));
+            timeline, primary.ask("TIMELINE_HISTORY " + timeline, Slots::content));
       }
     } catch (SQLException | IOException e) {
       LOG.info(
@@ -315,9 +314,9 @@ public final class Slots {
     }
   }
 
-  private static String column(ResultSet rows, String name) throws SQLException {
-    rows.next();
-    return rows.getString(name);
+  private static String content(ResultSet history) throws SQLException {
+    history.next();
+    return history.getString("content");
   }
 
   /**

@@ -386,7 +386,8 @@ public final class Sessions {
     }
   }
 
-  private static Position identify(Session replication) throws SQLException {
+  /** Returns the end of the WAL of the server behind a replication session. */
+  public static Position identify(Session replication) throws SQLException {
     return replication.ask(
         "IDENTIFY_SYSTEM",
         rows -> {

@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public record Backup(
   boolean endsOnAbandonedBranch(ClusterState cluster) {
     return cluster.systemId().equals(Optional.of(system.id()))
         && cluster.history().stream()
-            .anyMatch(later -> later.timeline() > timeline && stopLsn.isAfter(later.switchLsn()));
+            .anyMatch(later -> later.abandons(new Position(timeline, stopLsn)));
   }
 
   /**
