@@ -95,7 +95,11 @@ final class Compose {
   }
 
   static String container(Member member) {
-    return "%s-%s-1".formatted(PROJECT, member.service());
+    return container(member.service());
+  }
+
+  static String container(String service) {
+    return "%s-%s-1".formatted(PROJECT, service);
   }
 
   /** Starts a Compose command without waiting for it. */

@@ -103,6 +103,15 @@ public final class Program {
     }
   }
 
+  /** Starts a program whose input and output are pipes. The caller must end it. */
+  static Process open(List<String> command) {
+    try {
+      return new ProcessBuilder(command).redirectErrorStream(true).start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static ProcessBuilder builder(
       List<String> command, Map<String, String> environment, Path in, Path out, Path err) {
     ProcessBuilder builder =

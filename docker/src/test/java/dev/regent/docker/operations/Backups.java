@@ -29,7 +29,7 @@ final class Backups {
   static void awaitFirstBackup(Operator operator) {
     eventually(
         () ->
-            assertThat(operator.cluster.exec(ARBITER, "regent", "status").output())
+            assertThat(operator.deployment.exec(ARBITER, "regent", "status").output())
                 .containsPattern("Last backup.*\\d{4}-"));
   }
 

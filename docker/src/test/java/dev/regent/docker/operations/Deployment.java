@@ -9,7 +9,9 @@ import dev.regent.docker.Await;
 import dev.regent.docker.Cluster;
 import dev.regent.docker.ConfigurationFile;
 import dev.regent.docker.Member;
+import dev.regent.docker.Program;
 import dev.regent.docker.Release;
+import dev.regent.docker.Shell;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The cluster with its clients, and what its operator knows about it from earlier steps. */
@@ -61,6 +64,7 @@ final class Deployment implements AutoCloseable {
   final List<Moment> moments = new ArrayList<>();
   final Set<Moment> possibleGaps = new HashSet<>();
   final Map<String, String> parameters = new TreeMap<>();
+  private final Map<String, Shell> shells = new ConcurrentHashMap<>();
   Third third = Third.ABSENT;
   Optional<Rollback> rollback = Optional.empty();
   String formerPassword = "never valid";
@@ -88,7 +92,7 @@ final class Deployment implements AutoCloseable {
   }
 
   String passwordOn(Member member) {
-    return cluster.exec(member, "cat", "/run/regent/secrets/app").output().strip();
+    return exec(member, "cat", "/run/regent/secrets/app").output().strip();
   }
 
   /** The member that acknowledges writes, whatever Regent reports. */
@@ -119,8 +123,17 @@ final class Deployment implements AutoCloseable {
     moments.stream().filter(each -> each.time().isAfter(archived)).forEach(possibleGaps::add);
   }
 
+  /** Returns the shell for checks in a service's container. It would hang in a frozen container. */
+  Shell shell(String service) {
+    return shells.computeIfAbsent(service, Shell::in);
+  }
+
+  Program.Result exec(Member member, String... program) {
+    return shell(member.toString()).run(program).orFail();
+  }
+
   String sql(Member member, String... statements) {
-    return cluster.exec(member, psql("app", statements)).output().strip();
+    return exec(member, psql("app", statements)).output().strip();
   }
 
   static String[] psql(String database, String... statements) {
@@ -132,16 +145,17 @@ final class Deployment implements AutoCloseable {
 
   /** Runs a script in a member's volume, even if the member is stopped. */
   String onDisk(Member member, String script) {
-    return Subscriber.exec("sh", "-ec", "cd /disks/%s; %s".formatted(member, script));
+    return subscriber.exec("sh", "-ec", "cd /disks/%s; %s".formatted(member, script));
   }
 
   /** Repeats assertions until they hold, and otherwise throws their last failure. */
   static void eventually(Runnable assertions) {
-    new Await(Duration.ofMillis(800)).untilAsserted(PATIENCE, assertions);
+    new Await(Duration.ofMillis(500)).untilAsserted(PATIENCE, assertions);
   }
 
   @Override
   public void close() {
     application.close();
+    shells.values().forEach(Shell::close);
   }
 }

@@ -75,7 +75,8 @@ final class Doctor {
   }
 
   private List<JsonNode> findings(Member asked) {
-    Program.Result result = operator.cluster.tryExec(asked, "regent", "doctor", "--json");
+    Program.Result result =
+        operator.deployment.shell(asked.toString()).run("regent", "doctor", "--json");
     List<JsonNode> findings = new ArrayList<>();
     try {
       JSON.readTree(result.output()).path("findings").forEach(findings::add);

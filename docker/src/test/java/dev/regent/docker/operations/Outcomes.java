@@ -99,7 +99,7 @@ final class Outcomes {
     Set<String> contents = new HashSet<>();
     for (Member member : deployment.dataMembers()) {
       contents.add(deployment.sql(member, LEDGER + lastId, STOCK));
-      operator.cluster.exec(
+      deployment.exec(
           member,
           "pg_amcheck",
           Deployment.SOCKET,
@@ -154,8 +154,7 @@ final class Outcomes {
   /** Removes the row that {@link #verifyRows} has deleted. */
   private void vacuum() {
     assertThat(
-            operator
-                .cluster
+            deployment
                 .exec(deployment.primary(), Deployment.psql("app", "vacuum verbose churn"))
                 .errors())
         .contains(" 0 are dead but not yet removable");
@@ -179,8 +178,7 @@ final class Outcomes {
             "directories",
             deployment.rollback.isPresent() ? 2 : 1);
     for (Member member : deployment.members()) {
-      for (String line :
-          operator.cluster.exec(member, "sh", "-c", USAGE).output().lines().toList()) {
+      for (String line : deployment.exec(member, "sh", "-c", USAGE).output().lines().toList()) {
         String[] words = line.split(" ", -1);
         assertThat(Integer.parseInt(words[1]))
             .as("%s on %s", words[0], member)

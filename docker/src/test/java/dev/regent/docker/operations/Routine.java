@@ -76,8 +76,7 @@ final class Routine {
     operator.regent(ARBITER, "config set cache.warming true");
     String warm = "cache of %s: warm,".formatted(operator.anyStandby());
     Deployment.eventually(
-        () ->
-            assertThat(operator.cluster.exec(ARBITER, "regent", "status").output()).contains(warm));
+        () -> assertThat(deployment.exec(ARBITER, "regent", "status").output()).contains(warm));
   }
 
   static void makeMistakes(Operator operator) {

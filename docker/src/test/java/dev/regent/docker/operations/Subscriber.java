@@ -6,9 +6,6 @@ import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static dev.regent.docker.operations.Deployment.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.docker.Program;
-import java.util.stream.Stream;
-
 /** A plain PostgreSQL server that subscribes to the ledger through a failover slot. */
 record Subscriber(Deployment deployment) {
   static final String PUBLICATION =
@@ -54,9 +51,7 @@ record Subscriber(Deployment deployment) {
     return exec(Deployment.psql("postgres", statements));
   }
 
-  static String exec(String... program) {
-    return Program.docker(
-        Stream.concat(Stream.of("exec", "regent-test-subscriber-1"), Stream.of(program))
-            .toArray(String[]::new));
+  String exec(String... program) {
+    return deployment.shell("subscriber").run(program).orFail().output().strip();
   }
 }
