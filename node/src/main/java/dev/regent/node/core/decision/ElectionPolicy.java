@@ -211,6 +211,15 @@ final class ElectionPolicy {
 
   private static Phase orGiveUp(Elected phase, DecisionContext context) {
     boolean hasDetached = phase.detachedStandbys().containsKey(context.me());
+    Optional<ClusterState> successor =
+        context.facts().clusterState().filter(it -> it.epoch().isAfter(phase.epoch()));
+    if (hasDetached && successor.isPresent()) {
+      // The commits of the new primary may be waiting for this standby.
+      context.log(
+          "not promoted: %s was elected for epoch %s",
+          successor.get().primary(), successor.get().epoch());
+      return backOff(phase.base(), context.rules().lease(), context);
+    }
     if (context.now().isBefore(hasDetached ? phase.until() : phase.until().plus(SLOW_DISK))) {
       return phase;
     }

@@ -268,6 +268,16 @@ class ElectionPolicyTest {
   }
 
   @Test
+  void s4AnElectedStandbyStopsWaitingForReportsWhenALaterPrimaryIsRecorded() {
+    TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST).electedIn(2, THIRD, TRIO);
+    node.detachedIn(2, at(2, "0/7000000"));
+    node.on(TestNode.witnessed(3, TRIO));
+    assertThat(node.phase()).as("a later promise alone").isInstanceOf(Elected.class);
+    node.on(TestNode.witnessed(TRIO.succeededBy(epoch(3), MASTER, TRIO.inSync())));
+    assertThat(node.phase()).isInstanceOf(Standby.class);
+  }
+
+  @Test
   void s4OneOfTwoIsEnoughWhenBothConfirmEachCommit() {
     TestNode node = slaveOfThree(BOTH_CONFIRM).knows(MASTER_LOST).electedIn(2, THIRD, BOTH_CONFIRM);
     node.detachedIn(2, at(2, "0/7000000"));
