@@ -15,6 +15,7 @@ import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.time.Duration;
@@ -202,7 +203,9 @@ public final class AddCommand extends ResultCommand {
     boolean complete =
         row.filter(it -> it.ready() && (it.inSync() || it.isPrimary() || !mayBeInSync(told, added)))
             .isPresent();
-    String phase = row.map(MemberRow::phase).orElse("");
+    // The full text of a starting member may advise running this very command.
+    String phase =
+        row.map(it -> it.phaseCode() == PhaseCode.STARTING ? "starting" : it.phase()).orElse("");
     if (!complete && !phase.isEmpty() && !phase.equals(shown)) {
       say("%s: %s".formatted(name, phase));
       shown = phase;

@@ -130,7 +130,7 @@ public final class RemainingWork {
       findings.add(
           Finding.warning(
               ProblemCode.UPGRADE_NEEDS_BACKUP,
-              "no backup has been taken since the upgrade, so the new version cannot be restored",
+              "no backup has been taken since the upgrade or restore, so the current database cannot be restored",
               "with regent.backup.repository, wait for the backup that Regent takes; otherwise take"
                   + " a full backup (with pgBackRest, run stanza-upgrade first)"));
     }
