@@ -19,10 +19,6 @@ import java.util.stream.Collectors;
  * longer than most checks. After a restart of the container, the next program opens a new shell.
  */
 public final class Shell implements AutoCloseable {
-  /** Prints the program's output, exit status and errors, and ends each with a NUL character. */
-  private static final String RUN =
-      "{ errors=$(%s 2>&1 >&3 3>&- </dev/null); } 3>&1; printf '\\0%%s\\0%%s\\0' $? \"$errors\"\n";
-
   private final List<String> command;
   private final Duration deadline;
   private Optional<Process> process = Optional.empty();
@@ -49,7 +45,7 @@ public final class Shell implements AutoCloseable {
             shell::destroyForcibly,
             CompletableFuture.delayedExecutor(deadline.toMillis(), TimeUnit.MILLISECONDS));
     try {
-      shell.getOutputStream().write(RUN.formatted(quote(words)).getBytes(UTF_8));
+      shell.getOutputStream().write(script(words).getBytes(UTF_8));
       shell.getOutputStream().flush();
       InputStream answer = shell.getInputStream();
       String output = readField(answer);
@@ -61,6 +57,15 @@ public final class Shell implements AutoCloseable {
     } finally {
       watchdog.cancel(false);
     }
+  }
+
+  /** The script prints the program's output, exit status and errors, and ends each with NUL. */
+  private static String script(List<String> words) {
+    return """
+        { errors=$(%s 2>&1 >&3 3>&- </dev/null); } 3>&1
+        printf '\\0%%s\\0%%s\\0' $? "$errors"
+        """
+        .formatted(quote(words));
   }
 
   private static String quote(List<String> words) {
