@@ -24,6 +24,12 @@ public final class ArchiveCommand {
   static final String RESTORE = "restore_command";
 
   /**
+   * While this file exists, the wrapper does not send pgBackRest a file that the archive already
+   * has. The path is relative to the data directory.
+   */
+  public static final String COMPARE_FIRST = "pg_wal/regent.compare-first";
+
+  /**
    * The temporary file into which the wrapper restores an archived file to compare it. The path is
    * relative to the data directory, where PostgreSQL runs the command.
    */
@@ -109,10 +115,15 @@ public final class ArchiveCommand {
       }
     }
     String fetch = restore.replace("%p", FETCHED);
+    String compareFirst =
+        restore.contains("archive-get")
+            ? "{ test -e %s && regent_fetch && cmp -s %%p %s; } || "
+                .formatted(COMPARE_FIRST, FETCHED)
+            : "";
     return Optional.of(
         ("trap \"rm -f %3$s\" 0; regent_fetch() { rm -f %3$s; ( %1$s ); }; { test ! -s %%p && regent_fetch; }"
                 + " || %2$s || { test -s pg_wal/archive_status/%%f.ready && regent_fetch && cmp -s %%p %3$s; }")
-            .formatted(fetch, inner.apply(archive), FETCHED));
+            .formatted(fetch, compareFirst + inner.apply(archive), FETCHED));
   }
 
   /**

@@ -8,7 +8,9 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.repository.Stanza;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
+import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
@@ -122,8 +124,11 @@ final class RepositoryWatch {
       Optional<DatabaseSystem> own = status.ready() ? system(data) : Optional.empty();
       Stanza stanza = repository.stanza();
       problems.clear(Activity.READING);
-      if (own.isPresent() && prepare(repository, stanza, own.get(), status)) {
-        stanza = repository.stanza();
+      if (own.isPresent()) {
+        preventSecondCopies(data, stanza.rejectsSecondCopies(own.get()));
+        if (prepare(repository, stanza, own.get(), status)) {
+          stanza = repository.stanza();
+        }
       }
       Optional<Catalog> known = view.map(View::catalog);
       if (listsArchive
@@ -138,6 +143,16 @@ final class RepositoryWatch {
     } catch (IOException e) {
       problems.report(Activity.READING, unavailable(Failures.describe(e)));
       return Optional.empty();
+    }
+  }
+
+  /** A standby needs the file too, because it archives its older segments after a promotion. */
+  private static void preventSecondCopies(Path data, boolean isNeeded) throws IOException {
+    Path file = data.resolve(ArchiveCommand.COMPARE_FIRST);
+    if (!isNeeded) {
+      Files.deleteIfExists(file);
+    } else if (!Files.exists(file)) {
+      Durable.write(file, "");
     }
   }
 

@@ -41,6 +41,24 @@ public record Stanza(
     return exists() ? Optional.of(systems.lastEntry().getValue()) : Optional.empty();
   }
 
+  /**
+   * Whether a segment would become unreadable if this system archived it a second time. A system
+   * that returns to the stanza gets a new archive ID. {@code archive-get} rejects identical copies
+   * of a segment in two archives if their IDs differ in length, such as 9 and 11.
+   */
+  public boolean rejectsSecondCopies(DatabaseSystem system) {
+    if (!systems.containsValue(system)) {
+      return false;
+    }
+    int active = systems.lastKey() + (current().equals(Optional.of(system)) ? 0 : 1);
+    return systems.entrySet().stream()
+        .anyMatch(it -> it.getValue().equals(system) && digits(it.getKey()) < digits(active));
+  }
+
+  private static int digits(int id) {
+    return Integer.toString(id).length();
+  }
+
   /** Returns the most recent restore test of any backup. */
   public Optional<Backup.Verification> lastVerification() {
     return backups.stream()

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.repository.Backup;
 import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.observation.doctor.check.Archiving;
 import dev.regent.node.observation.status.Statuses;
@@ -18,6 +20,7 @@ import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +70,49 @@ class RepositoryWatchIT {
       assertThatThrownBy(() -> one.repository.catalog().plan(onOtherSystem))
           .hasMessageContaining("gap");
     }
+  }
+
+  /** Five restores that are undone lead to the archive IDs 1, 3, 5, 7, 9 and 11. */
+  @Test
+  void earlierTimesStayRestorableWhenARollbackLeadsToALongerArchiveId() throws Exception {
+    String settings =
+        "backup.repository = \"%s\", postgres.settings.wal_keep_size = 1GB"
+            .formatted(folder.resolve("repository"));
+    try (BackedUp one = new BackedUp("one", folder, settings).asFirstPrimary()) {
+      Backup backup = one.backUp();
+      Instant before = one.commit("create table orders as select 1 as id");
+      one.commit("drop table orders");
+      one.archiveNow();
+      for (int id = 2; id <= 9; id++) {
+        upgradeStanza(one, Integer.toString(id));
+      }
+      assertThat(problems(one, List.of("9"))).isEmpty();
+      assertThat(one.repository.stanza().systems().lastKey()).isEqualTo(10);
+
+      one.member.ask("stop", one.member.postgres.stop());
+      one.member.ask("start", one.member.postgres.start());
+      one.member.ask("promote", one.member.postgres.promote(new Epoch(2)));
+      one.archiveNow();
+
+      Repository uncached = Repository.of(one.repository.settings());
+      assertThat(uncached.catalog().plan(before).backup()).isEqualTo(backup);
+    }
+  }
+
+  /** Gives the stanza to a system that consists only of a control file. */
+  private void upgradeStanza(BackedUp on, String systemId) throws Exception {
+    int major = on.repository.stanza().current().orElseThrow().major();
+    Path data = folder.resolve("system-" + systemId);
+    Files.createDirectories(data.resolve("global"));
+    Files.write(data.resolve(ControlFile.PATH), ControlFile.identifying(systemId, major, 16 << 20));
+    on.repository
+        .pgBackRest()
+        .run(
+            List.of(
+                "stanza-upgrade",
+                "--no-online",
+                "--pg1-path=" + data,
+                "--pg-version-force=" + major));
   }
 
   /** Reads the repository as the primary of a cluster that has also had the given systems. */
