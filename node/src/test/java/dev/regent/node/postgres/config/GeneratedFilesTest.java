@@ -349,6 +349,18 @@ class GeneratedFilesTest {
     assertThat(archiving(16, 950)).contains("regent_fetch", "regent.archive-error");
   }
 
+  @Test
+  void regentsOwnPgBackRestCommandsGetTheWholeWrapperOnVersion15() {
+    String program =
+        "pgbackrest --config=/var/lib/regent/data.backup/pgbackrest.conf --stanza=regent";
+    Map<String, String> own =
+        Map.of(
+            "archive_command", program + " archive-push %p",
+            "restore_command", program + " archive-get %f \"%p\"");
+    assertThat(ArchiveCommand.forServer(own, 15).orElseThrow())
+        .contains(ArchiveCommand.COMPARE_FIRST, "regent.archive-error");
+  }
+
   private static String archiving(int version, int length) {
     Map<String, String> own =
         Map.of("archive_command", "x".repeat(length) + " %p", "restore_command", "get %f %p");
