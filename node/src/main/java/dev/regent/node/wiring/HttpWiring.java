@@ -179,7 +179,8 @@ final class HttpWiring {
                                     new LiveRoutes(status::document).routes(),
                                     new HourRoutes(hour).routes(),
                                     new HistoryRoutes(observers.history()).routes(),
-                                    new TimeLineRoutes(() -> new HistoryClient(settings).read())
+                                    new TimeLineRoutes(
+                                            () -> HistoryClient.ofMembers(settings).read())
                                         .routes())),
                             new MetricsRoutes(metrics()).routes(),
                             new CommandRoutes(

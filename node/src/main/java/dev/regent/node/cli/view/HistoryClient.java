@@ -46,6 +46,12 @@ public final class HistoryClient {
     this(MemberHttp.of(settings), MemberAddresses.known(settings), DEADLINE);
   }
 
+  /** Creates a client that does not count a configured member outside the cluster as silent. */
+  public static HistoryClient ofMembers(NodeSettings settings) {
+    return new HistoryClient(
+        MemberHttp.of(settings), MemberAddresses.ofMembers(settings), DEADLINE);
+  }
+
   /**
    * Creates a client for these addresses, keyed by member name.
    *

@@ -27,7 +27,7 @@ public final class HistoryCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() {
-    TimeLine all = new HistoryClient(settingsIgnoringErrors()).read();
+    TimeLine all = HistoryClient.ofMembers(settingsIgnoringErrors()).read();
     PrintWriter out = spec.commandLine().getOut();
     for (JsonNode entry : all.entries()) {
       out.println(json ? entry.toString() : HistoryLine.opened(entry));

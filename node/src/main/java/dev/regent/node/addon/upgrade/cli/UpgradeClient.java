@@ -83,7 +83,7 @@ final class UpgradeClient {
    */
   private void askForSoftware() {
     MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(ANSWER_TIMEOUT);
-    MemberAddresses.known(settings)
+    MemberAddresses.ofMembers(settings)
         .forEach(
             (member, address) -> {
               switch (client.ask(address).join()) {
