@@ -50,6 +50,7 @@ class UpgradeCommandTest {
   private Runnable onUpgrade = () -> {};
   private String postgres = "18.7";
   private String formerData = "";
+  private String arbiterName = "a";
   private String standbyFindings = "";
   private Supplier<String> primarySlots = () -> "";
   private FakeMember own;
@@ -80,6 +81,16 @@ class UpgradeCommandTest {
     own.close();
     other.close();
     arbiter.close();
+  }
+
+  @Test
+  void aReplacedMemberThatIsStillInTheConfigurationIsNoObstacle() {
+    reports("19.0", "19.0", Optional.of(11_200L));
+    arbiterName = "replacement";
+
+    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+
+    assertThat(run.out()).startsWith("Nothing would stop an upgrade");
   }
 
   @Test
@@ -338,7 +349,7 @@ class UpgradeCommandTest {
             "host": "127.0.0.1", "managementPort": %d, "ready": true, "phase": "primary", "slots": [%s]},
           {"member": "s", "role": "standby", "reachable": true, "inSync": true, "postgresPort": 5432, "postgres": "%s",
             "host": "127.0.0.1", "managementPort": %d, "findings": [%s]},
-          {"member": "a", "role": "arbiter", "reachable": true, "host": "127.0.0.1", "managementPort": %d}],
+          {"member": "%s", "role": "arbiter", "reachable": true, "host": "127.0.0.1", "managementPort": %d}],
          "clusterState": {"epoch": 2, "inSync": [{"member": "s"}], "formerData": [%s]}}
         """
         .formatted(
@@ -348,6 +359,7 @@ class UpgradeCommandTest {
             postgres,
             other.port(),
             standbyFindings,
+            arbiterName,
             arbiter.port(),
             formerData);
   }
