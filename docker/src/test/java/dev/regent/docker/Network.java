@@ -55,7 +55,7 @@ public record Network(Profile profile) {
   void separate(Duration roundTrip, double loss) {
     String link = "%s 0.25 %s".formatted(roundTrip.toNanos() / 4e9, loss / 2);
     for (Member member : profile.members()) {
-      String line = "%s-line-%s-1".formatted(Compose.PROJECT, member.service());
+      String line = Compose.container("line-" + member.service());
       Program.docker("exec", line, "sh", "-ec", "echo %s >/tmp/link; kill -HUP 1".formatted(link));
     }
   }
