@@ -37,7 +37,7 @@ public final class Cancellation {
 
   /** Returns the newest history entry about a cancellation. Blocks for a few seconds at most. */
   public Optional<String> reason() throws InterruptedException {
-    HistoryClient history = new HistoryClient(settings);
+    HistoryClient history = HistoryClient.ofMembers(settings);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       for (JsonNode entry : history.read().entries().reversed()) {
         String sentence = entry.path("sentence").asText();
