@@ -7,16 +7,14 @@ import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.WalWrite;
+import dev.regent.node.postgres.wal.PrimaryTimelines.TimelineSpan;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.List;
 
 /**
  * Completes the WAL of a rewound data directory. {@code pg_rewind} expects the server to stream the
@@ -24,8 +22,6 @@ import java.util.stream.Stream;
  * that WAL forever.
  */
 public final class RewoundWal {
-  private static final int TIMELINE_DIGITS = 8;
-
   private RewoundWal() {}
 
   /**
@@ -37,13 +33,14 @@ public final class RewoundWal {
       throws SQLException, IOException, InterruptedException {
     Path wal = side.resolve("pg_wal");
     ControlFile control = ControlFile.of(side);
-    Position end = control.minimumRecoveryEnd();
+    Position start = BackupLabel.of(side).start();
+    Lsn end = control.minimumRecoveryEnd().lsn();
     RemoteFiles remote = new RemoteFiles(session);
     WalCopy copy = WalCopy.from(session, remote, before, wal);
-    copy.copyThrough(flushed(session, end.lsn()));
+    copy.copyThrough(flushed(session, end));
     WalCopy.histories(remote, wal);
     Durable.syncTree(wal);
-    check(wal, BackupLabel.of(side).start().lsn(), end, control.segmentSize());
+    check(wal, PrimaryTimelines.of(session, remote).spans(start, end, control.segmentSize()));
   }
 
   /**
@@ -64,26 +61,15 @@ public final class RewoundWal {
   }
 
   /**
-   * Fails if a segment is missing between the start of recovery and its end. The primary may have
-   * removed such a segment during the rewind.
+   * Fails if a segment that recovery needs is missing. The primary may have removed it, or may have
+   * been cloned later. The same segment of an earlier timeline is no substitute, because it
+   * contains the WAL that the rewind has undone.
    */
-  private static void check(Path wal, Lsn start, Position end, int segmentSize) throws IOException {
-    Set<String> there;
-    try (Stream<Path> files = Files.list(wal)) {
-      there =
-          files
-              .map(Path::toFile)
-              .map(File::getName)
-              .filter(name -> name.matches("[0-9A-F]{24}"))
-              .map(name -> name.substring(TIMELINE_DIGITS))
-              .collect(Collectors.toSet());
-    }
-    WalSegment last = WalSegment.at(end.timeline(), new Lsn(end.lsn().value() - 1), segmentSize);
-    WalSegment each = WalSegment.at(end.timeline(), start, segmentSize);
-    for (; each.number() <= last.number(); each = each.next()) {
-      if (!there.contains(each.name().substring(TIMELINE_DIGITS))) {
+  private static void check(Path wal, List<TimelineSpan> needed) {
+    for (WalSegment segment : needed.stream().flatMap(TimelineSpan::segments).toList()) {
+      if (!Files.exists(wal.resolve(segment.name()))) {
         throw new PostgresException(
-            "the primary has removed WAL that the rewound copy needs: " + each.name());
+            "the primary does not have WAL that the rewound copy needs: " + segment.name());
       }
     }
   }

@@ -160,6 +160,25 @@ class RewindIT {
     }
   }
 
+  /** A primary that was cloned after a timeline began also lacks that timeline's first segment. */
+  @Test
+  void segmentOfAnEarlierTimelineDoesNotReplaceAMissingOne() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      diverge(one, two);
+      nextSegments(two);
+      String first =
+          two.superuserText("select min(name) from pg_ls_waldir() where name ~ '^000000030'");
+      Files.delete(two.settings.dataDirectory().resolve("pg_wal").resolve(first));
+
+      assertThatThrownBy(() -> one.ask("rewind", one.postgres.rewindTo(two.upstream())))
+          .hasMessageContaining("does not have WAL that the rewound copy needs: " + first);
+
+      one.ask("clone", one.postgres.cloneFrom(two.upstream()));
+      assertSame(one, two);
+    }
+  }
+
   /**
    * The slot was created too late to be synchronized. Its consumer continues when this member is
    * primary again.
