@@ -90,6 +90,8 @@ public final class Staging {
     workspace.stopLeftovers();
     Optional<StagedRestore> earlier = workspace.staged().filter(it -> it.isFor(time));
     if (earlier.isPresent() && Files.isDirectory(folder.ready)) {
+      // The passwords may have been rotated since the earlier command.
+      setPasswords(folder.ready, new SingleUser(programs(earlier.get().postgres())), roles);
       return earlier.get();
     }
     StagedRestore recovered =
@@ -177,8 +179,7 @@ public final class Staging {
     // Starting the server has a necessary side effect. It writes the configured wal_level and
     // limits, such as max_connections, to pg_control, where pg_resetwal has reset them.
     SingleUser server = new SingleUser(programs);
-    new RolesAndDatabases(new Secrets(postgres.secrets(), postgres.dataDirectory()), server)
-        .setPasswords(work, roles);
+    setPasswords(work, server, roles);
     List<String> prepared = server.ask(work, DATABASE, "select gid from pg_prepared_xacts");
     // Disable the subscriptions, because they would silently miss changes. A publisher does not
     // resend the changes that this cluster confirmed after the target time.
@@ -198,6 +199,12 @@ public final class Staging {
         recovered.systemId(),
         subscriptions,
         prepared);
+  }
+
+  private void setPasswords(Path directory, SingleUser server, List<String> roles)
+      throws IOException, InterruptedException {
+    new RolesAndDatabases(new Secrets(postgres.secrets(), postgres.dataDirectory()), server)
+        .setPasswords(directory, roles);
   }
 
   /**

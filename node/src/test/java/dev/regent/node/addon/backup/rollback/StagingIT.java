@@ -59,6 +59,7 @@ class StagingIT {
 
       StagedRestore staged = stage(one, workspace, time);
       assertThat(staged.subscriptions()).containsExactly("feed");
+      Files.writeString(member.settings.secrets().resolve("rewind"), "rotated meanwhile");
       assertThat(stage(one, workspace, time)).as("a repeated command reuses it").isEqualTo(staged);
       assertThatThrownBy(() -> member.ask("prepare", member.postgres.prepareRestore("1", original)))
           .hasStackTraceContaining("does not have the restored database");
