@@ -7,6 +7,9 @@ import dev.regent.node.postgres.roles.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,23 +22,34 @@ public record CurrentPasswords(DataFolder folder, Passwords passwords) {
 
   /**
    * Lists the roles that get their passwords from the secrets directory, and not from {@code ALTER
-   * ROLE}.
+   * ROLE}. The file is in the kept directory, because a rewind, a clone or a second restore
+   * replaces the contents of the data directory.
    */
+  private static final String RECORD = "regent.recorded-roles";
+
+  /** The name of that file from a rollback until the next promotion. */
   private static final String ROLES = "regent.password-roles";
 
-  /** Records those roles if this member keeps data for a rollback. */
+  /**
+   * Records those roles if this member keeps data for a rollback. No role is ever removed, because
+   * a role's password differs from its file during a rotation.
+   */
   public void recordRoles() throws IOException {
-    Path file = folder.data.resolve(ROLES);
-    if (Files.isDirectory(folder.side.former) && !Files.exists(file)) {
-      Durable.write(file, String.join("\n", passwords.matching()));
+    if (!Files.isDirectory(folder.side.former)) {
+      return;
+    }
+    Path file = folder.side.former.resolve(RECORD);
+    Set<String> roles = new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+    if (!roles.containsAll(Passwords.ROLES) && roles.addAll(passwords.matching())) {
+      Durable.write(file, String.join("\n", roles));
     }
   }
 
-  /** Copies the record to the kept directory. Call this before a rollback moves it into place. */
+  /** Call this before a rollback moves the kept directory into place. */
   public void prepareRollback() throws IOException {
-    Path file = folder.data.resolve(ROLES);
-    if (Files.isDirectory(folder.side.former) && Files.exists(file)) {
-      Durable.write(folder.side.former.resolve(ROLES), Files.readString(file));
+    Path file = folder.side.former.resolve(RECORD);
+    if (Files.exists(file)) {
+      Durable.rename(file, file.resolveSibling(ROLES));
     }
   }
 

@@ -88,14 +88,20 @@ class RollbackIT {
       Process copy = new ProcessBuilder("cp", "-a", data.toString(), data + ".former").start();
       assertThat(copy.waitFor()).isZero();
       one.ask("start", one.postgres.start());
+      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      Files.writeString(one.settings.secrets().resolve("app"), "rotated");
+      one.ask("maintenance during a rotation", one.postgres.runMaintenance());
+      assertThat(passwords.apply(List.of("app"), false).changed()).containsExactly("app");
       one.ask("maintenance", one.postgres.runMaintenance());
       one.ask("stop", one.postgres.stop());
-      Files.writeString(one.settings.secrets().resolve("app"), "rotated");
+      one.ask("start", one.postgres.start());
+      one.ask("promote just before the rollback", one.postgres.promote(new Epoch(3)));
+      one.ask("stop", one.postgres.stop());
 
       one.ask("roll back", one.postgres.useFormer());
       one.ask("start", one.postgres.start());
       assertThat(passwords.matching()).containsExactly("replicator", "rewind");
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.ask("promote", one.postgres.promote(new Epoch(4)));
 
       assertThat(passwords.matching()).containsExactly("replicator", "rewind", "app");
     }
