@@ -19,7 +19,7 @@ services:
       net.ipv4.conf.default.rp_filter: "0"
     hostname: pg-slave-new
     networks: {regent: {ipv4_address: 172.28.76.14}}
-    ports: ["25432:5432", "127.0.0.1:37626:7626"]
+    ports: ["25432:5432", "127.0.0.1:28626:7626"]
 
   pg-slave-new:
     network_mode: service:line

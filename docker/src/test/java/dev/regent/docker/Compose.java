@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Runs {@code docker compose} on this repository's file, with the usual ports and addresses. The
+ * Runs {@code docker compose} on this repository's file, with the addresses of {@link Member}. The
  * project has its own name, so that no test deletes a user's data.
  */
 final class Compose {
@@ -40,6 +40,10 @@ final class Compose {
             ROOT.toString(),
             "REGENT_CONFIGURATION",
             ConfigurationFile.folder().toString(),
+            "REGENT_PG_SLAVE_NEW_PAGE_PORT",
+            String.valueOf(Member.PG_SLAVE_NEW.managementPort()),
+            "REGENT_ARBITER_NEW_PAGE_PORT",
+            String.valueOf(Member.ARBITER_NEW.managementPort()),
             "REGENT_WITNESS_GONE_AFTER",
             witnessGone.toSeconds() + "s"));
   }

@@ -5,8 +5,9 @@ public enum Member {
   PG_MASTER("pg-master", "172.28.76.11", 7626, 5432),
   PG_SLAVE("pg-slave", "172.28.76.12", 17626, 15432),
   ARBITER("arbiter", "172.28.76.13", 27626, 0),
-  PG_SLAVE_NEW("pg-slave-new", "172.28.76.14", 37626, 25432),
-  ARBITER_NEW("arbiter-new", "172.28.76.15", 47626, 0);
+  // The default ports of these two are ephemeral ports, which a test's own connection could take.
+  PG_SLAVE_NEW("pg-slave-new", "172.28.76.14", 28626, 25432),
+  ARBITER_NEW("arbiter-new", "172.28.76.15", 29626, 0);
 
   private final String service;
   private final String address;
