@@ -97,6 +97,7 @@ final class DoctorIT {
           Map.entry("archiving that fails", "archiving fails"),
           Map.entry("an archive with gaps", "the WAL archive will have a gap after a failover"),
           Map.entry("an archive without a backup", "there is no backup"),
+          Map.entry("no standby that can take over", "no standby is in sync"),
           Map.entry("a standby far behind", "is not in sync"));
 
   /** The doctor's messages for members or checks that answer late. */

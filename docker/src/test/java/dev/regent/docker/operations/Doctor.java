@@ -51,17 +51,34 @@ final class Doctor {
         });
   }
 
-  /** Fixes the problems that the step may leave. Any other finding must disappear without help. */
+  /**
+   * Fixes the problems that the step may leave. Any other finding must disappear without help, but
+   * not before a standby is synchronous.
+   */
   void awaitSilence() {
-    eventually(
-        () -> {
-          List<JsonNode> findings = findings(ARBITER);
-          findings.forEach(this::fix);
-          if (operator.deployment.rollback.isPresent()) {
-            findings.removeIf(Doctor::isReminder);
-          }
-          assertThat(findings).as("the doctor is silent").isEmpty();
-        });
+    eventually(() -> assertThat(fixProblems()).as("the doctor is silent").isEmpty());
+    // The standby may have disconnected just after the doctor's answer, so ask once more.
+    if (!hasSynchronousStandby() && fixProblems().isEmpty()) {
+      assertThat(hasSynchronousStandby())
+          .as("a standby is synchronous if the doctor is silent")
+          .isTrue();
+    }
+  }
+
+  /** Runs the doctor, applies the allowed remedies, and returns the problems that it reported. */
+  private List<JsonNode> fixProblems() {
+    List<JsonNode> findings = findings(ARBITER);
+    findings.forEach(this::fix);
+    if (operator.deployment.rollback.isPresent()) {
+      findings.removeIf(Doctor::isReminder);
+    }
+    return findings;
+  }
+
+  private boolean hasSynchronousStandby() {
+    String query = "select from pg_stat_replication where sync_state <> 'async'";
+    Deployment deployment = operator.deployment;
+    return deployment.sql(deployment.primary(), "select exists (%s)".formatted(query)).equals("t");
   }
 
   private void fix(JsonNode finding) {

@@ -12,6 +12,7 @@ import dev.regent.node.observation.doctor.comparison.PostgresVersions;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.FindingBuilder;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
@@ -73,23 +74,37 @@ final class DoctorClient {
   }
 
   /**
-   * Adds the findings that {@code regent status} shows. Three kinds are left out: problems that the
-   * doctor checks itself, problems of unreachable members (the doctor already reports those
-   * members), and findings that need no action.
+   * Adds the findings that {@code regent status} shows. Two kinds are left out: problems that the
+   * doctor checks itself, and problems of unreachable members (the doctor already reports those
+   * members).
    */
   private void addClusterFindings(Map<String, String> addresses) {
     if (MemberAddresses.first(statusClient, addresses)
         instanceof MemberClient.Answer.Received<ClusterStatus>(String text, ClusterStatus status)) {
       sites.addAll(new Sites(status).lags());
       status.findings().stream()
-          .filter(finding -> !finding.remedy().isBlank() && !finding.code().isCheckedByDoctor())
+          .filter(finding -> !finding.code().isCheckedByDoctor())
           .filter(
               finding ->
                   finding.members().stream()
                       .flatMap(member -> status.member(member).stream())
                       .allMatch(MemberRow::reachable))
+          .map(DoctorClient::withRemedy)
           .forEach(findings::add);
     }
+  }
+
+  /**
+   * The status gives no remedy for a problem that Regent is working on, such as a standby that is
+   * still being cloned. The doctor reports it anyway, because scripts take its silence to mean that
+   * the cluster can survive a failure.
+   */
+  private static Finding withRemedy(Finding finding) {
+    return finding.remedy().isBlank()
+        ? FindingBuilder.from(finding)
+            .remedy("this usually resolves automatically; follow the progress with regent watch")
+            .build()
+        : finding;
   }
 
   private CompletableFuture<Response> ask(String member, String address) {

@@ -16,6 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DoctorCommandTest {
   private static final Finding FOUND =
@@ -24,6 +26,7 @@ class DoctorCommandTest {
 
   private FakeMember own;
   private FakeMember other;
+  private List<Finding> inStatus = List.of();
 
   @BeforeEach
   void start() throws IOException {
@@ -59,6 +62,28 @@ class DoctorCommandTest {
 
     assertThat(doctor.status()).isZero();
     assertThat(doctor.out()).isEqualTo("No problems found on p, s, a\n");
+  }
+
+  /** The status gives no remedy for these problems while all members answer. */
+  @ParameterizedTest
+  @EnumSource(
+      names = {
+        "NO_SYNC_STANDBY",
+        "TOO_FEW_SYNC_STANDBYS",
+        "QUORUM_AT_RISK",
+        "PRIMARY_BLOCKS_CLIENTS",
+        "ELECTION_IN_PROGRESS",
+        "UPGRADE_IN_PROGRESS"
+      })
+  void reportsAProblemThatMayResolveAutomatically(ProblemCode code) {
+    answers();
+    inStatus = List.of(Finding.warning(code, "not ready", ""));
+
+    TypedCommand doctor = doctor(other.port());
+
+    assertThat(doctor.status()).isEqualTo(1);
+    assertThat(doctor.out())
+        .startsWith("not ready [%s]\n    -> this usually resolves automatically".formatted(code));
   }
 
   /**
@@ -123,10 +148,9 @@ class DoctorCommandTest {
             {"members": [
               {"member": "s", "host": "127.0.0.1", "managementPort": %d},
               {"member": "a", "host": "127.0.0.1", "managementPort": %d}],
-             "findings": [{"members": ["p"], "problem": "a consequence of others", "meaning": "",
-               "remedy": "", "tone": "warning"}]}
+             "findings": %s}
             """
-                .formatted(other.port(), portOfArbiter));
+                .formatted(other.port(), portOfArbiter, PlainJson.mapper().valueToTree(inStatus)));
     return TypedCommand.command((settings, written) -> 0, Statuses.config(own.port()), "doctor");
   }
 }
