@@ -12,6 +12,7 @@
 
   <!-- Logging never blocks on standard output; see LogQueue. -->
   <appender name="queue" class="ch.qos.logback.classic.AsyncAppender">
+    <filter class="dev.regent.node.runtime.RepeatedWarnings"/>
     <filter class="dev.regent.node.runtime.ClusterLog$Mark"/>
     <neverBlock>true</neverBlock>
     <discardingThreshold>0</discardingThreshold>
