@@ -134,10 +134,24 @@ final class Operator {
     Member victim = anyMember();
     Fault fault =
         victim == ARBITER ? Fault.KILL : anyOf(List.of(Fault.KILL, Fault.FREEZE, Fault.ISOLATE));
-    CompletableFuture<Program.Result> command =
-        CompletableFuture.supplyAsync(() -> attempt(member, arguments));
-    Await.elapse(Duration.ofMillis(500 + random.nextLong(usualTime.toMillis())));
-    fault.during(this, victim, () -> Await.elapse(Duration.ofMillis(random.nextLong(6000))));
+    Duration delay = Duration.ofMillis(500 + random.nextLong(usualTime.toMillis()));
+    Duration length = Duration.ofMillis(random.nextLong(6000));
+    CompletableFuture<Program.Result> command = new CompletableFuture<>();
+    Runnable start = () -> command.completeAsync(() -> attempt(member, arguments));
+    if (arguments.equals("remove " + victim)) {
+      // The fault comes first, because the member's container exits during the command.
+      fault.during(
+          this,
+          victim,
+          () -> {
+            start.run();
+            Await.elapse(length);
+          });
+    } else {
+      start.run();
+      Await.elapse(delay);
+      fault.during(this, victim, () -> Await.elapse(length));
+    }
     new Await().until("regent %s ends".formatted(arguments), Deployment.PATIENCE, command::isDone);
     return command.join().succeeded();
   }
