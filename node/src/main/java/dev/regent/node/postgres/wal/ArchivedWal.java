@@ -152,7 +152,8 @@ public final class ArchivedWal {
             .filter(segment -> segment.number() <= kept.number())
             .toList();
     if (all.size() < 2) {
-      throw new PostgresException("the primary still has all WAL that this copy needs");
+      throw new PostgresException(
+          "no segment is missing before the oldest one that the primary keeps");
     }
     return new Gap(all.subList(0, all.size() - 1), all.getLast());
   }
