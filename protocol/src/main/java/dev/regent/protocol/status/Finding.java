@@ -83,6 +83,11 @@ public record Finding(
     return FindingBuilder.from(this).members(affected).build();
   }
 
+  /** Returns a copy with another remedy. */
+  public Finding withRemedy(String advice) {
+    return FindingBuilder.from(this).remedy(advice).build();
+  }
+
   /** Returns a copy with a command that helps. */
   public Finding withCommand(String line) {
     return FindingBuilder.from(this).command(Optional.of(line)).build();

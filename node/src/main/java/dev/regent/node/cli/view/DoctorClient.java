@@ -12,7 +12,6 @@ import dev.regent.node.observation.doctor.comparison.PostgresVersions;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.FindingBuilder;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
@@ -101,9 +100,8 @@ final class DoctorClient {
    */
   private static Finding withRemedy(Finding finding) {
     return finding.remedy().isBlank()
-        ? FindingBuilder.from(finding)
-            .remedy("this usually resolves automatically; follow the progress with regent watch")
-            .build()
+        ? finding.withRemedy(
+            "this usually resolves automatically; follow the progress with regent watch")
         : finding;
   }
 
