@@ -40,6 +40,7 @@ public final class AfterUpgrade {
   private final PersistentSession maintenanceSession;
   private final OwnTransactions ownTransactions;
   private final FirstWrite firstWrite;
+  private final RemainingWork remainingWork;
   private final AtomicBoolean working = new AtomicBoolean();
 
   public AfterUpgrade(ServerContext server, FirstWrite firstWrite) {
@@ -48,6 +49,7 @@ public final class AfterUpgrade {
     this.maintenanceSession = server.maintenanceSession();
     this.ownTransactions = server.ownTransactions();
     this.firstWrite = firstWrite;
+    this.remainingWork = new RemainingWork(server);
   }
 
   /** Starts the work in the background if this is the primary and the marker file exists. */
@@ -81,6 +83,7 @@ public final class AfterUpgrade {
           }
         }
       }
+      remainingWork.recordFailures();
       Durable.delete(data.resolve(MARK));
       LOG.info(
           "finished updating extensions and collecting statistics after the upgrade, in {} s",

@@ -18,12 +18,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Lists what is still to do after an upgrade. A file in the data directory describes the upgrade,
- * and is deleted when nothing remains. The list itself is derived from the catalogs, so it is also
+ * and is deleted when nothing remains. The list is checked against the catalogs, so it is also
  * correct on a new primary after a failover.
  */
 public final class RemainingWork {
@@ -34,6 +35,9 @@ public final class RemainingWork {
    * instead of libc.
    */
   private static final int SEARCH_USES_DATABASE_PROVIDER = 18;
+
+  /** The old version, the new version, the last OID and the time. The failures follow. */
+  private static final int HEADER_LINES = 4;
 
   private static final Pattern NEXT_OID = Pattern.compile("NextOID: +(\\d+)");
 
@@ -85,6 +89,21 @@ public final class RemainingWork {
     return Files.exists(file.resolveSibling(AfterUpgrade.MARK));
   }
 
+  /**
+   * Records the tables and extensions that Regent has failed to analyze or update. Only those are
+   * reported, because the file can outlive the upgrade by months: a restore brings it back.
+   */
+  void recordFailures() throws IOException, SQLException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    List<String> lines = new ArrayList<>(Files.readAllLines(file).subList(0, HEADER_LINES));
+    AllDatabases databases = new AllDatabases(server.sessions());
+    lines.addAll(databases.ask(WITHOUT_STATISTICS + existedAtUpgrade(lines)));
+    lines.addAll(databases.ask(OUTDATED_EXTENSIONS));
+    Durable.write(file, String.join("\n", lines) + "\n");
+  }
+
   /** Returns the remaining work. Call it only on the primary. May query every database. */
   public List<Finding> findings() throws IOException, SQLException {
     List<Finding> findings = new ArrayList<>();
@@ -99,23 +118,23 @@ public final class RemainingWork {
     if (!Files.exists(file)) {
       return findings;
     }
-    List<String> lines = Files.readAllLines(file);
-    // Select only relations whose file existed at the time of the upgrade. A higher relfilenode
-    // means that the relation has been created or rebuilt since then.
-    String isOld = " and relfilenode <= " + Long.parseLong(lines.get(2));
+    String text = Files.readString(file);
+    List<String> lines = text.lines().toList();
+    String isOld = existedAtUpgrade(lines);
+    Predicate<String> hasFailed = name -> text.contains("\n" + name + "\n");
     AllDatabases databases = new AllDatabases(server.sessions());
     if (!collecting) {
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_ANALYZE,
           "these tables have had no planner statistics since the upgrade: ",
-          databases.ask(WITHOUT_STATISTICS + isOld),
+          databases.ask(WITHOUT_STATISTICS + isOld).stream().filter(hasFailed).toList(),
           "run ANALYZE on them");
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
           "these extensions were not updated after the upgrade: ",
-          databases.ask(OUTDATED_EXTENSIONS),
+          databases.ask(OUTDATED_EXTENSIONS).stream().filter(hasFailed).toList(),
           "run ALTER EXTENSION name UPDATE in those databases");
     }
     if (changesSearch(Integer.parseInt(lines.get(0)), Integer.parseInt(lines.get(1)))) {
@@ -138,6 +157,14 @@ public final class RemainingWork {
       Durable.delete(file);
     }
     return findings;
+  }
+
+  /**
+   * The condition for a relation whose file existed at the time of the upgrade. A higher
+   * relfilenode means that the relation has been created or rebuilt since then.
+   */
+  private static String existedAtUpgrade(List<String> lines) {
+    return " and relfilenode <= " + Long.parseLong(lines.get(2));
   }
 
   /** Whether an upgrade between these versions can invalidate text search indexes. */

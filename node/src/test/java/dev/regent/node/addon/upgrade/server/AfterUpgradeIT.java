@@ -3,8 +3,10 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
+import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.Finding;
 import dev.regent.testing.NeedsPostgres;
 import dev.regent.testing.Slow;
 import java.nio.file.Files;
@@ -46,6 +48,41 @@ class AfterUpgradeIT {
             .as("the default statistics target")
             .isEqualTo("101");
       }
+    }
+  }
+
+  /** A restore from the first backup brings the list back, possibly months after the upgrade. */
+  @Test
+  void reportsOnlyTheTablesThatCouldNotBeAnalyzed() throws Exception {
+    try (TestMember one =
+        TestMember.member("one", folder, Map.of("autovacuum", "off")).asFirstPrimary()) {
+      one.app(
+          """
+          create function f(n int) returns int immutable language plpgsql as 'begin return n; end';
+          create table broken as select 0 as n;
+          create table filled_later (n int);
+          create index on broken (f(n));
+          create or replace function f(n int) returns int immutable language plpgsql
+            as 'begin return 1 / n; end'""");
+      try (Session session = one.superuser()) {
+        session.run("checkpoint");
+      }
+      Path data = one.settings.dataDirectory();
+      RemainingWork.begin(data, one.postgres.context().versions().commands(), 16, 17);
+      Path mark = Files.createFile(data.resolve(AfterUpgrade.MARK));
+      one.ask("maintenance", one.postgres.runMaintenance());
+      Upgrades.await("the work is complete", () -> !Files.exists(mark));
+
+      one.app("insert into filled_later values (1)");
+      one.app("vacuum filled_later");
+
+      RemainingWork remaining = new RemainingWork(one.postgres.context());
+      assertThat(remaining.findings())
+          .extracting(Finding::problem)
+          .containsExactly(
+              "these tables have had no planner statistics since the upgrade: app.public.broken");
+      one.app("drop index broken_f_idx; analyze broken");
+      assertThat(remaining.findings()).isEmpty();
     }
   }
 
