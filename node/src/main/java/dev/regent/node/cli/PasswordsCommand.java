@@ -10,6 +10,7 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +28,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     footer = {"", "Run this command on the primary.", "Exit status: 0 done, 1 failed."})
 final class PasswordsCommand extends ResultCommand {
+  /** Long enough for the primary to stop waiting for a standby that has failed. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(30);
+
   @Option(
       names = "--allow-withdrawn",
       description =
@@ -45,8 +49,13 @@ final class PasswordsCommand extends ResultCommand {
       return notDone("%s is an arbiter and has no database".formatted(settings.me().name()));
     }
     try {
-      Passwords.Outcome outcome = new Passwords(settings.postgres()).apply(allowWithdrawn);
-      print(json ? Json.line(outcome) : sentence(outcome));
+      Passwords passwords = new Passwords(settings.postgres());
+      Passwords.Outcome outcome = passwords.apply(allowWithdrawn);
+      say(sentence(outcome));
+      passwords.awaitStandbys(CONFIRMATION_TIMEOUT);
+      if (json) {
+        print(Json.line(outcome));
+      }
       return ExitStatus.OK;
     } catch (PostgresException | IOException e) {
       return notDone(Failures.describe(e));

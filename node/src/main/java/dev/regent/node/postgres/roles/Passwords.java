@@ -8,6 +8,7 @@ import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.process.SingleUser;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.sql.WalWrite;
 import dev.regent.node.settings.PostgresSettings;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -87,6 +88,24 @@ public final class Passwords {
               ? " (some passwords may be unchanged: run this command again on the current primary)"
               : "";
       throw new PostgresException("this member's PostgreSQL: " + e.getMessage() + advice, e);
+    }
+  }
+
+  /**
+   * Waits until the current passwords would survive a failover, like a client's commit. {@link
+   * #apply} does not wait, because a standby may need the new password before it can connect.
+   *
+   * @throws PostgresException if the standbys have not confirmed the passwords in time
+   */
+  public void awaitStandbys(Duration timeout) throws IOException {
+    try (Session session = sessions.open(TIMEOUT)) {
+      session.timeout(timeout);
+      WalWrite.replicate(session);
+    } catch (SQLException e) {
+      throw new PostgresException(
+          "the synchronous standbys have not confirmed the passwords, so a failover may undo the"
+              + " change. Check regent status, and run this command again on the current primary",
+          e);
     }
   }
 

@@ -8,8 +8,8 @@ import java.sql.SQLException;
  */
 public final class WalWrite {
   /**
-   * The statement for versions before 17, which cannot flush a non-transactional message. Like a
-   * write by a client, this statement consumes a transaction ID.
+   * Like a write by a client, this statement consumes a transaction ID. Versions before 17 need it
+   * for every flush, because they cannot flush a non-transactional message.
    */
   private static final String COMMITTED = "select pg_logical_emit_message(true, 'regent', '')";
 
@@ -24,5 +24,14 @@ public final class WalWrite {
   public static boolean flush(Session session) throws SQLException {
     session.run(session.majorVersion() >= FLUSH_OPTION_SINCE ? FLUSHED : COMMITTED);
     return true;
+  }
+
+  /**
+   * Blocks until the synchronous standbys have flushed this write, and thus all earlier WAL. Later
+   * commits of the session wait for them too.
+   */
+  public static void replicate(Session session) throws SQLException {
+    session.run("set synchronous_commit = on");
+    session.run(COMMITTED);
   }
 }

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -246,6 +250,23 @@ class RolesIT {
     return one.ask("passwords", one.postgres.passwordProblems(Optional.empty())).stream()
         .map(Finding::problem)
         .collect(Collectors.joining());
+  }
+
+  @Test
+  void aPasswordChangeIsConfirmedOnlyWhenAFailoverWouldKeepIt() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      Copy absent = CopyFile.fresh(new MemberId("two"));
+      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(absent), 1)));
+      Files.writeString(one.settings.secrets().resolve("app"), "new app");
+      Passwords passwords = new Passwords(one.settings);
+
+      assertThat(passwords.apply().changed()).containsExactly("app");
+      assertThatThrownBy(() -> passwords.awaitStandbys(Duration.ofSeconds(1)))
+          .hasMessageContaining("a failover may undo the change");
+
+      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      passwords.awaitStandbys(TIMEOUT);
+    }
   }
 
   @Test

@@ -50,9 +50,11 @@ public record CopyPasswords(Host host) {
       files.put(name, bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
     List<JsonNode> others = otherDataMembers(settings);
-    // The database comes first, so that an outdated or invalid file is never copied.
+    // The database comes first, so that an outdated or invalid file is never copied. The command
+    // prints its result once the database has the passwords. It then waits for a standby, which may
+    // need the new files to connect.
     Programs.Result applied = host.programs().run("regent", "passwords");
-    if (!applied.succeeded()) {
+    if (!applied.succeeded() && applied.text().isEmpty()) {
       throw new SetupException(
           "no file was copied, because regent passwords failed: %s", reason(applied));
     }
@@ -73,6 +75,9 @@ public record CopyPasswords(Host host) {
               + " with an outdated replicator password cannot replicate. Repeat this command when"
               + " root can reach that machine with ssh, or copy the files in %s yourself",
           String.join(", ", missed), settings.postgres().secrets());
+    }
+    if (!applied.succeeded()) {
+      throw new SetupException("the files were copied, but %s", reason(applied));
     }
   }
 

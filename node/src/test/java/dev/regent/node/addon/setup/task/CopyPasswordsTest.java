@@ -120,6 +120,16 @@ class CopyPasswordsTest {
   }
 
   @Test
+  void passwordsThatNoStandbyHasConfirmedAreCopiedBeforeTheCommandFails() throws IOException {
+    primary.failing.add("regent passwords");
+    primary.outputs.put("regent passwords", "Passwords changed: app");
+
+    assertThatThrownBy(this::send).hasMessage("the files were copied, but simulated failure");
+
+    assertThat(second.read(APP)).isEqualTo(NEW);
+  }
+
+  @Test
   void anotherMembersMachineAndLinkedFilesAreNotChanged() throws IOException {
     reachable.put("192.0.2.2", third);
     Files.delete(third.root.resolve(APP));
