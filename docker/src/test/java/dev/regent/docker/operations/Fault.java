@@ -4,6 +4,7 @@ import static dev.regent.docker.Member.ARBITER;
 import static dev.regent.docker.Member.PG_MASTER;
 
 import dev.regent.docker.Cluster;
+import dev.regent.docker.Freeze;
 import dev.regent.docker.Member;
 
 /** A fault of one member that can be repaired. */
@@ -21,23 +22,35 @@ enum Fault {
 
   /** Injects the fault, runs the action, and repairs the fault. */
   void during(Operator operator, Member victim, Runnable action) {
-    Cluster cluster = operator.cluster;
     operator.note(this + " " + victim);
-    switch (this) {
-      case KILL -> cluster.kill(victim);
-      case STOP -> cluster.stop(victim);
-      case FREEZE -> cluster.pause(victim);
-      case ISOLATE -> cluster.network().cut(victim, operator.deployment.membersExcept(victim));
-      case FULL_DISK -> operator.deployment.onDisk(victim, FILL);
-    }
+    Runnable repair = inject(operator, victim);
     action.run();
     operator.note("repairing " + victim);
-    switch (this) {
-      case KILL, STOP -> cluster.start(victim);
-      case FREEZE -> cluster.unpause(victim);
-      case ISOLATE -> cluster.network().heal(victim);
-      case FULL_DISK -> operator.deployment.onDisk(victim, "rm ballast");
-    }
+    repair.run();
+  }
+
+  /** Injects the fault, and returns its repair. */
+  private Runnable inject(Operator operator, Member victim) {
+    Cluster cluster = operator.cluster;
+    return switch (this) {
+      case KILL -> {
+        cluster.kill(victim);
+        yield () -> cluster.start(victim);
+      }
+      case STOP -> {
+        cluster.stop(victim);
+        yield () -> cluster.start(victim);
+      }
+      case FREEZE -> Freeze.of(victim)::end;
+      case ISOLATE -> {
+        cluster.network().cut(victim, operator.deployment.membersExcept(victim));
+        yield () -> cluster.network().heal(victim);
+      }
+      case FULL_DISK -> {
+        operator.deployment.onDisk(victim, FILL);
+        yield () -> operator.deployment.onDisk(victim, "rm ballast");
+      }
+    };
   }
 
   /** Injects the fault alone. Writes must continue, and the doctor must report a problem. */
