@@ -17,6 +17,9 @@ record Logs(Compose compose) {
   /** Matches the node's lines. PostgreSQL's lines have a space between date and time. */
   private static final Pattern NODE_LINE = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT");
 
+  private static final Pattern REPLICATION_TIMEOUT =
+      Pattern.compile("terminating wal(sender|receiver) .*timeout");
+
   /** Returns when a member first logged a matching line, if it has. */
   Optional<Instant> first(Member member, Instant since, String pattern) {
     Pattern line = Pattern.compile("(\\S+) .*(?:" + pattern + ").*");
@@ -35,12 +38,20 @@ record Logs(Compose compose) {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Returns the raw lines, each of which begins with its time. */
+  /** Whether PostgreSQL has ended a WAL stream to or from this member because of a timeout. */
+  boolean hasReplicationTimeout(Member member, Instant since) {
+    return output("--since", since.toString(), member).anyMatch(REPLICATION_TIMEOUT.asPredicate());
+  }
+
+  /** Returns the node's lines, each of which begins with its time. */
   private static Stream<String> lines(String option, String value, Member member) {
+    return output(option, value, member).filter(NODE_LINE.asPredicate());
+  }
+
+  private static Stream<String> output(String option, String value, Member member) {
     Program.Result logs =
         Program.docker(DEADLINE, "", "logs", option, value, Compose.container(member));
-    return Stream.concat(logs.output().lines(), logs.errors().lines())
-        .filter(NODE_LINE.asPredicate());
+    return Stream.concat(logs.output().lines(), logs.errors().lines());
   }
 
   /** Returns the complete logs of all containers. */

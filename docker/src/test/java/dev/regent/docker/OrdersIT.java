@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An operator's commands in a container, under load. */
@@ -163,6 +164,7 @@ final class OrdersIT {
     // A member that tests a password also has a WAL sender for a moment.
     String stream =
         "select string_agg(pid::text, ',') from pg_stat_replication where state = 'streaming'";
+    Instant begin = Instant.now();
     String streams = cluster.ask(primary, stream);
     RunningWriter run = cluster.write().start();
 
@@ -170,7 +172,13 @@ final class OrdersIT {
     assertThat(cluster.exec(primary, "regent", "passwords").output())
         .contains("postgres", "app"); // The node may already have renewed the members' passwords.
     run.goesOn();
-    assertThat(cluster.ask(primary, stream)).isEqualTo(streams);
+    String streamsAfter = cluster.ask(primary, stream);
+    // PostgreSQL measures replication timeouts with the wall clock, so a stream also ends when the
+    // test machine is suspended.
+    if (Stream.of(primary, primary.partner())
+        .noneMatch(member -> cluster.logs().hasReplicationTimeout(member, begin))) {
+      assertThat(streamsAfter).isEqualTo(streams);
+    }
     assertThat(cluster.status().epoch()).isEqualTo(before.epoch());
 
     cluster.stop(primary); // All new logins use the new passwords.
