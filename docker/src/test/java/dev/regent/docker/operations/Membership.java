@@ -56,6 +56,7 @@ final class Membership {
     if (deployment.third == Deployment.Third.ABSENT) {
       return;
     }
+    Upgrades.finishPending(operator); // The member may have the only copy of the former data.
     if (deployment.primary() == PG_SLAVE_NEW) {
       operator.regent(ARBITER, "switchover");
       new Outcomes(operator).awaitReplication();
