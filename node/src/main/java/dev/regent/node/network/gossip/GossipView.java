@@ -62,6 +62,14 @@ record GossipView(
         .isPresent();
   }
 
+  /**
+   * Whether an incarnation is marked as down but is still in the ring. Pekko does this to the old
+   * incarnation of a restarted member, and admits the new one only after it has removed the old.
+   */
+  boolean isRemovalPending() {
+    return statuses.containsValue(MemberStatus.down());
+  }
+
   boolean isMissing(UniqueAddress observer, UniqueAddress subject) {
     return missing.contains(new Missing(observer, subject));
   }

@@ -2,6 +2,7 @@ package dev.regent.node.network.gossip;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -13,9 +14,10 @@ import org.apache.pekko.cluster.typed.ClusterCommand;
 import org.apache.pekko.cluster.typed.Down;
 
 /**
- * Marks a member as down in the gossip ring after no node has been able to reach it for a long
- * time. This is necessary because Pekko lets no node join a ring that has an unreachable member.
- * Only gossip is affected: the cluster state still lists the member.
+ * Marks a member as down in the gossip ring when no node can reach it. This is necessary because
+ * Pekko cannot admit a restarted member while the ring has an unreachable one. The unreachable
+ * member has {@code down-after} to return, unless a restarted member is waiting. Only gossip is
+ * affected: the cluster state still lists the member.
  */
 final class RingCleaner {
 
@@ -23,7 +25,7 @@ final class RingCleaner {
 
   record ViewChanged(GossipView view) implements Command {}
 
-  private record Due(UniqueAddress incarnation) implements Command {}
+  private record Due(UniqueAddress incarnation, Duration after) implements Command {}
 
   private final RingMembers ringMembers;
   private final Duration downAfter;
@@ -60,26 +62,32 @@ final class RingCleaner {
                         .watching(Set.of())));
   }
 
-  private Behavior<Command> watching(Set<UniqueAddress> toDown) {
+  private Behavior<Command> watching(Set<Due> pending) {
     return Behaviors.receiveMessage(
         command ->
             switch (command) {
               case ViewChanged(GossipView view) -> {
-                Set<UniqueAddress> now = toDown(view, ringMembers);
-                toDown.stream().filter(one -> !now.contains(one)).forEach(timers::cancel);
+                Duration after = view.isRemovalPending() ? Duration.ZERO : downAfter;
+                Set<Due> now =
+                    toDown(view, ringMembers).stream()
+                        .map(incarnation -> new Due(incarnation, after))
+                        .collect(Collectors.toSet());
+                pending.stream().filter(due -> !now.contains(due)).forEach(timers::cancel);
                 now.stream()
-                    .filter(one -> !toDown.contains(one))
-                    .forEach(one -> timers.startSingleTimer(one, new Due(one), downAfter));
+                    .filter(due -> !pending.contains(due))
+                    .forEach(due -> timers.startSingleTimer(due, after));
                 yield watching(now);
               }
-              case Due(UniqueAddress incarnation) -> {
+              case Due(UniqueAddress incarnation, Duration after) -> {
                 context
                     .getLog()
                     .warn(
-                        "{} was unreachable from all members for {} s: removed from gossip until"
-                            + " it is back",
+                        "{} was unreachable from all members {}: removed from gossip until it is"
+                            + " back",
                         incarnation.address(),
-                        downAfter.toSeconds());
+                        after.isZero()
+                            ? "and delayed another member's return"
+                            : "for %d s".formatted(after.toSeconds()));
                 ring.tell(new Down(incarnation.address()));
                 yield Behaviors.same();
               }

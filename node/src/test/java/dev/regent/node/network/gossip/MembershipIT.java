@@ -3,6 +3,8 @@ package dev.regent.node.network.gossip;
 import static dev.regent.node.network.gossip.Members.A;
 import static dev.regent.node.network.gossip.Members.B;
 import static dev.regent.node.network.gossip.Members.C;
+import static dev.regent.node.network.gossip.Members.D;
+import static dev.regent.node.network.gossip.Members.E;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -50,9 +52,9 @@ class MembershipIT {
 
   @Parameter private boolean shared;
   @TempDir private Path folder;
-  private final List<MemberId> members = List.of(A, B, C);
-  private final List<Member> addresses = addresses(members);
-  private final FakeWitnesses voters = new FakeWitnesses(members);
+  private List<MemberId> members = List.of(A, B, C);
+  private List<Member> addresses = addresses(members);
+  private FakeWitnesses voters = new FakeWitnesses(members);
   private final ActorTestKit testKit =
       ActorTestKit.create("regent", ConfigFactory.parseString("pekko.loglevel = WARNING"));
   private final Map<MemberId, ActorRef<Membership.Command>> nodes = new HashMap<>();
@@ -149,6 +151,20 @@ class MembershipIT {
   }
 
   @Test
+  void aRestartedMemberRejoinsWhileAnotherIsDead() {
+    members = List.of(A, B, C, D, E);
+    addresses = addresses(members);
+    voters = new FakeWitnesses(members);
+    formRing(NEVER);
+    kill(D);
+    kill(E);
+    of(A).await("both lost", TIMEOUT, state -> state.lost().equals(Set.of(D, E)));
+    start(D);
+    of(D).await("in the ring", TIMEOUT, state -> state.ring() == 1);
+    of(A).await("only e lost", TIMEOUT, state -> state.lost().equals(Set.of(E)));
+  }
+
+  @Test
   void whoLeavesIsNotLost() throws Exception {
     formRing(NEVER);
     long before = System.nanoTime();
@@ -165,14 +181,14 @@ class MembershipIT {
   }
 
   /**
-   * Forms ring 1 with all three members. If they started together, a slow one might claim the next
+   * Forms ring 1 with all members. If they started together, a slow one might claim the next
    * number.
    */
   private void formRing(Duration downAfter) {
     start(downAfter, A);
     awaitWhole(1, A);
-    start(downAfter, B, C);
-    awaitWhole(1, A, B, C);
+    start(downAfter, members.stream().skip(1).toArray(MemberId[]::new));
+    awaitWhole(1, members.toArray(MemberId[]::new));
   }
 
   private void start(MemberId... some) {

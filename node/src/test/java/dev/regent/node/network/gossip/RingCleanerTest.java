@@ -98,6 +98,18 @@ class RingCleanerTest {
   }
 
   @Test
+  void doesNotWaitIfTheOldIncarnationOfARestartedMemberMustBeRemoved() {
+    ActorRef<RingCleaner.Command> ringCleaner = spawn();
+    GossipView view = split("abc|de", A);
+    ringCleaner.tell(new RingCleaner.ViewChanged(view));
+    time.expectNoMessageFor(Duration.ofSeconds(1), ring);
+    ringCleaner.tell(
+        new RingCleaner.ViewChanged(view.with(incarnation(D, 1), MemberStatus.down())));
+    ring.expectMessage(new Down(incarnation(E, 1).address()));
+    time.expectNoMessageFor(DOWN_AFTER, ring);
+  }
+
+  @Test
   void downsNobodyWhenTheMajorityIsGone() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
     ringCleaner.tell(new RingCleaner.ViewChanged(split("abc|de", A)));
