@@ -8,6 +8,10 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
 import dev.regent.testing.Slow;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,14 +59,26 @@ final class GrowIT {
     trial.await(
         "it waits to be added",
         now -> now.row("pg-3").filter(row -> row.phase().contains("regent add pg-3")).isPresent());
+    assertThat(doctorReport(third)).as("it has no version yet").contains("\"postgres\":\"\"");
     orders(trial, third);
     Status grown = trial.redundant();
+    assertThat(doctorReport(third)).containsPattern("\"postgres\":\"\\d");
     assertThat(grown.inSync()).hasSize(2).contains("pg-3");
     Outcome status = types(trial, "status", "--json");
     assertThat(status.json().path("clusterState").path("members").asText())
         .isEqualTo("as recorded");
     assertThat(status.json().path("clusterState").path("witnesses").toString()).contains("pg-3");
     return grown;
+  }
+
+  private static String doctorReport(Member member) throws Exception {
+    URI route = URI.create("http://%s/regent/doctor".formatted(member.managementAddress()));
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client
+          .send(HttpRequest.newBuilder(route).build(), BodyHandlers.ofString())
+          .body()
+          .replace(" ", "");
+    }
   }
 
   private static void orders(TestCluster trial, Member member) throws Exception {

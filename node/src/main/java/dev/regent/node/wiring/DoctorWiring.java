@@ -90,7 +90,8 @@ record DoctorWiring(
     return new Report(
         node.settings().me().name().name(),
         0,
-        data.map(LocalDatabase::runningVersion).orElse(""),
+        // Until its first start, a member cannot know which installed version its clone will need.
+        data.map(side -> side.postgres().running().version()).orElse(""),
         SharedSettings.of(node.inForce().now(), data.isPresent()),
         installed.map(InstalledSoftware::versions).orElse(Map.of()),
         List.of());

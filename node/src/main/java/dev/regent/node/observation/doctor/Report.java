@@ -9,7 +9,7 @@ import java.util.Map;
  * One member's answer to {@code regent doctor}.
  *
  * @param clockMillis the member's wall-clock time when it answered
- * @param postgres the member's PostgreSQL version; empty for an arbiter
+ * @param postgres the version with which PostgreSQL was last started; empty if it has not been
  * @param settings the hashes of the settings that should be the same on all members; see {@link
  *     SharedSettings}
  * @param installed the versions of the extensions and libraries that the member's databases need,
