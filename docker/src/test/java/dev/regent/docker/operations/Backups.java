@@ -59,6 +59,9 @@ final class Backups {
                 .filter(each -> !deployment.possibleGaps.contains(each))
                 .toList());
     long former = deployment.system;
+    if (operator.isFaultDue()) {
+      Upgrades.allowKeptData(operator);
+    }
     operator.task(
         operator.anyDataMember(),
         "restore --time %s --yes".formatted(moment.time()),

@@ -43,6 +43,9 @@ final class Upgrades {
     }
     finishPending(operator);
     long former = deployment.system;
+    if (operator.isFaultDue()) {
+      allowKeptData(operator);
+    }
     operator.task(
         operator.anyMember(),
         "upgrade --to 18",
@@ -67,9 +70,7 @@ final class Upgrades {
     }
     long former = deployment.rollback.get().system();
     deployment.discardUnarchivedWal();
-    if (deployment.hasHadForcedPromotion) {
-      operator.allow(Remedy.DATA_DIVERGED);
-    }
+    allowKeptData(operator);
     operator.task(
         operator.anyDataMember(),
         isPending(deployment, "restore") ? undo : back,
@@ -79,6 +80,13 @@ final class Upgrades {
     deployment.rollback = Optional.empty();
     deployment.subscriber.resynchronizeAfterRollback(operator);
     Backups.awaitFirstBackup(operator);
+  }
+
+  /** After a forced promotion, members keep the data of an abandoned upgrade or restore. */
+  static void allowKeptData(Operator operator) {
+    if (operator.deployment.hasHadForcedPromotion) {
+      operator.allow(Remedy.DATA_DIVERGED);
+    }
   }
 
   static void finishPending(Operator operator) {
