@@ -45,11 +45,19 @@ final class SerializabilityIT {
     cluster.redundant(CommitLevel.OFF);
     cluster.spoil();
     // The standby must stay eligible while it is cut off, or the primary would prevent the loss.
-    ConfigurationFile.add("regent.replication {gone-after = 5m, maximum-lag = 1GB}\n");
-    cluster.exec(Member.ARBITER, "regent", "reload");
+    ConfigurationFile.add(
+        "regent.replication {drop-after = 5m, gone-after = 5m, maximum-lag = 1GB}\n");
+    // The settings gone-after and maximum-lag take effect only when Regent starts.
+    cluster.stop(Member.PG_MASTER, Member.PG_SLAVE);
+    cluster.start(Member.PG_MASTER, Member.PG_SLAVE);
+    cluster.awaitRedundant();
     try (Workload workload = start(cluster)) {
       Member old = cluster.primary();
       cluster.network().cut(old, old.partner());
+      // This wait exceeds the default limits, so the test fails if the settings have no effect.
+      cluster.await(
+          "the replication connection has timed out",
+          now -> cluster.ask(old, "table pg_stat_replication").isBlank());
       workload.awaitCommits();
       cluster.kill(old);
       workload.awaitCommits();
