@@ -2,6 +2,7 @@ package dev.regent.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -9,13 +10,18 @@ import dev.regent.node.core.witness.LocalRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.observation.history.History;
+import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.settings.cluster.ClusterSettingsFile;
 import dev.regent.node.wiring.Node;
+import dev.regent.protocol.messages.ClusterSetting;
 import dev.regent.protocol.values.ClusterHash;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +75,19 @@ class FormerReleasesTest {
     assertThat(history.entries())
         .hasSameSizeAs(Files.exists(entries) ? Files.readAllLines(entries) : List.of());
     assertThat(new CopyFile(me, release).read()).isPresent();
+  }
+
+  @Test
+  void theFilesThatRelease040AddedAreRead() throws IOException {
+    Path release = Path.of("src/test/resources/releases/0.4.0");
+
+    assertThat(ClusterSettingsFile.in(release).read().changes())
+        .extracting(ClusterSetting::key, ClusterSetting::value)
+        .containsExactlyInAnyOrder(
+            tuple("postgres.settings.work_mem", Optional.of("8MB")),
+            tuple("postgres.settings.search_path", Optional.of("'app, public'")));
+    assertThat(new ConfirmedWal(new MemberId("pg-master"), release).read())
+        .isEqualTo(new Position(4, new Lsn(0x1971C50)));
   }
 
   /** After a downgrade, this version must not overwrite what only the later version can read. */

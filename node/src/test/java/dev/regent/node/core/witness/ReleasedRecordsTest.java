@@ -6,7 +6,9 @@ import dev.regent.node.addon.fleet.journal.JournaledRecord;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.DatabaseSystem;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Upgrade;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,29 +18,38 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads one file of each witness record format that release 0.3.0 wrote. */
+/** Reads one file of each witness record format, as the release that introduced it wrote it. */
 class ReleasedRecordsTest {
-  private static final Path FILES = Path.of("src/test/resources/witness/0.3.0");
+  private static final Path FILES = Path.of("src/test/resources/witness");
 
   @Test
   void format1IsRead() throws Exception {
-    assertThat(read("format-1/record.json")).isEqualTo(Records.full());
+    assertThat(read("0.3.0/format-1/record.json")).isEqualTo(Records.full());
   }
 
   @Test
   void format7IsReadWithItsSitesAndItsUpgrade() throws Exception {
-    assertThat(read("format-7/record.json")).isEqualTo(withSitesAndUpgrade());
+    assertThat(read("0.3.0/format-7/record.json")).isEqualTo(withSitesAndUpgrade());
   }
 
   /** A shared arbiter crashed while its newest record was only in the journal. */
   @Test
   void format8IsCompletedFromItsJournal(@TempDir Path folder) throws Exception {
-    assertThat(read("format-8/record.json")).isEqualTo(Records.empty());
-    Files.copy(FILES.resolve("format-8/record.json"), folder.resolve("record.json"));
+    assertThat(read("0.3.0/format-8/record.json")).isEqualTo(Records.empty());
+    Files.copy(FILES.resolve("0.3.0/format-8/record.json"), folder.resolve("record.json"));
 
-    JournaledRecord.complete(folder, FILES.resolve("journal"));
+    JournaledRecord.complete(folder, FILES.resolve("0.3.0/journal"));
 
     assertThat(new LocalRecord(folder).read()).contains(Records.full());
+  }
+
+  @Test
+  void format9IsReadWithItsUnverifiedPromotion() throws Exception {
+    ClusterState state = Records.clusterState();
+    PromotionRecord promotion = new PromotionRecord(state.epoch(), state.primary(), 99, Lsn.ZERO);
+
+    assertThat(read("0.4.0/format-9/record.json"))
+        .isEqualTo(Records.full().recording(state.withPromotion(promotion.asUnverified(), 200)));
   }
 
   static WitnessRecord withSitesAndUpgrade() {
