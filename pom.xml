@@ -312,6 +312,35 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Scripts and tests find the jars and packages by a pattern, so those of an earlier version must not remain. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>earlier-versions</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>regent*-SNAPSHOT*</include>
+                    <include>lib/regent*-SNAPSHOT*</include>
+                  </includes>
+                  <excludes>
+                    <exclude>regent*${project.version}*</exclude>
+                    <exclude>lib/regent*${project.version}*</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- The code that the tests of all modules share is in src/test of this directory. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
